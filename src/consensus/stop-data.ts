@@ -10,8 +10,8 @@ import { logRegency, scheduleFetch } from './write.js'
 const NO_DIGEST = '00'.repeat(32)
 
 /**
- * Sends the new leader this replica's STOPDATA: its ledger tip, and every lock whose value and batches it holds (rules
- * R4 and R5).
+ * Sends the new leader this replica's STOPDATA: its ledger tip and, for each open height, the newest lock whose value
+ * and batches it holds (rules R4 and R5).
  */
 export function sendStopData(state: CoreState, out: Effect[]): void {
   const regency = state.regency.number

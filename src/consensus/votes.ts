@@ -74,7 +74,7 @@ export class VoteTable<V extends Vote> {
     if (tally?.count === 0) this.#tallies.splice(this.#tallies.indexOf(tally), 1)
   }
 
-  /** Returns whether exactly this vote of the replica is known. */
+  /** Returns whether the table already holds an identical vote from this replica. */
   hasSame(replica: ReplicaId, vote: V): boolean {
     return this.#votes.get(replica)?.some(({ message }) => isSame(message, vote)) ?? false
   }
@@ -83,7 +83,7 @@ export class VoteTable<V extends Vote> {
     return this.#tallies.find((tally) => isSame(tally.choice, choice))?.count ?? 0
   }
 
-  /** Returns the choices of a regency with their number of votes. */
+  /** Returns each choice that received votes in a regency, with its vote count. */
   choices(regency: Regency): readonly (Choice & { readonly count: number })[] {
     return this.#tallies
       .filter(({ choice }) => choice.regency === regency)
@@ -99,7 +99,7 @@ export class VoteTable<V extends Vote> {
     return found
   }
 
-  /** Returns the signatures of a quorum for a choice, ascending by replica, or `undefined` if there are fewer. */
+  /** Returns `quorum` signatures for a choice, sorted by replica id, or `undefined` if it has too few votes. */
   signatures(choice: Choice, quorum: number): readonly ReplicaSignature[] | undefined {
     if (this.count(choice) < quorum) return undefined
     return this.of(choice.regency)
@@ -110,7 +110,7 @@ export class VoteTable<V extends Vote> {
   }
 }
 
-/** Returns the certificate of a quorum of equal votes, or `undefined` if there is none yet. */
+/** Builds a certificate from the votes for a choice. Returns `undefined` if they do not form a quorum yet. */
 export function certificateOf(
   votes: VoteTable<Write> | VoteTable<Accept>,
   view: ViewId,

@@ -78,7 +78,8 @@ function hasLiveBatch(state: CoreState, { height }: Instance, value: Value): boo
 
 /**
  * Locks a value once it has a quorum of WRITEs in the current regency, within the window (rule N3). No lock is formed
- * before the regency's SYNC arrives, because it could replace an older lock that the STOPDATA must report.
+ * before the regency's SYNC arrives, because the new lock could replace an older one that the STOPDATA must report.
+ * Returns whether it formed a lock.
  */
 export function tryPrepare(state: CoreState, instance: Instance, choice: Choice): boolean {
   const { height, lock, writes } = instance

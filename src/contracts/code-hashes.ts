@@ -15,6 +15,6 @@ export const CODE_HASHES: Readonly<Record<string, string>> = {
   'privacy@1.0.0': '9fbe03cd8f79eb74a97ca66d51ea72e33de455b2bc9ed969a28b92a0405832ac',
 }
 
-/** Returns whether a version is listed in `CODE_HASHES`. Every release includes those versions. */
+/** Returns whether `CODE_HASHES` lists a version with this code hash. Every release includes those versions. */
 export const isInEveryRelease = ({ name, version, code }: ContractVersion): boolean =>
   CODE_HASHES[`${name}@${version}`] === code

@@ -71,7 +71,10 @@ export class Links {
   }
 }
 
-/** Returns the current relay if it is delivering messages, or else the next candidate. */
+/**
+ * Keeps the current relay if it is still in `able` and has delivered something recently. Otherwise returns the next
+ * peer in `able`, or `undefined` if that list is empty.
+ */
 function nextRelay(current: Relay | undefined, able: readonly ReplicaId[]): Relay | undefined {
   const index = current === undefined ? -1 : able.indexOf(current.via)
   if (current !== undefined && index >= 0 && current.idlePeriods < RELAY_PERIODS)

@@ -52,7 +52,7 @@ export class CurrentRegency {
   readonly stopData = new Map<ReplicaId, Signed<StopData>>()
   /** Time at which this replica last sent its own STOPDATA. */
   stopDataSentMs = Number.NEGATIVE_INFINITY
-  /** The SYNC, and its signed form unless this replica just created it. */
+  /** This regency's SYNC, and its signed form. A leader that has just created the SYNC has no `signedSync` yet. */
   sync: Sync | undefined
   signedSync: Signed<Sync> | undefined
   /** Whether this replica already sent this regency's SYNC before a graceful restart. */

@@ -75,7 +75,7 @@ export class LeaderWatch {
     this.heard.add(member)
   }
 
-  /** Restarts the turn clock after a proposal or a new final height. */
+  /** Resets the timer for the next proposal. Called after a proposal or a new final height. */
   endTurn(): void {
     this.turnSinceMs = undefined
   }

@@ -46,7 +46,8 @@ function thrownText(thrown: unknown): string {
 }
 
 /**
- * @throws NotCanonical for floats, NaN, -0, unsafe integers, undefined, functions, class instances and lone surrogates
+ * @throws NotCanonical for floats, NaN, -0, unsafe integers, undefined, functions, class instances, lone surrogates,
+ * the key `__proto__`, and nesting deeper than `JSON_DEPTH_MAX`
  */
 export function encodeCanonical(value: Json): string {
   return encode(value, 0)
@@ -97,7 +98,7 @@ function encodeMember(key: string | number, value: unknown, depth: number): stri
   }
 }
 
-/** ASCII characters that JSON does not escape. */
+/** Matches a string of printable ASCII that needs no escaping in JSON. */
 const PLAIN = /^[ !#-[\]-~]*$/
 
 function encodeText(text: string): string {

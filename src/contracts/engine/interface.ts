@@ -40,7 +40,7 @@ export type Answer =
   | { readonly ok: true; readonly value: Json }
   | { readonly ok: false; readonly code: string; readonly detail: string; readonly remedy?: string }
 
-/** An error other than a refusal that a handler threw. It indicates a bug in the contract. */
+/** An error that a handler threw, as opposed to a refusal. It indicates a bug in the contract. */
 export interface Fault {
   readonly contract: string
   readonly method: string
@@ -142,11 +142,11 @@ export interface Runtime {
    * proposals uses this cost, because it is the same on all replicas at all times.
    */
   costOf(transaction: Transaction): number
-  /** Returns a transaction's highest cost under any version that this runtime has. */
+  /** Returns a transaction's highest cost under any installed version of its contract, or 1 if none has its method. */
   highestCostOf(transaction: Transaction): number
   /**
    * Returns the cost of a transaction that runs deployed code, based on the most recently approved deployments in
-   * `state`. Returns 0 for other transactions.
+   * `state`. Returns 0 for other transactions, and if the state cannot be read.
    */
   codeCostOf?(transaction: Transaction, state: StateReader): number
   /**
@@ -155,9 +155,15 @@ export interface Runtime {
    * @param height height of the block that may contain the transaction
    */
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
-  /** Returns a transaction's caller, or `undefined` if the state does not identify one. @internal */
+  /**
+   * Returns a transaction's caller, or `undefined` if the sender is unknown or refused, for example because its key is
+   * retired. Does not check the method's roles. @internal
+   */
   callerOf?(transaction: Transaction, state: StateReader, height: Height): Caller | undefined
-  /** Returns the settings of a contract, or `undefined` if its version at that height has none. @internal */
+  /**
+   * Returns a contract's settings at a height. Returns `undefined` if it has none, if the contract is not available at
+   * that height, or if the state cannot be read. @internal
+   */
   settingsOf?(contract: string, state: StateReader, height: Height): Json | undefined
   /**
    * Answers a query. If the reader supports `pin`, all reads see the state at a single height. The promise rejects only

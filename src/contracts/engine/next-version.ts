@@ -7,7 +7,8 @@ export type ContractChanges<R extends string = string> = Pick<Contract, 'version
 
 /**
  * Derives a new version of a contract. Methods, queries, events and refusals are merged with the previous version's,
- * replacing any of the same name. Other fields override their previous values.
+ * replacing any of the same name. A refusal is inherited only if a method or query still lists it. Other fields
+ * override their previous values.
  *
  * The new version inherits the previous one's state. Settings approved by vote stay in force, and new settings take
  * their defaults.

@@ -11,7 +11,7 @@ import { type Settings, settingsOf } from './settings.js'
 
 /** The state source for queries: a ledger, or a snapshot of one. */
 export interface QueryReader extends StateReader {
-  /** Returns up to `limit` keys with the given prefix, starting after `after`, sorted by their UTF-8 bytes. */
+  /** Returns up to `limit` entries whose keys have the given prefix and come after `after`, in UTF-8 byte order. */
   list(
     prefix: string,
     limit: number,

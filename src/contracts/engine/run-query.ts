@@ -22,8 +22,8 @@ const CANCELLED: Answer = { ok: false, code: 'client/cancelled', detail: 'the ca
 
 /**
  * Runs a query's handler. A cancelled query stops the next time it lists the state.
- * @throws StateUnreadable if a read failed, even if the handler caught the error. The exception is `read/overtaken`,
- * which is returned as a refusal
+ * @throws StateUnreadable if a read failed, even if the handler caught the error. A read that fails with
+ * `read/overtaken` is returned as a refusal instead
  */
 export async function runQuery(
   entry: Entry<Query>,

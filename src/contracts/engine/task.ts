@@ -39,7 +39,7 @@ export interface TransactionAhead {
   readonly transaction: Transaction
   /** State keys that the transaction will read. */
   readonly keys: readonly string[]
-  /** Returns the transaction's task, with its input derived from `state`. */
+  /** Returns the transaction's task with its input derived from `state`, or `undefined` if no input is available. */
   job(state: StateReader): TaskJob | undefined
   /** Stores the job's output for use when the transaction executes. */
   done(job: TaskJob, output: string): void

@@ -22,7 +22,7 @@ export interface Judgement {
   readonly fraudSharePpm: number
 }
 
-/** Number of observations behind an estimate. */
+/** The numbers of readings, distinct vehicles and distinct organizations behind a dispenser's estimate. */
 interface Breadth {
   readonly readings: number
   readonly vehicles: number
@@ -123,7 +123,10 @@ interface Evidence {
 const NO_SCORE: Score = { score: 0, information: 0 }
 const CERTAIN_PPM = 1_000_000
 
-/** Computes the evidence for each dispenser. Only dispensers with an estimate and enough observations are compared. */
+/**
+ * Computes the evidence for each dispenser. A dispenser is tested only if it has an estimate, and readings from enough
+ * vehicles and organizations.
+ */
 function weigh(
   found: readonly (Estimate | undefined)[],
   breadths: readonly Breadth[],

@@ -27,7 +27,10 @@ import type { Settings } from './settings.js'
 
 const headOf = (state: StateView, dispenser: string): HeadRecord => heads.get(state, dispenser) ?? NO_READINGS
 
-/** Returns a dispenser's latest finding, or an empty one if the dispenser has been inspected since that analysis. */
+/**
+ * Returns a dispenser's latest finding, or an empty one if it has not been analysed yet, or has been inspected since
+ * the last analysis.
+ */
 function currentFinding(state: StateView, dispenser: DispenserRecord, epoch: number): DispenserFinding {
   const found = findingOf(findingGroups.get(state, [dispenser.region, dispenser.number]), dispenser)
   return found?.epoch === epoch ? found : emptyFinding(dispenser.dispenser, epoch)

@@ -163,7 +163,10 @@ export type DispenserFinding = {
   readonly readings: number
   readonly vehicles: number
   readonly organizations: number
-  /** ln(delivered / declared) with its standard deviation. `null` without a reference dispenser (anchor). */
+  /**
+   * The estimated ln(delivered / declared), and its standard deviation. Both are `null` if the dispenser was not
+   * judged, or if no vehicles link it to a reference dispenser (anchor).
+   */
   readonly errorPpm: number | null
   readonly deviationPpm: number | null
   /**

@@ -76,7 +76,10 @@ interface SoFar {
 
 const problem = (code: ChangeRefusal, detail: string): ChangeProblem => ({ code, detail })
 
-/** Returns the first reason why the changes of a proposal cannot be applied together in the current state. */
+/**
+ * Returns the first reason why the changes of a proposal cannot be applied together in the current state, or
+ * `undefined` if they can.
+ */
 export function changesProblem(
   ctx: Context,
   changes: readonly Change[],

@@ -42,7 +42,10 @@ export function setCandidates(ctx: Context, { open }: RegisterRecord, changes: r
   if (candidates.length + known.length > 0) candidateList.set(ctx.state, candidates)
 }
 
-/** If a change adds a replica or replaces its key, returns the replica with the new key that it must prove it holds. */
+/**
+ * If a change adds a replica or replaces its key, returns that replica's record with the new key. The replica must
+ * prove that it holds this key.
+ */
 function provingReplica(change: Change, replicas: readonly ReplicaRecord[]): ReplicaRecord | undefined {
   if (change.kind === 'add') return change.replica
   if (change.kind !== 'rotate') return undefined
@@ -77,11 +80,17 @@ export interface Decision {
   readonly rejections: number
   /** Number of approvals required. */
   readonly needed: number
-  /** Replicas that have not caught up or not proven their new keys. An approved proposal waits for them. */
+  /**
+   * Replicas that have not caught up or not proven their new keys. Even with enough approvals, the proposal waits for
+   * them.
+   */
   readonly waitsFor: readonly number[]
 }
 
-/** Counts the votes and closes the proposal if they are decisive. A proposal that waits for replicas stays open. */
+/**
+ * Counts the votes and closes the proposal if they are decisive. A proposal with enough approvals stays open until the
+ * replicas that it adds or rekeys are ready.
+ */
 export function decide(ctx: Context, proposal: ProposalRecord): Decision {
   const view = newestView(ctx)
   const voters = electorate(view)

@@ -6,7 +6,8 @@ import { encodeCanonical } from '../engine/canonical.js'
 import { asJson, candidateList, type RegisterRecord, register, usedKeys, viewRecord, views } from './records.js'
 
 /**
- * Returns the first view and the initial counters.
+ * Returns the initial state entries: the first view, the id counters, an empty candidate list, and the founders'
+ * consensus keys, marked as used.
  * @throws EtalonError `governance/bad-genesis` if the view is too large for the state
  */
 export function genesisEntries({ replicas, parameters }: Genesis) {

@@ -17,8 +17,8 @@ export const VERSIONS_MAX = 64
 
 /**
  * Returns the earliest height at which a change approved in this block can take effect. A replica votes on a height
- * only after executing the block one window below it, so from this height on, every voter has seen the change. No vote
- * can cancel a change that starts below it.
+ * only after executing the block one window below it, so from this height on, every voter has seen the change. A
+ * proposal cannot cancel a change that starts below this height.
  */
 export const firstHeight = (ctx: MethodContext): Height => ctx.height + ctx.parameters.window + 1
 

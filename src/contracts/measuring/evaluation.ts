@@ -124,7 +124,7 @@ export function versionProblem(
   return canRun(record) ? undefined : 'code-changed'
 }
 
-/** Returns whether the release contains the approved code. */
+/** Returns whether this release has the version's algorithm built in, with the same code hash. */
 export function isShipped({ algorithm, codeHash }: SoftwareRecord): boolean {
   return ALGORITHMS.get(algorithm)?.codeHash === codeHash
 }

@@ -31,8 +31,8 @@ export type InstrumentStatus = {
 }
 
 /**
- * Returns whether an instrument is valid at a given time, with the same verdict as the `statusAt` query of `pki`. For
- * an unknown instrument or key, which that query refuses, the status is `unknown`. The contract must list `pki` in
+ * Returns the status of an instrument's key at a given time, with the same verdict as the `statusAt` query of `pki`.
+ * For an unknown instrument or key, which that query refuses, the status is `unknown`. The contract must list `pki` in
  * `reads`.
  * @throws TypeError if the time is missing or is not an integer
  * @example

@@ -185,7 +185,9 @@ export const keyRecord = (number: number, { algorithm, curve, key }: CurveKey, t
   ...terms,
 })
 
-/** Adds a key to the record. */
+/**
+ * Returns a copy of the record with a key added, and that key. Refuses the call if the instrument has too many keys.
+ */
 export function withKey(
   ctx: Context<'pki/too-many-keys'>,
   record: InstrumentRecord,

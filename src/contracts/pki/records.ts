@@ -10,7 +10,7 @@ import { table } from '../engine/table.js'
  * too.
  */
 
-/** The last record that was anchored for one of a key's counters. */
+/** The last record that was anchored in one of a key's counter streams. */
 export type LastRecord = Moment & {
   readonly counter: number
   /**
@@ -26,7 +26,7 @@ export type LastRecord = Moment & {
   readonly isOpen: boolean
 }
 
-/** A key's last anchored record for each of its counters. */
+/** A key's last anchored record in each counter stream. OCMF has two streams, and all other formats use `record`. */
 export type CountersRecord = {
   readonly record?: LastRecord
   readonly 'ocmf-T'?: LastRecord

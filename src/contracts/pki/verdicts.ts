@@ -9,7 +9,7 @@ export function qualityOf<F extends string>({ clock, timeMs }: SignedRecord, fin
   return { clock: clock ?? 'not-stated', timeMs: timeMs ?? null, findings }
 }
 
-/** Returns the first and the last reading. The others are in the record itself. */
+/** Returns the number of readings, and the first and the last one. The others are in the record itself. */
 export function readingsOf({ readings }: SignedRecord): {
   readonly count: number
   readonly first: Json

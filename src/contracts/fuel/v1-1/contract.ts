@@ -38,7 +38,7 @@ const refusals = {
   },
 } as const satisfies Refusals
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '1.1.0',
   summary: "Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them.",

@@ -45,7 +45,7 @@ const refusals = {
   },
 } as const satisfies Refusals
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '1.2.0',
   methods: { listStations, reportSurvey, withdrawResults, inspectStation },
@@ -54,6 +54,7 @@ export const changes = {
 } satisfies ContractChanges
 
 /**
- * Keeps verdicts accurate over time, across inspections, changes of owner, later reports and fraud that starts late.
+ * Version 1.2.0: verdicts account for inspection dates, changes of owner, repeated reports, and fraud that starts late
+ * in a report's period.
  */
 export const fuel12 = nextVersion(fuel11, changes)

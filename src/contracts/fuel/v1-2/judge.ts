@@ -21,7 +21,10 @@ import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } fr
 
 type Rules = StationEvidence['rules']
 
-/** Returns a result's evidence as a weighted mean of odds: 3/4 for its whole period and 1/4 for its last months. */
+/**
+ * Returns a result's evidence as log odds, in thousandths. If the result has `recent` figures, the odds are a weighted
+ * mean: 3/4 for the whole period and 1/4 for the last months.
+ */
 export function evidenceWithRecent(result: Omit<ReportedResult, 'station'>, marginPpm: number): number {
   const whole = evidenceOf(result, marginPpm)
   if (result.recent === undefined) return whole

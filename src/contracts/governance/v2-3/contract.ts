@@ -4,7 +4,7 @@ import { governance } from '../contract.js'
 import { proposeWith } from '../methods/propose.js'
 import type { refusals } from '../refusals.js'
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '2.3.0',
   methods: { propose: proposeWith(ProvenChangeArgument) },

@@ -30,7 +30,7 @@ const added = {
   },
 }
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '2.4.0',
   refusals: added,

@@ -6,7 +6,7 @@ import { observerList } from './records.js'
 import { retireKeys } from './retire-keys.js'
 import { Settings } from './settings.js'
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '2.5.0',
   settings: { schema: Settings, defaults: { dailyBytesMax: 0 } },
@@ -23,7 +23,7 @@ export const changes = {
 
 /**
  * Adds votes to admit observers and to limit the bytes that each organization adds to the ledger per day. A takeover
- * now clears the organization's open proposals and votes. A takeover and a switch back to an older governance version
+ * clears the organization's open proposals and votes. A takeover and a switch back to an older governance version
  * cannot be pending at the same time, because the older version could not complete the takeover safely.
  */
 export const governance25 = nextVersion(governance24, changes)

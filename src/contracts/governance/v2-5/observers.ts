@@ -27,7 +27,8 @@ export const voteProblem = (vote: ObserverChange): string | undefined =>
   explain('addObserver' in vote ? Addition : Removal, vote)
 
 /**
- * Validates the observer votes against the outcome of the whole proposal, which may also demote a voter.
+ * Returns why a proposal's observer votes are invalid, or `undefined` if they are valid. They are checked against the
+ * outcome of the whole proposal, so one proposal can remove a voter and add it as an observer.
  * @param voters the view's replicas after the proposal
  */
 export function observersProblem(

@@ -30,7 +30,10 @@ const switchesBack = (change: Change): boolean =>
 
 const takesOver = ({ kind }: Change): boolean => kind === 'replace-admin'
 
-/** Returns the first scheduled switch to a governance version before 2.5.0. Always `undefined` under those versions. */
+/**
+ * Returns the first scheduled switch to a governance version before 2.5.0. Returns `undefined` if there is none, or if
+ * the call already runs such a version.
+ */
 function switchBack(ctx: MethodContext, versions: VersionsRecord | undefined): ApprovedVersion | undefined {
   if (runsOlder(ctx)) return undefined
   const approved = versions ?? contractVersions.get(ctx.state, GOVERNANCE) ?? []

@@ -67,7 +67,7 @@ const reevaluate: typeof queries.reevaluate = {
   },
 }
 
-/** @internal The types of calls are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '1.1.0',
   reads: ['identity', 'pki'],
@@ -97,5 +97,5 @@ export const changes = {
   },
 } satisfies ContractChanges<keyof typeof refusals | keyof typeof added>
 
-/** Adds a manufacturer's own algorithms as code on the ledger, and raw data that an instrument signs. */
+/** Version 1.1.0: manufacturers can store their own algorithms on the ledger, and instruments can sign raw data. */
 export const measuring11 = nextVersion(measuring, changes)

@@ -19,8 +19,8 @@ export type Origin = {
     readonly fillsGap?: boolean
   } | null
   /**
-   * Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw
-   * data was not signed, and before `measuring` 1.4.0.
+   * Findings about the instrument and its key at block time, using the same codes as for signed records. Absent if the
+   * raw data was not signed, and before `measuring` 1.4.0.
    */
   readonly quality?: { readonly findings: readonly ResultFinding[] }
 }

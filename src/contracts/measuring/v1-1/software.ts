@@ -16,7 +16,8 @@ const PARAMETERS_LENGTH_MAX = 8_192
 /**
  * Approved algorithm files per manufacturer.
  *
- * They are kept forever, and a network may approve them without a vote.
+ * A limit is needed because approved files are kept forever, and a network that requires no endorsements approves every
+ * proposal immediately.
  * @limit files: `measuring/too-much-code`
  */
 const KEPT_FILES_MAX = 256

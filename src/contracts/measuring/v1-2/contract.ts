@@ -22,7 +22,7 @@ const refusals = {
   },
 }
 
-/** @internal The types of calls are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '1.2.0',
   reads: ['identity', 'pki', GOVERNANCE],

@@ -24,7 +24,7 @@ export type FileRecord = {
   readonly bytes: number
   /** A `complete` file matches its hash. A `kept` one belongs to an approved version, and is never deleted. */
   readonly status: 'uploading' | 'complete' | 'kept'
-  /** `null` unless the file is complete, and is a program. */
+  /** The kind of program. `null` while the file is being uploaded, or if it is not a program. */
   readonly kind: ProgramKind | null
 }
 

@@ -27,7 +27,7 @@ const refusals = {
   },
 }
 
-/** @internal The types of calls are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '1.3.0',
   refusals,
@@ -52,7 +52,7 @@ export const changes = {
 } satisfies ContractChanges
 
 /**
- * Adds profiles and device parameters for programs, and independent attesters. Also accepts an instrument's counters
- * out of order, within a limited range below the highest one.
+ * Version 1.3.0: programs can have a profile and device parameters, and the network can require an independent
+ * attester. An instrument's counters are accepted out of order, within a limited range below the highest one.
  */
 export const measuring13 = nextVersion(measuring12, changes)

@@ -21,7 +21,7 @@ const refusals = {
   },
 }
 
-/** @internal The types of calls are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '1.4.0',
   refusals,
@@ -36,7 +36,7 @@ export const changes = {
 } satisfies ContractChanges
 
 /**
- * Applies each calibration from a given counter, prevents operators from choosing their own device values, and adds
- * findings on the instrument to each signed result.
+ * Version 1.4.0: a calibration takes effect at a given counter value, operators cannot choose their own device values,
+ * and each signed result includes findings about the instrument.
  */
 export const measuring14 = nextVersion(measuring13, changes)

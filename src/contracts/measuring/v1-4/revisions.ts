@@ -57,7 +57,10 @@ function undatedTimeline({ revision, entry, organization }: CalibrationRecord, v
   return [{ value, revision, entry, organization, fromCounter: 0 }]
 }
 
-/** Adds a calibration to the timelines. It replaces whatever earlier ones set for the same or higher counters. */
+/**
+ * Adds a calibration to the timelines. For each parameter that it sets, it replaces the earlier values that start at
+ * the same counter or a higher one.
+ */
 export function addRevision(
   state: MutableStateView,
   system: SystemRecord,

@@ -36,8 +36,8 @@ function ownValueProblem(
 
 /**
  * Refuses the call if it comes from a former operator, if the operator changed a device value itself, or if the chosen
- * version ignores a device value that another version applies. Otherwise returns the origin, with the findings on the
- * instrument if the raw data was signed.
+ * version ignores a device value that another version applies. Otherwise returns the origin, with the findings about
+ * the instrument if the raw data was signed.
  */
 function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
   const pki = ctx.other('pki')

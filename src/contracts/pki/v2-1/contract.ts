@@ -13,7 +13,7 @@ import { lookUp } from './look-up.js'
 import { seriesInChain, seriesOfBatches } from './series.js'
 import { verifyWith } from './verify.js'
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '2.1.0',
   methods: {

@@ -17,7 +17,7 @@ import { seriesInBoth } from './series.js'
 
 const refusals = { ...archiveRefusals, ...lifeRefusals }
 
-/** @internal The call types are generated from this export. */
+/** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {
   version: '2.2.0',
   methods: {

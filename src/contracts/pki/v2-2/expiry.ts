@@ -23,7 +23,8 @@ export const ofReplacedKey: UsagesOf = ({ key }, record) => keyOf(record, key ??
 
 /**
  * Returns the latest allowed expiry for a new key, which is normally its predecessor's expiry. If that has passed, the
- * new key may last until the end of a verification period that an authority has set.
+ * new key may last until the end of a verification period that an authority has set. Returns infinity if there is no
+ * predecessor with an expiry.
  */
 function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], nowMs: TimeMs): TimeMs {
   const activated = record.keys.filter(({ number }) =>

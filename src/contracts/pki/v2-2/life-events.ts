@@ -50,7 +50,7 @@ const ENTRY_LENGTH = 460
 
 /**
  * Appends history entries that have more fields than those of pki 2.0.0. Refuses the call if the history would then
- * average more than `ENTRY_LENGTH` per entry.
+ * average more than `ENTRY_LENGTH` characters per entry.
  */
 export function storeLife(
   ctx: MethodContext<'pki/history-full', 'pki/serial-listed'>,
