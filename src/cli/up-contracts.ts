@@ -53,7 +53,10 @@ export async function resumedContracts(folder: string, given?: readonly string[]
   })
 }
 
-/** Deploys built code files with the votes of all organizations, and returns a line for each. */
+/**
+ * Deploys built code files with the votes of all organizations that run a voting replica. Returns one line of output
+ * per file.
+ */
 export async function deployOn(
   cluster: LocalCluster,
   files: readonly CodeFile<'contract'>[],

@@ -58,8 +58,8 @@ export const resendAfterMs = (state: CoreState): number =>
   Math.max(state.options.timings.resendMs, 2 * state.peers.roundTripMs)
 
 /**
- * Returns whether a proposal is due: there is work that the current leader has not proposed yet, and the window has
- * room.
+ * Returns whether a proposal is due: there is work that the current leader has not proposed yet, the window has room,
+ * and the open heights do not already hold too many deployed-code calls (see `isFullOfCode`).
  */
 function isLeadersTurn(state: CoreState): boolean {
   if (state.regency.phase !== 'normal' || nextUnproposed(state) > windowTop(state) || isFullOfCode(state)) return false

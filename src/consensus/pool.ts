@@ -173,8 +173,8 @@ export class BatchPool {
   }
 
   /**
-   * Returns the batch that continues a lane from this head: the next number, or else the first batch of the newest
-   * later incarnation.
+   * Returns the batch that follows `head` in a lane: the one with the next number or, failing that, batch 1 of a later
+   * incarnation (the newest, if there are several).
    */
   next(lane: ReplicaId, head: LanePlace): PooledBatch | undefined {
     const held = this.#lanes.get(lane)

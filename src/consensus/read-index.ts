@@ -4,8 +4,9 @@ import type { CoreState } from './state/index.js'
 
 /**
  * Returns the read index: the highest height that this replica has either executed as final, or accepted. An accepted
- * height counts because it may already be final elsewhere (rule F1). Returns `undefined` if this member may have cast
- * votes that it has forgotten.
+ * height counts because it may already be final elsewhere (rule F1). Returns `undefined` if this replica is a member
+ * that abstains, because it may not know all the ACCEPTs signed with its key. A member that is merely barred still gets
+ * an index.
  */
 export function readIndexOf(state: CoreState): Height | undefined {
   const { abstaining, heights, instances, members, options, regency } = state

@@ -86,9 +86,9 @@ function freshStops(state: CoreState): readonly Signed<Stop>[] {
 }
 
 /**
- * Returns the regency whose request this replica should join, or 0. That is the highest one that f + 1 members request.
- * It joins a request for the next regency with fewer supporters if the current regency cannot continue, for example
- * because its leader is leaving (rule D4), or if a single replica's request has been granted (see `grant`).
+ * Returns the regency whose request this replica should join, or 0. That is normally the highest one that f + 1 members
+ * request. Fewer requests are enough for the next regency in two cases: the current regency cannot continue, for
+ * example because its leader is leaving (rule D4), or a single replica's request has been granted (see `grant`).
  */
 function joinable(state: CoreState): Regency {
   const { quorum } = state

@@ -123,7 +123,7 @@ export class ReplicaCore {
     return this.#state.pool.held(lane, headOf(this.#state, lane))
   }
 
-  /** Returns whether a value in an open instance includes the batch. */
+  /** Returns whether a value in an open instance includes the batch. Values rejected as oversized do not count. */
   namesBatch(digest: Digest): boolean {
     return isNamed(this.#state, digest)
   }

@@ -47,8 +47,8 @@ export function noteTaken(state: CoreState, { lane, proposedIn, fetchedBy }: Poo
 }
 
 /**
- * Returns the lanes without standing. If there are more than f of them, the network is slow and no author is to blame,
- * so the result is empty.
+ * Returns the lanes without standing. Only the leader tracks standing, so the result is empty on other replicas. It is
+ * also empty if more than f lanes are affected, because the network is then slow and no author is to blame.
  */
 export function withoutStanding(state: CoreState): readonly ReplicaId[] {
   if (!leads(state)) return []
@@ -77,9 +77,9 @@ export function forwardWithheld(state: CoreState, out: Effect[]): void {
 }
 
 /**
- * Returns how much longer the leader holds back a batch from a lane without standing, in ms. The wait ends once a
- * quorum, excluding the author, holds the batch, or half of `punctualMs` after it was forwarded. Voters tolerate
- * proposals that omit the batch for twice that long (rule L3).
+ * Returns how much longer the leader holds back a batch from a lane without standing, in ms. The wait ends when a
+ * quorum, not counting the author, holds the batch, or when half of `punctualMs` has passed since the batch was
+ * forwarded. Voters tolerate proposals that omit the batch for the full `punctualMs` (rule L3).
  */
 export function withheldMs(state: CoreState, batch: PooledBatch): number {
   const { quorum } = state

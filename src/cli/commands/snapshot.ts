@@ -60,7 +60,7 @@ const rowsOf = ({ hash, header }: SealedHeader): readonly (readonly [string, str
   ['time', timeText(header.timeMs)],
 ]
 
-/** A logger that prints only warnings and errors, which identify the part that could not be read. */
+/** A logger that prints only warnings and errors. Those tell the user which data could not be read. */
 const LOGGER: Logger = {
   debug: () => undefined,
   info: () => undefined,

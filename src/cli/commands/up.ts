@@ -35,8 +35,8 @@ const ORGANIZATIONS_MIN = 4
 const PORT_MAX = 65_535
 const REPORT_MS = 5_000
 /**
- * Default API port of the first replica. It is used whenever this port and the following ones are free, so that the
- * documentation's examples work as written.
+ * Default API port of the first replica. Without `--port`, it is used whenever this port and the following ones are
+ * free, so that the documentation's examples work as written.
  */
 const PORT_DEFAULT = 8_001
 

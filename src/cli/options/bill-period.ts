@@ -34,7 +34,7 @@ export function readZone(name: string | undefined): LocalZone {
 export const wordingOf = ({ zone }: PeriodOptions, language: Language = 'en'): Wording =>
   new Wording(language, readZone(zone), zone !== undefined)
 
-/** Parses the options for checking a series, other than the billed amount. @throws EtalonError `cli/usage` */
+/** Parses the period, session and time zone for checking a bill. @throws EtalonError `cli/usage` */
 export function readQuestion(options: PeriodOptions & { readonly session?: string | true }): SeriesOptions {
   const { session } = options
   const zone = options.zone === undefined ? undefined : readZone(options.zone)

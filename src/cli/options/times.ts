@@ -24,7 +24,7 @@ function readLimit(option: string, text: string, partOfDay: string): number {
 }
 
 /**
- * Parses the period between `--from` and `--to`.
+ * Parses the period from `--from` to `--to`. A bare date stands for that whole day in UTC.
  * @param prefix the prefix of both option names, for error messages
  * @throws EtalonError `cli/usage`
  */

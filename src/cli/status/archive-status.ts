@@ -17,7 +17,10 @@ import { columns } from '../table.js'
  */
 const LISTING_MS_MAX = 20_000
 
-/** Lists the archives from the replica with the highest final block. If that fails, `note` gives the reason. */
+/**
+ * Lists the archives from the replica with the highest final block. If that fails, `note` gives the reason. The result
+ * is empty if no replica responded, or if that replica does not run pki 2.2.0 or later.
+ */
 export async function archivesOf(
   rows: readonly Row[],
   options: NetworkOptions,

@@ -21,7 +21,7 @@ import { replaceFile } from '../../platform/replace-file.js'
  * transaction, so that it cannot be executed twice even if the first run was interrupted.
  */
 
-/** Everything that makes two commands the same: network, submitter, contract, method and arguments. */
+/** Identifies a command, to recognize a repeat: network, submitter, contract, method and arguments. */
 export type Intent = readonly unknown[]
 
 const FORMAT = 'etalon-pending-1'
@@ -32,7 +32,7 @@ const hashOf = (intent: Intent): string =>
   toHex(nativeSuite.sha256(utf8(JSON.stringify(intent)))).slice(0, INTENT_LENGTH)
 const nameOf = (intent: Intent, { id }: EncodedTransaction): string => `${hashOf(intent)}-${id}.json`
 
-/** Returns the names of all fully written files, or an empty list if the folder does not exist. */
+/** Returns the names of all fully written files, or an empty list if the folder cannot be read. */
 function names(): readonly string[] {
   try {
     return readdirSync(folder()).filter((name) => name.endsWith('.json'))
@@ -184,7 +184,8 @@ async function send(
 const RETRY_MS = 1_000
 
 /**
- * Polls for a transaction's outcome until it is known or the deadline has passed.
+ * Polls for a transaction's outcome until it is known. Returns `undefined` if the transaction expired without
+ * executing, and throws `OutcomeUnknownError` if the outcome is still unknown after the deadline.
  * @param untilMs the deadline, on the `performance.now` clock
  */
 export async function outcomeOf(

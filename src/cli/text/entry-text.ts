@@ -30,7 +30,10 @@ const EVENT = 'logbook/recorded'
 const positionText = ({ counter, previous }: Position, of: string): string =>
   `number ${counter} ${of}${previous === null ? '' : `, after ${previous}`}`
 
-/** Describes the logbook entry that a transaction recorded. Returns `undefined` for any other transaction. */
+/**
+ * Describes the logbook entry that a transaction recorded. Returns `undefined` unless the transaction's only event is a
+ * logbook entry.
+ */
 export function entryRows({ events, result }: ReceiptSummary): readonly Row[] | undefined {
   const [event, ...others] = events
   if (event?.name !== EVENT || others.length > 0) return undefined

@@ -46,9 +46,9 @@ export function explain(rows: readonly Row[]): Explanation {
   const problems = states.flatMap(({ organization, health, problem }) =>
     problem === undefined ? [] : [`${organization} ${health === 'halted' ? 'halted' : 'has a problem'}: ${problem}`],
   )
-  // Include each replica's own advice, because one that is only following, or that its peers cannot reach, knows more
-  // about its state than they do. Skip duplicate processes with the same key: they receive few messages, so their
-  // reports are misleading.
+  // Include each replica's own advice, because a replica that abstains or is unreachable knows more about its own state
+  // than its peers do. Skip duplicate processes with the same key: they receive few messages, so their reports are
+  // misleading.
   const reports = states.flatMap((state) =>
     state.advice === undefined ||
     newIn(state.advice, best).length === 0 ||
@@ -93,8 +93,8 @@ const newIn = (advice: string, { quorum }: ReplicaState): readonly string[] =>
   quorum === 'forming' && SHORTAGE.test(advice) ? [] : [advice.replace(SHORTAGE, '')]
 
 /**
- * Returns whether a replica cannot tell if blocks are being finalized. One that has just started or is only following
- * the network receives too few messages, and its view may be outdated.
+ * Returns whether a replica cannot tell if blocks are being finalized. One that has just started, is catching up, or
+ * has no key for its view receives too few messages, and its view may be outdated.
  */
 const cannotTell = ({ noQuorumSinceMs, quorum }: ReplicaState): boolean =>
   quorum === 'forming' && noQuorumSinceMs === undefined
@@ -115,8 +115,8 @@ function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): Repl
 }
 
 /**
- * Returns whether a member that is only following the network has given its own advice. That replaces the generic
- * explanation, because only the member knows why it is not voting.
+ * Returns whether a member that abstains as `following` (it is catching up, or has no key for this view) has given its
+ * own advice. The advice replaces the generic explanation, because only the member knows which cause applies.
  */
 const explainsItself = ({ replica, why }: AbstainingMember, states: readonly ReplicaState[]): boolean =>
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)

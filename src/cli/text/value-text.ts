@@ -36,7 +36,10 @@ const rowsOf = (parts: Parts): readonly Row[] =>
     return [[name, ''] as const, ...rowsOf(below).map(([label, text]) => [indent(label), text] as const)]
   })
 
-/** Returns the entries of an object, or of an array that contains objects. Returns `undefined` for any other value. */
+/**
+ * Returns an object's non-empty fields, or the numbered items of an array that contains objects or arrays. Returns
+ * `undefined` for any other value.
+ */
 function partsOf(value: unknown): Parts | undefined {
   if (typeof value !== 'object' || value === null) return undefined
   if (!Array.isArray(value)) return Object.entries(value).filter(([, part]) => !isEmpty(part))

@@ -67,7 +67,8 @@ async function wordOf(search: Search, url: string, signal: AbortSignal): Promise
 }
 
 /**
- * Scans every block in the validity period, newest first. Returns the height of the one that contains the transaction.
+ * Scans every block in the validity period, newest first. Returns the height of the one that contains the transaction,
+ * or `undefined` if none does.
  */
 async function heightInBlocks(search: Search): Promise<Height | undefined> {
   const { blocks, transaction, validFromMs } = search

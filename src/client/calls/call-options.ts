@@ -18,7 +18,11 @@ export interface WaitOptions {
    * `transaction/outcome-unknown`. Anything else throws `client/cancelled`.
    */
   readonly signal?: AbortSignal | undefined
-  /** Cancels the call or query after this many ms, like `signal`. It does not change a call's `validUntil`. */
+  /**
+   * Cancels the call or query after this many ms, like `signal`. However, a query with `fresh` throws
+   * `client/no-quorum`, and one with only `minHeight` throws `read/behind`. The timeout does not change a call's
+   * `validUntil`.
+   */
   readonly timeoutMs?: number | undefined
 }
 

@@ -31,7 +31,8 @@ export function cancellableCall<T>(
 }
 
 /**
- * Waits for the receipt of a transaction that was sent before. Returns `undefined` if `find` proves that it expired.
+ * Waits for the receipt of a transaction that was sent before. Returns `undefined` if `find` proves that the
+ * transaction expired without executing.
  */
 export function cancellableOutcome<T>(
   options: WaitOptions,

@@ -132,7 +132,7 @@ function settingIn({ value, height }: VerifiedState): AttestersSetting {
   return { attestersMin: values?.attestersMin ?? 1, independentAttester: values?.independentAttester === true, height }
 }
 
-/** Returns a system's operator and its software's manufacturer, or an empty list if the system is unknown. */
+/** Returns a system's operator and its software's manufacturer, or an empty list if either is unknown. */
 async function partiesOf(system: string, read: (key: string) => Promise<VerifiedState>): Promise<readonly string[]> {
   const { value } = await read(`measuring/systems/${system}`)
   if (value === undefined) return []

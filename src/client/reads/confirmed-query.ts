@@ -99,9 +99,9 @@ function noAgreement({ witnesses, urls }: Requests, attempts: readonly FailedAtt
 }
 
 /**
- * Asks the preferred replica, and then all others for at least its height, so that the result is as fresh as that of a
- * plain query. If they disagree, because the first replica lied or the state has changed meanwhile, it tries again with
- * the next replica first.
+ * Asks the preferred replica first. Then asks all others to answer at that replica's height or above, so that the
+ * result is as fresh as that of a plain query. If fewer than f + 1 agree, for example because the first replica lied or
+ * the state has changed, it starts over with the next replica.
  */
 async function confirmOnce(
   requests: Requests,

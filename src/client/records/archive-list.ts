@@ -29,7 +29,10 @@ export type ListedArchive = ArchiveRecord & {
 /** Runs a `pki` query. */
 type Query = (name: 'archives' | 'archive', args: object) => Promise<unknown>
 
-/** Lists the archives by organization, the newest one first. The network must run pki 2.2.0 or later. */
+/**
+ * Lists each organization's current archive, followed by its most recently ended ones, newest first. The network must
+ * run pki 2.2.0 or later.
+ */
 export async function listArchives(query: Query, nowMs: TimeMs): Promise<readonly ListedArchive[]> {
   const current: ArchiveRecord[] = []
   while (current.length < ARCHIVE_OWNERS_MAX) {

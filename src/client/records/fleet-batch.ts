@@ -30,8 +30,8 @@ export interface FleetBatch {
 }
 
 /**
- * Returns why an entry cannot be encoded as an unambiguous leaf, if so. Fields are separated by line breaks, so only
- * the last field may contain one.
+ * Returns why an entry cannot be encoded as an unambiguous leaf, or `undefined` if it can. Fields are separated by line
+ * breaks, so only the last field may contain one.
  */
 export function entryProblem({ instrument, key, record }: Partial<FleetEntry>): string | undefined {
   if (typeof instrument !== 'string' || !isLine(instrument)) return 'the id of the instrument is not one line of text'

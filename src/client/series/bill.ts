@@ -54,7 +54,10 @@ type ReadingRounding = (typeof READING_ROUNDINGS)[number]
 const AMOUNT = /^(\d{1,15})(?:([.,])(\d{1,24}))?\s*(Wh|[kK][wW][hH]|MWh)$/
 const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
 
-/** Reads an amount such as `30 kWh`, `30.25 kWh` or `30,25 kWh`, in kWh. @throws EtalonError `verify/bad-option` */
+/**
+ * Reads an amount such as `30 kWh`, `30.25 kWh` or `30,25 kWh`, and converts it to kWh.
+ * @throws EtalonError `verify/bad-option`
+ */
 export function parseBilled(text: string): Billed {
   const [, whole, mark, fraction = '', unit = ''] = AMOUNT.exec(text.trim()) ?? []
   const bad = (cause: string): EtalonError =>

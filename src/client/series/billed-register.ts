@@ -65,7 +65,8 @@ function named(energies: readonly SeriesEnergy[], wanted: string): SeriesEnergy 
 
 /**
  * Returns the candidate registers for a bill that names none. If there is just one register, that is the candidate.
- * Otherwise they are the import totals or, failing that, the only register that is not an export.
+ * Otherwise they are the import totals or, failing that, the only register that is not an export. The list is empty if
+ * the choice is ambiguous.
  */
 function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnergy[] {
   if (energies.length === 1) return energies
@@ -88,7 +89,7 @@ function bestFitting(billed: Billed | undefined, energies: readonly SeriesEnergy
   return energies[verdicts.indexOf('matches')] ?? energies[verdicts.indexOf('undecided')] ?? energies[0]
 }
 
-/** Reports a charge whose end appears in another import register, but not in the billed one. */
+/** Reports a charge whose end is missing from the billed register but appears in another, non-export register. */
 function changeOf({ register, basis, ends }: Register, registers: readonly Register[]): readonly SeriesFinding[] {
   const known = new Set(ends.flatMap(({ counted, timeMs }) => [counted, timeMs]))
   const others = registers.filter((it) => basis === 'transactions' && !isExport(it)).flatMap((it) => it.ends)

@@ -155,7 +155,10 @@ function addSegments(records: Stream, period: Period, segments: SeriesSegment[],
   }
 }
 
-/** Returns why two consecutive records of a stream are not in one segment. */
+/**
+ * Returns why two consecutive records of a stream belong to different segments, or `undefined` if they belong to the
+ * same one.
+ */
 function breakBetween(before: Counted, after: Counted, { toMs }: Period): SeriesFinding | undefined {
   const { key, counter, timeMs, signed } = after
   // The clock jumped back into the period. Records dated after the period's end may be hidden, so report a break even

@@ -102,7 +102,7 @@ export function judgeShown(
   return { counted: beforeSuccessors(counted), findings }
 }
 
-/** Returns why a record with a good signature does not count. */
+/** Returns why a record with a good signature does not count, or `undefined` if it counts. */
 function faultOf(
   keys: InstrumentRecord,
   { key, signed }: SignatureCheck,

@@ -22,8 +22,8 @@ export const isPlausible = (timeMs: TimeMs, knownMs: TimeMs): boolean =>
   timeMs >= PLAUSIBLE_MS_MIN && timeMs <= knownMs + HOUR_MS
 
 /**
- * For a record whose clock is marked as not set, returns the time stated for its last value, or `undefined` if that
- * time is implausible.
+ * For a record whose clock is marked as not set, returns the time stated for its last value, or `undefined` if it has
+ * no energy value or that time is implausible.
  */
 export function statedTimeOf(record: BareRecord, signed: SignedRecord, knownMs: TimeMs): TimeMs | undefined {
   const timeMs = energyValuesOf(record, signed).values.at(-1)?.timeMs

@@ -27,8 +27,8 @@ export const isPassing = ({ code }: { readonly code: string }): boolean =>
   /^(client\/unreachable|read\/behind|replica\/(busy|stopping)|api\/too-many-requests)$/.test(code)
 
 /**
- * Returns the shortest retry delay that a busy replica asked for, in ms. Returns `undefined` if none was busy, or if
- * `witnesses` replicas gave the same refusal, which makes retrying pointless.
+ * Returns the shortest retry delay that a busy replica asked for, in ms. Returns `undefined` if no busy replica
+ * specified a delay, or if `witnesses` replicas gave the same refusal, which makes retrying pointless.
  */
 export function busyMs(attempts: readonly FailedAttempt[], witnesses = Infinity): number | undefined {
   const times = attempts.flatMap(({ error, retryAfterMs }) => (isBusy(error) ? (retryAfterMs ?? []) : []))

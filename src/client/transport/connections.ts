@@ -37,8 +37,8 @@ function globalDispatcher(): Dispatcher | undefined {
 }
 
 /**
- * Returns a dispatcher that uses our DNS resolver. Returns `undefined` if the application has configured its own, for
- * example with a proxy or a certificate.
+ * Returns a dispatcher that uses our DNS resolver. Returns `undefined` if there is no global undici agent, as in a
+ * browser, or if the application has configured its own, for example with a proxy or a certificate.
  */
 function dispatcher(): Dispatcher | undefined {
   const global = globalDispatcher()

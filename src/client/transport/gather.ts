@@ -4,8 +4,8 @@ import type { ClientClock } from './environment.js'
 const LINGER_MS = 250
 
 /**
- * Asks all URLs in parallel, and returns as soon as the answers so far are enough. The remaining requests are then
- * aborted, so a silent replica causes no delay.
+ * Asks all URLs in parallel, and returns as soon as the answers so far are enough, or all requests have ended. Any
+ * remaining requests are then aborted, so a silent replica causes no delay.
  * @param ask makes one request. A rejection counts as no answer.
  * @param clock if given, the abort is delayed briefly. Aborting closes the connection, so frequent callers would
  * otherwise keep reconnecting.

@@ -109,8 +109,9 @@ export class NetworkClock {
   }
 
   /**
-   * Returns an offset that enough voters agree on, allowing for network latency. Observers do not count. A client with
-   * too few voter URLs has to trust the ones it has, and falls back to observers only if it has none.
+   * Returns an offset that enough voters agree on, allowing for network latency, or `undefined` if there is none.
+   * Observers do not count. A client with too few voter URLs has to trust the ones it has, and falls back to observers
+   * only if it has no voter URL.
    */
   #agreed(answers: readonly Reading[]): number | undefined {
     const voters = answers.filter(({ observer }) => !observer)

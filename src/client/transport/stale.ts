@@ -9,7 +9,7 @@ import type { FailedAttempt } from './attempts.js'
 /** The lag at which an observer running release 0.6.0 counts as unhealthy, in ms. */
 const OLD_LAG_MS_MAX = 5_000
 
-/** Returns why a replica may lack final blocks, according to its status. */
+/** Returns why a replica may lack final blocks, according to its status, or `undefined` if it seems up to date. */
 export function staleIn({ stale, observer }: Readonly<Record<string, unknown>>): string | undefined {
   if (typeof stale === 'string') return stale
   if (typeof observer !== 'object' || observer === null) return undefined

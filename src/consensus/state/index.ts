@@ -20,9 +20,9 @@ export { baseOf } from './heights.js'
 export type { Instance } from './instance.js'
 
 /**
- * The core's state. Each part is a class that documents its invariants, and is modified only through its own methods.
- * Those methods assert whatever is cheap to check. ../audit.ts checks the rest, including invariants that span several
- * parts.
+ * The core's state. Each part is a class that documents its invariants, and is modified only through its own methods,
+ * except for the mutable fields of a `PooledBatch`. The methods assert whatever is cheap to check. ../audit.ts checks
+ * the rest, including invariants that span several parts.
  */
 export interface CoreState {
   readonly options: CoreOptions

@@ -127,8 +127,8 @@ const auditRow = ({ height, timeMs, organization, member, event, data }: AuditEn
 const VALUE_LENGTH_MAX = 24
 
 /**
- * Formats an event's scalar values, except those that the row already shows. Long values are truncated, and lists
- * appear only with `--json`.
+ * Formats an event's scalar values, except those that the row already shows. Long values are truncated, and lists and
+ * objects appear only with `--json`.
  */
 function dataText(organization: string, member: string, data: AuditEntry['data']): string {
   return Object.entries((data ?? {}) as Readonly<Record<string, unknown>>)

@@ -114,7 +114,7 @@ function stamperOptions({ tsa, tsaTrust, crl, every = '1d', renewBefore }: Flags
   return { authorities, trust, everyMs, renewBeforeMs: readDuration(renewBefore) }
 }
 
-/** Runs a task while holding the folder's lock, and then prints the status of its time stamps. */
+/** Runs a task while holding the folder's lock, and then prints the status of the folder's time stamps. */
 async function withStamper(
   folder: StampFolder,
   options: StamperOptions,

@@ -18,7 +18,7 @@ import { printExport } from './block-export.js'
 import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 
-/** Verifies a file that a network has signed against its genesis, and prints the verdict. */
+/** Checks the proofs in a file against the network's genesis, and prints the verdict. */
 export async function printProven(
   {
     kind,
