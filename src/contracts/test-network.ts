@@ -46,8 +46,8 @@ export interface TestNetworkOptions extends DebugOptions {
   /** The initial time. Defaults to the start of 2026 (UTC). */
   readonly timeMs?: TimeMs
   /**
-   * The initial version of each contract, keyed by name. Defaults to the newest. With `null`, a contract that has
-   * `byVotes` must be added by vote.
+   * The initial version of each contract, keyed by name. Defaults to the newest. `null` leaves a contract that has
+   * `byVotes` out of the genesis, so that it must be added by vote.
    */
   readonly versions?: Readonly<Record<string, string | null>>
   /**

@@ -182,8 +182,8 @@ async function storedTip(blocks: BlockStore): Promise<Tip> {
 }
 
 /**
- * Verifies the newest blocks, and returns the tip's header. Damaged bodies and receipts are only marked for repair, but
- * a damaged header or certificate prevents startup.
+ * Verifies the newest blocks, and returns the tip's header. If the row with a block's body and receipts is missing or
+ * unreadable, the block is only marked for repair. Any other problem prevents startup.
  */
 function checkTail(
   blocks: BlockStore,

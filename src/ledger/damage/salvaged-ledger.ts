@@ -108,7 +108,10 @@ async function salvage(
   }
 }
 
-/** Returns the height of the first or last intact row of a key space. */
+/**
+ * Returns the height of a key space's first intact row, or of its last one if `reverse` is set. Returns `undefined` if
+ * there is none, or if the scan hits a damaged table first.
+ */
 async function edgeHeight(database: Database, space: HeightSpace, reverse: boolean): Promise<Height | undefined> {
   try {
     for await (const [key, value] of database.iterator({ ...spaceRange(space), reverse }))

@@ -75,7 +75,7 @@ export class Scrubber {
 
   /**
    * Re-verifies the blocks in a range that are marked as damaged, lowest first, until one step's limits are reached.
-   * Returns the height at which to continue.
+   * Returns the next marked height, or `Infinity` if there is none.
    */
   async recheck({ from, to }: HeightRange): Promise<Height> {
     const { marks } = this.#databases

@@ -11,7 +11,10 @@ import type { PageJournal } from '../state/page-journal.js'
 import type { TransactionIndex } from '../transactions/transaction-index.js'
 import { checkBlock, isCovered, problemError } from '../verify/check-block.js'
 
-/** Access to the parts of an open ledger. Most are getters, because the ledger replaces those parts over time. */
+/**
+ * Access to the parts of an open ledger. Most are returned by functions, because the ledger replaces those parts over
+ * time.
+ */
 export interface LiveLedger {
   readonly sha256: CryptoSuite['sha256']
   readonly blocks: BlockStore
@@ -29,7 +32,7 @@ export interface LiveLedger {
 
 export interface IntactBlock {
   readonly bodyBytes: number
-  /** The ids of the block's transactions. Absent if the block is pruned, or was checked with `isQuick`. */
+  /** The ids of the block's transactions. Absent for the genesis, for a pruned block, and after an `isQuick` check. */
   readonly transactions?: readonly Digest[]
 }
 

@@ -9,9 +9,8 @@ import { STATE_KEY_BYTES_MAX, StateTree } from '../state/state-tree.js'
 type Sha256 = CryptoSuite['sha256']
 
 /**
- * For each chunk in a manifest, the number of pages allowed in the part of the tree above the chunks. A tree needs more
- * only if it has chains of single-child pages. Such chains arise only from crafted keys, and long ones only from a
- * forged manifest.
+ * Limits the tree above a manifest's chunks to this many pages per chunk. A tree needs more only if it has chains of
+ * single-child pages. Such chains arise only from crafted keys, and long ones only from a forged manifest.
  */
 const PAGES_PER_CHUNK_FACTOR = 2
 /** Extra pages allowed per manifest for chains of single-child pages. */
@@ -70,7 +69,10 @@ export interface OpenedChunk {
   readonly pages: ReadonlyMap<string, StatePage>
 }
 
-/** Builds a chunk's subtree from its rows. Returns `undefined` if the result does not match `root`. */
+/**
+ * Builds a chunk's subtree from its rows. Returns `undefined` if a key is invalid or occurs twice, or if the chunk does
+ * not match `root`.
+ */
 export function openChunk(sha256: Sha256, root: ChunkRoot, chunk: StateChunk): OpenedChunk | undefined {
   const { path, slot } = root
   if (chunk.path !== path || !chunk.rows.every(({ key }) => isStateKey(key))) return undefined

@@ -141,8 +141,8 @@ export class PinnedStates {
   }
 
   /**
-   * Reverts a page of entries to their values at the time of the pin. @param isOnPage returns whether a key is in the
-   * page's range
+   * Reverts a page of entries to their values at the time of the pin.
+   * @param isOnPage returns whether a key is in the page's range
    */
   #asPinned(pin: PinnedState, page: readonly StateEntry[], isOnPage: (key: string) => boolean): readonly StateEntry[] {
     const written = new Set(this.#writesSince(pin).flatMap(({ rows }) => [...rows.keys()].filter(isOnPage)))

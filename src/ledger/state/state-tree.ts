@@ -200,7 +200,10 @@ export class StateTree {
     }
   }
 
-  /** Returns the slot at a page path: a leaf, the hash of a subtree, or `undefined` if it is empty. */
+  /**
+   * Returns the slot at a page path: a leaf, the hash of a subtree, or `undefined` if the slot is empty or the path
+   * ends below a leaf.
+   */
   slotAt(path: string): Slot {
     let page = this.#rootPage(this.#root)
     let slot: Slot = page.soleLeaf() ?? (page.isEmpty() ? undefined : this.#root)

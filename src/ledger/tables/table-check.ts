@@ -14,7 +14,7 @@ import { findDamage } from './table-loss.js'
 export interface TableCheck {
   /** The first table that cannot be read and cannot be replaced, because it holds state. */
   readonly unreadable?: { readonly path: string; readonly why: string }
-  /** Whether every table was read. */
+  /** False if the time limit or an unreadable table left some tables unchecked. */
   readonly isComplete: boolean
 }
 

@@ -82,7 +82,7 @@ export class IndexPages {
     return true
   }
 
-  /** Repairs a page at once. @returns `undefined` if one of its blocks is damaged too */
+  /** Rebuilds a page immediately. Returns its bytes, or `undefined` if one of its blocks is damaged or missing. */
   repair(page: IndexPage): Buffer | undefined {
     this.plan(page)
     const repair = this.#repairs.get(nameOf(indexKey(page)))
@@ -122,7 +122,7 @@ export class IndexPages {
     return true
   }
 
-  /** @returns `undefined` if the block is damaged */
+  /** Returns a block's transaction ids, or `undefined` if the block is damaged or missing. */
   #transactionsAt(height: Height): readonly Digest[] | undefined {
     try {
       const receipts = this.#modules.blocks.receipts(height)

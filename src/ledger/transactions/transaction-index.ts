@@ -145,7 +145,8 @@ export class TransactionIndex {
 
   /**
    * Reads a page. A damaged page in an unmerged run is rebuilt immediately, because execution needs it and it covers
-   * few blocks. For larger runs, this returns `undefined` until the scrub has rebuilt the page.
+   * few blocks. A damaged page in a larger run is left for the scrub to rebuild. Returns `undefined` for a damaged page
+   * that has not been rebuilt yet.
    */
   #read(page: IndexPage): Buffer | undefined {
     try {

@@ -373,7 +373,8 @@ class Verification {
 
   /**
    * Rebuilds the tree of all state rows. A state has exactly one set of pages, so the stored pages must equal the new
-   * ones byte for byte. @returns number of state keys
+   * ones byte for byte.
+   * @returns number of state keys
    */
   async #state(tip: SealedHeader | undefined): Promise<number> {
     const pages = new Map<string, Uint8Array>()

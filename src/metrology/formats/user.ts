@@ -74,7 +74,7 @@ export function withSignedReason({ seals, readings }: MeterRecord): readonly Rea
 /**
  * Returns a key that all records of one charging session share, for formats whose readings do not say whether they
  * start or end a session. Alfen signs the user and the session number, and EDL40 signs the user and the time of
- * identification.
+ * identification. Returns `undefined` for other formats, and for a record without a user.
  */
 export function sessionOf(format: string, { seals, readings }: MeterRecord): string | undefined {
   const bytes = seals[0]?.bytes

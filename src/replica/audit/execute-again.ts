@@ -20,6 +20,7 @@ export interface Excerpt {
  * Re-executes blocks without a ledger, and stops at the first whose header differs from the certified one. An observer
  * runs this to record which state is read, and a verifier later runs it on that recorded state.
  * @param runtime must have empty caches
+ * @returns the two headers that differ, or `undefined` if all blocks match
  */
 export async function executeAgain(
   { sha256, genesis }: Pick<ReplicaContext, 'sha256' | 'genesis'>,

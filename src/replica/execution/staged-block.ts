@@ -31,6 +31,6 @@ export interface StagedBlock {
   readonly own: ReadonlyMap<string, number>
 }
 
-/** Returns the total size of the changes' keys and values, in bytes. */
+/** Returns the total size of the changes' keys and values, in bytes. Each character of a key counts as one byte. */
 export const bytesOf = (changes: readonly StateChange[]): number =>
   changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)

@@ -132,7 +132,10 @@ export class Uplink {
     return isMember && this.#linkTo(peer).isInTransit(batch, this.#modules.clock.monotonicMs())
   }
 
-  /** Handles a peer's acknowledgement. Returns whether it was new. */
+  /**
+   * Handles a peer's acknowledgement. Returns false if it is ignored, because it is not new, is not from a member, or
+   * is for a transmission that was never sent.
+   */
   acknowledged(from: ReplicaId, sequence: number, receivedMs: number): boolean {
     if (!this.#context.views.current.members.has(from)) return false
     const link = this.#linkTo(from)
@@ -244,8 +247,8 @@ export class Uplink {
   }
 
   /**
-   * Returns the queueing delay to the fastest quorum. The slowest peers are ignored, so faulty ones cannot throttle the
-   * lane by reporting high delays.
+   * Returns the queueing delay to the fastest quorum, or `undefined` without recent measurements. The slowest peers are
+   * ignored, so faulty ones cannot throttle the lane by reporting high delays.
    */
   #queuedMs(sentMs: number): number | undefined {
     const links = this.#others().map((peer) => this.#linkTo(peer))

@@ -232,7 +232,8 @@ export class Backfill {
   }
 
   /**
-   * Verifies a reply in the background, so that the peer's other frames do not wait. @returns whether it was requested
+   * Verifies a reply in the background, so that the peer's other frames do not wait.
+   * @returns false if it was not requested, or backfill has stopped
    */
   onReply(from: ReplicaId, { height, blocks }: SnapshotReply): boolean {
     const { clock, ingress, report, speeds } = this.#modules

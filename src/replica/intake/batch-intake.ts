@@ -28,8 +28,8 @@ const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
 /**
- * A batch behind a gap in its lane is skipped if verifying its signatures would cost at least this much, in ms. Cheaper
- * batches are kept, which saves a correct author a round trip after a lost frame.
+ * A batch that follows a gap in its lane is skipped if verifying its signatures would cost at least this much, in ms.
+ * Cheaper batches are kept, which saves a correct author a round trip after a lost frame.
  */
 const COSTLY_MS = 10
 
@@ -159,8 +159,8 @@ export class BatchIntake {
   }
 
   /**
-   * Returns whether an author's batch is behind a gap in its lane, and so can be skipped. It will be resent once the
-   * gap closes, or fetched if it is proposed.
+   * Returns whether an author's batch follows a gap in its lane, and so can be skipped. It will be resent once the gap
+   * closes, or fetched if it is proposed.
    */
   #isBehindGap(from: ReplicaId, batch: Batch): boolean {
     const { changing, core } = this.#modules.cores

@@ -43,6 +43,7 @@ export class FairQueue<T> {
    * Adds an item, unless the remaining free space would then be less than the bytes queued by its client plus the bytes
    * queued by its connection. One connection can therefore fill at most a third of the queue and one client at most
    * half, which leaves room for newcomers.
+   * @returns whether the item was added
    */
   push(name: string, number: number, item: T, bytes: number): boolean {
     const client: Client<T> = this.#clients.get(name) ?? { connections: new Map(), bytes: 0 }

@@ -2,8 +2,8 @@ import { continues, isBehind } from '../../protocol/chain/index.js'
 import type { Batch, LanePlace, ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * Detects batches that are behind a gap in their lane, where no leader can order them (rule P2). The core does not see
- * batches that are still being verified or were skipped, so this class tracks what each author has actually sent.
+ * Detects batches that follow a gap in their lane, so that no leader can order them yet (rule P2). The core does not
+ * see batches that are still being verified or were skipped, so this class tracks what each author has actually sent.
  *
  * Invariant: each lane has one entry, which is its author's latest run of consecutive batches. The end of that run only
  * moves forward.

@@ -28,7 +28,8 @@ export interface Place {
   /** Supplies the encoded transaction. */
   fill(bytes: Uint8Array): void
   /**
-   * Cancels the call, without reporting an outcome. @returns false if it was already admitted, and so may still execute
+   * Cancels the call, without reporting an outcome.
+   * @returns false if it was already admitted, and so may still execute
    */
   withdraw(): boolean
 }

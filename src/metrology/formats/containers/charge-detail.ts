@@ -18,7 +18,7 @@ export interface ChargeDetail {
   /** Start and end of the OICP session, which encloses the charging time. */
   readonly sessionStart: string | undefined
   readonly sessionEnd: string | undefined
-  /** The stated reservation and parking time. Infinite if the record mentions one without giving its duration. */
+  /** Total reservation and parking time, in hours. Infinite if the record mentions such time but gives no duration. */
   readonly idleHours: number
   /** The operator that issued the record. Ids are unique only per operator. */
   readonly party: string
@@ -29,7 +29,7 @@ export interface ChargeDetail {
   readonly users: readonly string[]
   /** The id of the EVSE. */
   readonly outlet: string | undefined
-  /** Set on a placeholder for a record that could not be parsed. All other fields are then empty. */
+  /** Set on a placeholder for a record that could not be parsed. The other fields then hold no data from it. */
   readonly isUnread?: true
 }
 
@@ -40,7 +40,10 @@ const OICP = { energy: 'ConsumedEnergy', start: 'ChargingStart', end: 'ChargingE
 export const withExactTotals = (json: string): string =>
   json.replaceAll(/("(?:total_energy|total_time|volume|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
 
-/** Returns how many charge detail records a text seems to have, whether or not it is valid JSON. */
+/**
+ * Returns how many charge detail records a text seems to have, whether or not it is valid JSON. Returns 0 if the text
+ * has no field for signed values.
+ */
 export const countChargeDetails = (text: string): number =>
   /"signed_?(?:data|meteringV)/i.test(text) ? (text.match(/"(?:total_energy|ConsumedEnergy)"/g)?.length ?? 0) : 0
 

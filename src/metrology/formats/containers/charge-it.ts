@@ -10,7 +10,10 @@ import type { Found } from './found.js'
 
 type Members = Readonly<Record<string, unknown>>
 
-/** Returns the record in a `signedMeterValues` entry, or `undefined` if the object is not such an entry. */
+/**
+ * Returns a list with the record in a `signedMeterValues` entry, or with a problem if the entry is invalid. Returns
+ * `undefined` if the object is not such an entry.
+ */
 export function chargeItRecord(entry: Members): Found | undefined {
   const { signature, measuredValue, meterInfo } = entry
   if (Array.isArray(entry.additionalValues) && meterInfo !== undefined) return snapshotRecord(entry)

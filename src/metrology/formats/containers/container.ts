@@ -42,7 +42,8 @@ const TOO_MANY = { problem: `the container has more than ${CONTAINER_RECORDS_MAX
 const XML = /^<[?!A-Za-z_]/
 
 /**
- * Returns a container's records in order, or `undefined` if the text is not a container. Never throws.
+ * Returns a container's records in order, or a problem if it cannot be read. Returns `undefined` if the text is not a
+ * container, for example because it is a single record. Never throws.
  * @param details collects the charge detail records, whether or not they have signed values
  */
 export function readContainer(

@@ -6,7 +6,8 @@ import { CONTENT_LENGTH_MIN, type Found, guess, likely } from './found.js'
 
 /**
  * Decodes hexadecimal, base32, base64 or base64url text, and yields the contents. White space may appear anywhere.
- * Padding or an empty line ends a block, and each block is a separate item.
+ * Padding or an empty line ends a block. If there are several blocks, each is yielded as a separate item, still
+ * encoded.
  */
 export function* encodedContents(text: string): Found {
   if (/[^\w+/=:\s-]/.test(text)) return

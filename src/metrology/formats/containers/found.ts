@@ -36,7 +36,7 @@ export const detailContent = (chargeDetail: ChargeDetail): Content => ({ ...unna
 
 export const isDetail = ({ text, doubt }: Content): boolean => text === '' && doubt === 'guess'
 
-/** Yields a text that may be a record. */
+/** Yields a text as a possible record, unless it is too short to be one. */
 export function* guess(text: string, publicKey?: string): Found {
   if (text.length >= CONTENT_LENGTH_MIN) yield { ...unnamed(text, publicKey), doubt: 'guess' }
 }

@@ -16,7 +16,7 @@ const SPLIT = 'a record is split over `plain_data` and `signed_data`'
 
 /**
  * Reassembles the record in an OCPI signed value. A complete record in `signed_data` always takes precedence, because
- * `plain_data` is then not signed.
+ * `plain_data` is then not signed. Returns `signed` unchanged if the two fields do not form a split OCMF record.
  */
 export function joinedOcmf(plain: string, signed: string, publicKey: string | undefined): string | Problem {
   const seal = SEAL.exec(decoded(signed))?.[1]

@@ -113,7 +113,7 @@ function xmlAt(text: string, start: number, tag: string): Piece {
 /** Indicates that JSON contains a record. In base64, `T0NNRn` is `OCMF|` and `QVA7` is `AP;`. */
 const SIGNED = /signed_?(?:meter_?)?(?:data|values)|OCMF\||"(?:T0NNRn|QVA7|AP;|128\.8\.0\()/i
 
-/** An OCPP request or response frame. */
+/** Matches the start of an OCPP request, response or error frame. */
 const OCPP_FRAME = /\[\s*[2-4]\s*,\s*"[^"\n]*"\s*,/
 
 /**

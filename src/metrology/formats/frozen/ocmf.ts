@@ -106,7 +106,10 @@ function withPayload({ scheme, signature, isDer }: OcmfSeal, payload: string, di
   }
 }
 
-/** Returns a string field, or `undefined` if it is empty or too long. Many stations send empty strings. */
+/**
+ * Returns a string field, or `undefined` if it is missing, not a string, empty or too long. Many stations send empty
+ * strings.
+ */
 function textOf(members: JsonObject, name: string): string | undefined {
   const value = members.get(name)
   return typeof value === 'string' && value !== '' && value.length <= 64 ? value : undefined

@@ -108,7 +108,7 @@ function attributesOf(text: string): ReadonlyMap<string, string> | undefined {
 
 /**
  * Decodes numeric character references and XML's five predefined entities. Returns `undefined` if the text contains any
- * other reference, or a bare `&`.
+ * other reference, a code point that is out of range, or a bare `&`.
  */
 function unescaped(text: string): string | undefined {
   if (!text.includes('&')) return text

@@ -44,7 +44,10 @@ interface Comparable {
   readonly value: Decimal
 }
 
-/** Returns a reading's register, and its value in a unit that can be compared. Energy is converted to Wh. */
+/**
+ * Returns a reading's register, and its value in a unit that can be compared. Energy is converted to Wh. Returns
+ * `undefined` if the OBIS code is missing, or the value is missing or invalid.
+ */
 export function comparable({
   obis,
   value,

@@ -63,7 +63,10 @@ export interface SignedRecord extends MeterRecord {
   /** The record's time, if its signature covers one. */
   readonly timeMs: number | undefined
   readonly clock: ClockState | undefined
-  /** The quantity in the message, or why it cannot be read. Absent for formats with readings. */
+  /**
+   * The quantity in the message, or why it cannot be read. Absent if the message has none, and for formats with
+   * readings.
+   */
   readonly quantity: StatedQuantity | Problem | undefined
 }
 
@@ -126,7 +129,10 @@ function plainText({ format, instrument, counter = 0, timeMs = 0, clock = 'unkno
   return recordStatement(instrument, counter, message)
 }
 
-/** Returns a problem if the input has a field that duplicates or contradicts what the record itself contains. */
+/**
+ * Returns a problem if the input has a separate signature, time or clock state, or a counter that differs from the
+ * record's.
+ */
 function contradiction(input: RecordInput, counter: number | undefined): Problem | undefined {
   if (input.signature !== undefined) return { problem: `a record of the format ${input.format} contains its signature` }
   if (input.timeMs !== undefined || input.clock !== undefined) {

@@ -54,7 +54,10 @@ function withoutFrame(text: string): string {
   return trimmed.slice(start, end).trim()
 }
 
-/** Returns a start and an end reading. The record gives both times, and the energy of the whole charging process. */
+/**
+ * Returns two readings: the start, which has only a time, and the current or final one, which also has the energy
+ * charged since the start.
+ */
 function readingsOf(fields: ReadonlyMap<string, string>, notes: string[]): readonly Reading[] {
   const [value = '', unit] = (fields.get('RV') ?? '').split('*')
   const isValue = parseDecimal(value) !== undefined
