@@ -227,7 +227,7 @@ describe('`etalon fuel pool`', () => {
     ['Finnish', ['15-lokak.-2026', '15-marrask.-2026']],
     ['Russian', ['15-окт.-2026', '15-нояб.-2026']],
     ['Japanese', ['15-10月-2026', '15-11月-2026']],
-  ])('reads month names in %s, even with one log per trip', async (_, days) => {
+  ])('reads month names in %s, even if each log file contains only one date', async (_, days) => {
     const { rows } = await pool({ 'a/a.csv': AUTUMN, 'a/1.csv': torque(days[0]), 'a/2.csv': torque(days[1]) })
     expect(rows.map((it) => it['level after'])).toEqual(['90', '90'])
   })

@@ -371,7 +371,7 @@ it.each([
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
 })
 
-it('an observer gives the 0.5.0 Python client an unknown outcome unless f + 1 voters agree on a refusal', async () => {
+it('an observer reports a refusal to the 0.5.0 Python client as an unknown outcome unless f + 1 voters confirm it', async () => {
   const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
   await observer.launch(observer.voters.slice(0, 1))
   const transaction = await ofStranger()

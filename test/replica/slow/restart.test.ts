@@ -195,12 +195,12 @@ describe('a replica whose ledger lost blocks', () => {
     await network.start(3)
   }
 
-  it('does not abstain as if it had lost its disk if its write-ahead log still has all its votes', async () => {
+  it('does not treat its disk as lost if its write-ahead log still has all its votes', async () => {
     await restartWithoutLedger()
     expect(status(3).silent).not.toBe('lost')
   })
 
-  it('abstains as if it had lost its disk if its compacted log no longer has the votes for those blocks', async () => {
+  it('treats its disk as lost, and abstains, if its compacted log no longer has the votes for those blocks', async () => {
     await restartWithoutLedger([
       { kind: 'view', view: 0, height: 1 },
       { kind: 'regency', regency: 1 },

@@ -32,7 +32,7 @@ describe('duplicate process detection', () => {
     expect(watched([5, 6, 5, 6, 5]).twins(70_000)).toEqual([])
   })
 
-  it('counts a report that this replica has a twin only if it is recent, comes from a member, and has the current process id', () => {
+  it('counts a twin report only if it is recent, comes from a member, and names the current instance of this replica', () => {
     const watch = new TwinWatch({ self: 0, instance: 9 }, { counters: new CounterMap(), logger: silent })
     const members = new Set([0, 1, 2, 3])
     watch.note(1, { instance: 1, twins: [{ replica: 0, instance: 8 }] }, 0)

@@ -25,7 +25,7 @@ describe("the fuel contract's simulation", () => {
     expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
   })
 
-  it('gives no unfounded verdict if all dispensers share an error and there is no reference dispenser', () => {
+  it('gives no unfounded verdict if 90 % of the dispensers share an error and there is no reference dispenser', () => {
     const world = { ...WORLDS.shifted, dispensers: 20, vehicles: 100 }
     expect(runWorld('small', world, 6).unfounded).toBe(0)
   })
