@@ -91,7 +91,9 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   /** @deprecated Use `executed`, which has the same value. */
   readonly delivered: Height
   readonly health: HealthState
-  /** Why the replica has halted or is refusing clients. */
+  /**
+   * Why the replica has halted, is refusing clients, or is otherwise unhealthy, as with a hung disk or a wrong clock.
+   */
   readonly problem?: string
   /** Why the replica cannot run deployed code. It keeps working until a block calls such code. */
   readonly sandboxProblem?: string
@@ -114,7 +116,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly twins: readonly ReplicaId[]
   /** Number of transactions for which this replica's clients are waiting. */
   readonly waiting: number
-  /** Number of further transactions in the overload queue. Absent unless the replica is overloaded. */
+  /** Number of further transactions that are queued for admission, as during an overload. Absent if there are none. */
   readonly queued?: number
   /** Statistics on the uplink, including whether it is the bottleneck. Absent up to release 0.7.0. */
   readonly uplink?: UplinkStatus

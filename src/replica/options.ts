@@ -50,8 +50,8 @@ export interface ReplicaOptions {
   /** Free disk space below which clients are refused, in bytes. Default: 256 MiB. */
   readonly diskFreeBytesMin?: number
   /**
-   * Maximum size of the blocks, or of the chunks of a snapshot, in an answer to a peer, in bytes. Default:
-   * `LIMITS.fetchReplyBytesMax`.
+   * Size limit for the blocks or snapshot chunks in one reply to a peer, in bytes. A reply's first item may exceed it.
+   * Default: `LIMITS.fetchReplyBytesMax`.
    */
   readonly answerBytesMax?: number
   /** Overrides for the default peer budgets (rule P1). */
@@ -114,7 +114,7 @@ export interface PeerBudgetOptions {
 }
 
 export interface LedgerMaintenanceOptions {
-  /** Number of newest blocks to keep. Default: all. */
+  /** Minimum number of newest blocks to keep. Default: all. */
   readonly retainBlocks?: number
   /** How long pruning waits for a full replica, in ms. Default: 30 days. */
   readonly pruneWaitMs?: number

@@ -197,7 +197,7 @@ export class Replica implements ReplicaInterface {
     return this.#parts.observing.isObserver
   }
 
-  /** Returns false once the replica has halted or begun to stop. */
+  /** Returns whether the replica has started, and has neither halted nor begun to stop. */
   isRunning(): boolean {
     return this.#parts.health.isRunning && this.#stopping === undefined
   }
@@ -240,7 +240,7 @@ export class Replica implements ReplicaInterface {
     return this.#parts.dailyBudget.status(this.timeMs)
   }
 
-  /** Returns whether blocks can become final, as this replica sees it. */
+  /** Returns the quorum status as this replica sees it: how many members vote, and whether blocks can become final. */
   network(): NetworkView {
     return networkOf(this.#parts)
   }

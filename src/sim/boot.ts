@@ -25,7 +25,10 @@ import { genesisBlock, organizationName } from './genesis.js'
 import type { Machine, Running } from './machine.js'
 import type { SimProcess } from './process.js'
 
-/** Interval between ledger maintenance steps, in ms. It is long because range reads on a simulated disk are slow. */
+/**
+ * Minimum interval between runs of pruning, and between runs of the scrub, in ms. It is long because range reads on a
+ * simulated disk are slow.
+ */
 const CARE_MS = 60_000
 
 /** Ticks and statuses are less frequent than in a real node, because they take most of the simulation's time. */

@@ -69,7 +69,7 @@ export interface Machine {
   leftBehind: boolean
   /** Set if it has been switched off permanently. */
   gone: boolean
-  /** The error code with which it halted, if it has halted since its last start. */
+  /** The error code with which it halted since its last start, if any. A halt on a full disk is not recorded. */
   halt: string | undefined
 }
 
@@ -137,7 +137,8 @@ const HALTS_OF_DAMAGED_DISK = ['wal/corrupt', 'ledger/corrupt', 'ledger/state-da
 
 /**
  * Returns whether a replica may halt with this code. A machine marked `byzantine` or `forgetful` may halt with any
- * code. For the others, the only valid reasons are a failed or damaged disk, and blocks that a recovery abandoned.
+ * code. For the others, the only valid reasons are a failed or damaged disk, and blocks that a recovery abandoned. The
+ * caller handles a full disk separately.
  */
 export function mayHalt(machine: Machine, code: string): boolean {
   if (machine.byzantine || machine.forgetful) return true

@@ -438,7 +438,7 @@ export class World {
     machine.disk.losePower()
   }
 
-  /** Submits a client's transaction to a replica. Returns `false` if none is running. */
+  /** Submits a client's transaction to a machine's replica. Returns `false` if that replica is not running. */
   submit(machine: Machine, bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): boolean {
     const { running } = machine
     if (running === undefined) return false

@@ -57,9 +57,9 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Returns whether a vote is near the final height, and higher than the peer's earlier votes of its kind. Such a vote
-   * is not charged to the peer's CPU budget (rule P3). Votes that the peer relays at this replica's request are tracked
-   * separately from its own.
+   * Records a PROPOSE, WRITE or ACCEPT, and returns whether it is near the final height and higher than the peer's
+   * earlier messages of its kind. Such a message is not charged to the peer's CPU budget (rule P3). Messages that the
+   * peer relays at this replica's request are tracked separately from its own.
    */
   noteVote(from: ReplicaId, carried: CarriedMessage | undefined): boolean {
     const { message, sender } = carried?.signed ?? {}
@@ -119,8 +119,8 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Returns whether a message is worth verifying. An unwanted vote is reported as outdated, so that the core can answer
-   * it with a certificate.
+   * Returns whether a message is worth verifying. An unwanted vote that came directly from its signer is reported as
+   * outdated, so that the core can answer it with a certificate.
    */
   #wants(from: ReplicaId, signed: Signed): boolean {
     const { cores, ownVotes } = this.#modules

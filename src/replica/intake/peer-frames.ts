@@ -106,7 +106,10 @@ interface Arrival {
    * elsewhere.
    */
   isFirst: boolean
-  /** Header hash of the newest block in the frame. The charge is refunded if that block is adopted. */
+  /**
+   * Header hash of the frame's newest block, if it is above the final height. The charge is refunded if that block is
+   * adopted.
+   */
   brought: Digest | undefined
 }
 

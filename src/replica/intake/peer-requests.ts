@@ -135,7 +135,7 @@ export class PeerRequests {
     return time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
   }
 
-  /** @returns the size of the reply, in bytes */
+  /** @returns the size of the reply in bytes, or 0 if there is no reply */
   async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
     const { budgets, chain, health, leases, snapshots, time, transport } = this.#modules
     const elapsedMs = time.stopwatch()

@@ -188,8 +188,9 @@ export class PeerTime {
   }
 
   /**
-   * Charges an author for sending a batch that this replica already has. One copy of a final batch is free. Otherwise a
-   * lagging replica would keep pausing a busy author, and could never work through that author's backlog.
+   * Charges an author for sending a batch that this replica already has. One copy of a recently finalized batch is
+   * free. Otherwise a lagging replica would keep pausing a busy author, and could never work through that author's
+   * backlog.
    */
   chargeCopy({ lane, digest }: Batch, of: Work, ms: number): void {
     const freeCopies = this.#final.has(digest) ? this.#final : this.#finalBefore

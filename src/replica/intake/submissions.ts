@@ -256,8 +256,8 @@ export class Submissions {
   }
 
   /**
-   * Handles a duplicate submission, by returning the original receipt or attaching it to the pending one. Returns false
-   * if the transaction is new.
+   * Handles a duplicate submission, by reporting the original receipt or waiting for it. Returns false if the
+   * transaction has not been executed and no submission with the same bytes is pending.
    */
   #answerKnown(transaction: Transaction, listener: Listener): boolean {
     const waiting = this.#waiting.get(transaction.id)
@@ -292,6 +292,7 @@ export class Submissions {
   /**
    * Forwards an observer's transaction to the voters, and leaves admission to them because this ledger may lag. The
    * receipt still comes from local execution.
+   * @returns false, without an outcome, if the transaction would exceed `FORWARDED_BYTES_MAX`
    */
   #forward(forwarder: Forwarder, { transaction, listener, settles }: Incoming): boolean {
     const { id, bytes } = transaction

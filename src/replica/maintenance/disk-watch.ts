@@ -17,8 +17,8 @@ export const ROOM_CHECK_MS = 1_000
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
 /**
- * Lower bound on the disk reserve that old blocks may not use, in bytes. The reserve comes on top of the minimum free
- * space.
+ * Minimum size of the disk reserve, in bytes. The reserve is free space that old blocks may not use, on top of the
+ * minimum free space.
  */
 const HISTORY_MARGIN_BYTES_MIN = 64 * 1024 ** 2
 

@@ -53,7 +53,7 @@ export class KeyAnnouncer {
     })
   }
 
-  /** Returns the key to announce. Halts the replica if the key cannot be stored. */
+  /** Returns the key to announce. If the key cannot be stored, halts the replica and returns `undefined`. */
   #nextKey(): string | undefined {
     const { keys, ledger, report } = this.#modules
     try {

@@ -54,8 +54,8 @@ export class Readiness {
   }
 
   /**
-   * Returns this replica's signed readiness statement, or `undefined` unless it holds a proposed key, has caught up,
-   * and could vote.
+   * Returns this replica's signed readiness statement. Returns `undefined` if the replica holds no proposed key, has no
+   * blocks, has not caught up, or would have to abstain after joining.
    */
   statement(): SignedReady | undefined {
     const { cores, keys, ledger } = this.#modules
@@ -86,8 +86,8 @@ export class Readiness {
   }
 
   /**
-   * Submits a replica's readiness statement to `governance`, unless a recent one is already recorded. Only voters
-   * submit, at the pace set by `CARRY_MS`.
+   * Submits a replica's readiness statement to `governance`, if an open proposal has a key for that replica and lacks a
+   * recent statement. Only voters submit, at the pace set by `CARRY_MS`.
    */
   heard(replica: ReplicaId, { signature, ...said }: SignedReady): void {
     const { clock, cores, submissions } = this.#modules

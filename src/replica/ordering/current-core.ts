@@ -47,7 +47,7 @@ export class CurrentCore {
   #core: ReplicaCore
   #signer: Signer | undefined
   #changing: CoreChange | undefined
-  /** The existing log belongs to another view and must be rewritten. */
+  /** Set if this replica starts with an unused recovery key. The log must then be replaced with a new one. */
   #needsNewLog: boolean
   /**
    * Whether this replica started as a new member with a ledger copied from elsewhere, and has not reported ready yet.
@@ -85,7 +85,10 @@ export class CurrentCore {
     this.#core = this.#newCore(isNew ? [] : lost ? [VOTES_LOST] : log.records, !isNew)
   }
 
-  /** Returns the first records of a new log, if the existing one belongs to another view. Called once. */
+  /**
+   * Returns the first records of a new log if this replica starts with an unused recovery key, and `undefined`
+   * otherwise. Called once, at startup.
+   */
   newLogRecords(): readonly WalRecord[] | undefined {
     const begins = this.#needsNewLog
     this.#needsNewLog = false
@@ -131,7 +134,10 @@ export class CurrentCore {
     return this.#core
   }
 
-  /** Signer of the current view. Absent while this replica only follows. */
+  /**
+   * Signs this replica's messages in the current view. `undefined` if the replica is not a member, lacks its key, or a
+   * recovery has replaced the view.
+   */
   get signer(): Signer | undefined {
     return this.#signer
   }
@@ -149,7 +155,7 @@ export class CurrentCore {
     return this.#changing !== undefined || this.#core.wantsBatch(batch)
   }
 
-  /** Returns the core's read index (rule F1), or `undefined` while the core is being replaced. */
+  /** Returns the core's read index (rule F1), or `undefined` if the core has none or is being replaced. */
   readIndex(): Height | undefined {
     return this.#changing === undefined ? this.#core.readIndex() : undefined
   }

@@ -23,8 +23,9 @@ export class NewestVotes {
   }
 
   /**
-   * Stores a message from the current view. A message that came directly from its signer need not be verified first,
-   * because it is only ever returned to that signer. The STOPDATA inside a SYNC must be verified.
+   * Stores an ACCEPT or STOPDATA from the current view, if it is its signer's newest. A message that came directly from
+   * its signer need not be verified first, because it is only ever returned to that signer. The STOPDATA inside a SYNC
+   * must be verified.
    */
   noteDirect(signed: Signed): void {
     const { message, sender, view } = signed

@@ -90,8 +90,8 @@ export class OwnVotes {
   }
 
   /**
-   * Reconstructs a peer's ACCEPT from the newest certificate with its signature. Used if no ACCEPT has arrived from it
-   * since startup.
+   * Reconstructs a peer's ACCEPT from the newest certificate of this view that has its signature, searching at most
+   * `SEARCHED_HEIGHTS_MAX` blocks. Used if no ACCEPT from the peer is in memory.
    */
   #acceptInLedger(peer: ReplicaId, view: ViewId): Uint8Array | undefined {
     const { ledger } = this.#modules

@@ -75,7 +75,9 @@ export class PeerRoles {
     return this.#observers
   }
 
-  /** Whether a governance vote has admitted or removed this replica as an observer. */
+  /**
+   * This replica's observer access, as decided by governance votes. `undefined` if it is neither admitted nor removed.
+   */
   get own(): 'admitted' | 'removed' | undefined {
     return this.#own
   }
@@ -86,7 +88,7 @@ export class PeerRoles {
     return info !== undefined && hasObserverId(info)
   }
 
-  /** Returns the last height that a peer may fetch if it was removed, or `undefined` if it is still admitted. */
+  /** Returns the last height that a recently removed peer may fetch, or `undefined` for any other peer. */
   lastHeightFor(peer: ReplicaId): Height | undefined {
     return this.#leaving.get(peer)?.height
   }

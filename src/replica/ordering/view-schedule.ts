@@ -311,7 +311,10 @@ export class ViewSchedule {
       .flatMap(({ members }) => members.get(replica)?.info.consensusKey ?? [])
   }
 
-  /** Returns the height since which a replica has been a member without interruption, using its current key. */
+  /**
+   * Returns the height since which a replica has been a member without interruption, using its current key. Returns
+   * `undefined` if it is not a member of the current view.
+   */
   keySince(replica: ReplicaId): Height | undefined {
     const keyIn = ({ members }: ViewInForce) => members.get(replica)?.info.consensusKey
     const key = keyIn(this.#current)

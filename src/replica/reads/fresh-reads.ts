@@ -115,7 +115,10 @@ export class FreshReads {
     this.check()
   }
 
-  /** Ends the round once a quorum has reported heights that are final here. Called for every answer and final block. */
+  /**
+   * Ends the round once a quorum has reported heights that are final here, or once all its reads are cancelled. Called
+   * for every response and final block.
+   */
   check(): void {
     const round = this.#round
     if (round === undefined) return

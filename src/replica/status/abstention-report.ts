@@ -21,7 +21,7 @@ export function reportAbstention(
     return
   }
   const { reason, until } = effect
-  // Skip a replica that only follows, because `FollowingWatch` logs that case in more detail.
+  // Log nothing if this replica is not a voter, because `FollowingWatch` logs that case in more detail.
   if (reason === 'following') return
   if (reason === 'twin') logger.error({ reason }, TWIN_REMEDY)
   else if (reason === undefined) logger.info({}, 'votes again')

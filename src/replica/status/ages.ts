@@ -29,7 +29,7 @@ export class Ages {
     return this.#before(views.keySince(self))
   }
 
-  /** Time of the last block before the current view. Undefined if that block is gone. */
+  /** Time of the last block before the current view, or `undefined` if that block is missing or damaged. */
   get viewSinceMs(): TimeMs | undefined {
     return this.#before(this.#context.views.current.from)
   }

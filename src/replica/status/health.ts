@@ -1,4 +1,4 @@
-/** Whether a replica is running. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
+/** A replica's lifecycle state. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
 export type HealthState = 'running' | 'halted' | 'stopped'
 
 /**

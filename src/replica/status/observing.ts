@@ -63,8 +63,8 @@ export class Observing {
   }
 
   /**
-   * Whether this replica must execute and verify every block itself. The configuration counts too, because a fresh
-   * ledger does not yet contain the vote that admitted the observer.
+   * Whether this replica audits blocks, as an observer does. For a non-voter, being configured as an observer is
+   * enough, because a fresh ledger does not yet contain the vote that admitted it.
    */
   get audits(): boolean {
     return this.isObserver || (this.#options !== undefined && this.#modules.cores.signer === undefined)

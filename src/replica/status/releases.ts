@@ -88,9 +88,9 @@ export function releasesOf(input: ReleasesInput): Releases {
 }
 
 /**
- * Returns the height at which an imminent, irreversible contract change takes effect (rule V1). Returns `undefined`
- * while a member lacks the approved version, so that an idle network does not advance to a height at which that member
- * would halt.
+ * Returns the height at which an imminent, irreversible contract change takes effect (rule V1), or `undefined` if there
+ * is no such change. It also returns `undefined` while a member lacks the approved version, so that an idle network
+ * does not advance to a height at which that member would halt.
  */
 export function awaitedHeight(input: ReleasesInput): Height | undefined {
   const { context } = input

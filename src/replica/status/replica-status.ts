@@ -92,7 +92,10 @@ function problemOf({
   return { problem: difference === undefined ? problem : `${problem} ${differenceText(difference)}` }
 }
 
-/** Returns whether blocks can become final, as this replica sees it (rule T4). */
+/**
+ * Returns the quorum status as this replica sees it: how many members vote, and whether blocks can become final (rule
+ * T4).
+ */
 export function networkOf(parts: ReplicaParts): NetworkView {
   const { comparison, context, cores, measures, peers, quorums, transport, twins } = parts
   const { self: id, views } = context

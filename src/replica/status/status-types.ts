@@ -23,7 +23,7 @@ export interface AbstainingMember extends OperatedReplica {
   readonly until?: Height
 }
 
-/** Whether blocks can become final, as one replica sees it (rule T4). */
+/** The quorum status as one replica sees it: how many members vote, and whether blocks can become final (rule T4). */
 export interface NetworkView {
   /** Number of members that are currently voting. */
   readonly voting: number

@@ -34,6 +34,7 @@ export interface Holdings {
 /**
  * Answers a fetch with the available data, up to the size limit. The peer requests the rest again.
  * @param blocksBytesMax size limit of the blocks, in bytes
+ * @returns `undefined` if there is nothing to send
  */
 export function answerFetch(
   request: FetchRequest,

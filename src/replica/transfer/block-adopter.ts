@@ -49,7 +49,10 @@ export class BlockAdopter {
     return Math.max(this.#longRun.next(this.#modules.chain.final), (this.#queued?.provenTo ?? 0) + 1)
   }
 
-  /** Whether execution and the disk have room for more blocks. */
+  /**
+   * Whether more blocks can be queued: the replica and its core are running, the previous run is done, and not too many
+   * final blocks are waiting to be written.
+   */
   get isReady(): boolean {
     const { chain, cores, health, ledger } = this.#modules
     if (!health.isRunning || cores.changing !== undefined) return false

@@ -58,8 +58,8 @@ export class BlockDescent {
 
   /**
    * Verifies an encoded block, or a part of one.
-   * @returns the block once it is complete, or `undefined` if the bytes are invalid. Returns `part` if more must
-   * follow, or if the block was skipped because no certificate covers it
+   * @returns the block once it is complete, or `undefined` if the bytes are invalid or unexpected. Returns `part` if
+   * more must follow, or if the block was skipped because no certificate covers it
    */
   take(bytes: Uint8Array): WholeBlock | 'part' | undefined {
     let isSkipped = false

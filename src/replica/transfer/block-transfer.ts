@@ -33,8 +33,8 @@ export interface CarriedRun {
 export type FindBatch = (digest: Digest) => Batch | undefined
 
 /**
- * Decodes and validates a peer's blocks, stopping before the first that has no body, is invalid, or does not extend the
- * previous one.
+ * Decodes and validates a peer's blocks. It stops before the first one that has no body, is invalid, omits a batch that
+ * `find` cannot supply, or does not extend the previous one.
  */
 export function openChain(
   context: ReplicaContext,
@@ -77,6 +77,7 @@ export function cutAtCertificates(all: readonly CarriedBlock[], window: number):
 /**
  * Decodes and validates a peer's block. Rejects it if the body or the certificate does not match the header.
  * @param find supplies the batches that the body omits. Without it, the body must be complete
+ * @returns `undefined` if the block is invalid, or omits a batch that `find` cannot supply
  */
 export function openBlock(
   context: ReplicaContext,

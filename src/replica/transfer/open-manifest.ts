@@ -10,7 +10,8 @@ import { recoveryChecks } from '../recovery/recoveries.js'
 /**
  * Verifies a manifest against the genesis. This is the only place that decides whether a snapshot belongs to the
  * network.
- * @returns `undefined` if the manifest is invalid. The rejection is counted in the metrics
+ * @returns `undefined` if the manifest is invalid, or is not above the ledger's tip. The rejection is counted in the
+ * metrics
  */
 export function openManifest(
   context: ReplicaContext,

@@ -78,7 +78,9 @@ export class SnapshotServer {
     this.#answerBytesMax = answerBytesMax
   }
 
-  /** Takes the first snapshot. Called at the start and after a snapshot was adopted. */
+  /**
+   * Takes a snapshot of the tip, unless the ledger is empty. Called at startup and after adopting a peer's snapshot.
+   */
   start(): void {
     this.#take()
   }
@@ -134,7 +136,7 @@ export class SnapshotServer {
     return this.#held.at(-1)?.snapshot.sealed.header.height ?? 0
   }
 
-  /** Describes the snapshots, newest first. Reads the whole state of a snapshot that no peer has requested. */
+  /** Describes the snapshots, newest first. If no peer has requested a snapshot yet, this reads its whole state. */
   async describe(): Promise<readonly SnapshotSummary[]> {
     const described = this.#held.map(async ({ snapshot }) => {
       const { hash, header } = snapshot.sealed
@@ -145,7 +147,7 @@ export class SnapshotServer {
     return (await Promise.all(described)).flat().reverse()
   }
 
-  /** Returns the first height whose block the served snapshots need. */
+  /** Returns the lowest height whose block the served snapshots need, or `undefined` if there is no snapshot. */
   firstHeight(): Height | undefined {
     const [oldest] = this.#held
     return oldest && snapshotFirstHeight(this.#context, this.#ledger, oldest.snapshot.sealed)

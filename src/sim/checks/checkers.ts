@@ -26,7 +26,7 @@ import { type ReplicaStatus, ViewSchedule } from '../../replica/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { ProposalBoundsCheck } from './bounds-check.js'
 
-/** A description of a violation, or `undefined`. Checkers never trust the production code's own reports. */
+/** A description of a violation, or `undefined` if there is none. */
 export type Problem = string | undefined
 
 /**

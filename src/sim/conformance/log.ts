@@ -88,8 +88,8 @@ export class LogState {
   }
 
   /**
-   * Describes what an earlier state contained and this one lacks, or returns `undefined` if nothing was lost. ACCEPT
-   * records for heights up to the ledger's tip may be dropped.
+   * Describes something that an earlier state contained and this one lacks. Returns `undefined` if nothing was lost, or
+   * if this state belongs to a later view. ACCEPT records for heights up to the ledger's tip may be dropped.
    */
   missing(earlier: LogState, tip: Height): string | undefined {
     if (earlier.view !== this.view) return earlier.view > this.view ? `view ${earlier.view}` : undefined

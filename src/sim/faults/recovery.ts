@@ -18,7 +18,8 @@ const LOST_MS = 5_000
 /**
  * Erases so many disks at once that no quorum can vote. The operators then start a new view with a recovery statement
  * (rule T3). One survivor stores the statement, and the others receive it from their peers. The disks are erased while
- * all replicas are idle and caught up, so nothing final is lost and all checks still hold.
+ * all replicas are idle and caught up, so nothing final is lost and all checks still hold. Does nothing if the replicas
+ * do not become idle within `IDLE_MS_MAX`.
  */
 export async function loseQuorum(world: World, lost: readonly Machine[]): Promise<void> {
   const { scheduler } = world
@@ -52,7 +53,10 @@ export function recoverAt(world: World, survivor: Machine, running: Running): Re
   return link
 }
 
-/** Returns whether all the machines are voting, are at the same height, and have no open instance. */
+/**
+ * Returns whether all the machines are correct, are voting, have no open instance, and have finalized and written the
+ * same height, which must be above 0.
+ */
 export function isIdle(machines: readonly Machine[]): boolean {
   const heights = new Set<number>()
   for (const { faulty, running } of machines) {

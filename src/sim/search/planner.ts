@@ -11,8 +11,8 @@ const REST_MS_MIN = 1_000
 const FAULT_MS_MIN = 300
 
 /**
- * Probability that a round consists only of ambushes, in networks of at least four replicas. `BLACKOUTS_CHANCE` is the
- * probability that any other round consists only of blackouts.
+ * Probability that a round consists only of ambushes. `BLACKOUTS_CHANCE` is the probability that any other round
+ * consists only of blackouts. Both apply only to networks of at least four replicas.
  */
 const AMBUSHES_CHANCE = 0.13
 const BLACKOUTS_CHANCE = 0.1
@@ -118,9 +118,9 @@ export class Planner {
   }
 
   /**
-   * Draws a fault that makes a replica lose its votes, and a second fault that strikes while the replica abstains or
-   * just afterwards. The second is a restart, a power cut or an ambush (rules D3, D4 and T2). The round also begins
-   * with a stall of that replica's ledger.
+   * Draws a disk loss or a power cut that makes a replica abstain, and a second fault that strikes while the replica
+   * abstains or just afterwards. The second is a restart, a power cut or an ambush (rules D3, D4 and T2). The round
+   * also begins with a stall of that replica's ledger.
    * @param faultyDisk the only replica that may lose its disk
    */
   amnesia(faultyDisk: Address): readonly Fault[] {
