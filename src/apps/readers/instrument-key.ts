@@ -79,7 +79,7 @@ function invalid(path: string, problem: string): EtalonError {
 
 /**
  * Signs `text` with SHA-256 and the PEM key at `path`, and returns the DER signature in base64.
- * @param owner whose key is expected, for the error's remedy
+ * @param owner who should own the key. An error's remedy tells the user to use this owner's key
  */
 export function signDer(path: string, text: string, owner: string): string {
   const pem = readSecretText(path)

@@ -19,8 +19,8 @@ export interface BodyProblem {
 type Body = Pick<BlockRecord, 'sealed' | 'body'>
 
 /**
- * Decodes a block body and checks it against the header. The header must contain the value's digest, and the value the
- * batches' digests. Does not verify signatures.
+ * Decodes a block body and checks it against the header. The header must contain the value's digest, and the value must
+ * contain the batches' digests. Does not verify signatures.
  */
 export const openBody = (context: CodecContext, block: Body): OpenedBody | BodyProblem =>
   open(context, block, (bytes) => decodeBatch(context, bytes))

@@ -1,6 +1,6 @@
 import type { Digest, TimeMs, Transaction } from '../types/index.js'
 
-/** A transaction of a block that is not executed. It gets no receipt. */
+/** A transaction that is included in a block but not executed. It gets no receipt. */
 export interface Skipped {
   readonly id: Digest
   readonly reason: 'duplicate' | 'expired' | 'valid-too-long' | 'over-cost'

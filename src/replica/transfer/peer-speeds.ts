@@ -21,8 +21,8 @@ const ARRIVING_MS_MAX = 120_000
 /** Time allowed for a slowly arriving reply when there is no other peer's speed to compare with, in ms. */
 const TRIAL_MS = 30_000
 /**
- * Time without any byte of the reply after which a request counts as lost, even if no later status has arrived from the
- * peer, in ms.
+ * A request counts as lost after this many ms without reply data. A status message from the peer can reveal the loss
+ * sooner (see `isLost`).
  */
 const LOST_MS = 30_000
 /**

@@ -87,7 +87,10 @@ export function spanOf({ entries }: Run): TimeSpan {
   return { firstMs: Math.min(...times), lastMs: Math.max(...times) }
 }
 
-/** Returns a span that covers both spans. A run's span never shrinks, because a series also lists erased entries. */
+/**
+ * Returns a span that covers both spans. A run keeps its span when entries are erased, because a series for that period
+ * must still find and list them.
+ */
 export const joinSpans = (a: TimeSpan, b: TimeSpan): TimeSpan => ({
   firstMs: Math.min(a.firstMs, b.firstMs),
   lastMs: Math.max(a.lastMs, b.lastMs),

@@ -15,8 +15,9 @@ import { formerOperatorProblem, instrumentOf } from './operators.js'
 import { calibrationAt, valuesAt } from './revisions.js'
 
 /**
- * Returns a problem if a device value was changed by the system's operator or the instrument's operator. That can have
- * happened under 1.3.0, through another system, or before that organization became the operator.
+ * Returns a problem if the operator of the system or of the instrument changed a device value. Operators may not do
+ * that, but the change may have been made under 1.3.0, through another system, or before the organization became the
+ * operator.
  */
 function ownValueProblem(
   ctx: MethodContext,

@@ -19,12 +19,12 @@ export interface XmlElement {
 
 /**
  * Nesting depth of an XML record or container.
- * @limit levels: It is not read.
+ * @limit levels: The document is not read.
  */
 export const XML_TEXT_DEPTH_MAX = 16
 /**
  * Number of elements in an XML record or container.
- * @limit elements: It is not read.
+ * @limit elements: The document is not read.
  */
 export const XML_TEXT_ELEMENTS_MAX = 20_000
 

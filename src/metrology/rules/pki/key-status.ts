@@ -60,8 +60,8 @@ export type HistoryEntry = {
   readonly serial?: string
   readonly previousSerial?: string | null
   /**
-   * For `corrected` with a key, the previous start time of the endorsement by the organization `by`. `sinceMs` is its
-   * corrected start time.
+   * In a `corrected` entry for a key, the endorsement's start time before the correction. The new start time is in
+   * `sinceMs`, and the endorsing organization is in `by`.
    */
   readonly previousSinceMs?: TimeMs
   /** For `corrected` with an active key, the time from which it was active before the correction. */
