@@ -35,7 +35,7 @@ const SECTIONS = [
 /** Comments for constants of src/sealed, whose files never change. */
 const SEALED = {
   DECIMAL_LENGTH_MAX: 'Decimal number. @limit characters: The number is invalid.',
-  DECIMAL_EXPONENT_MAX: 'Exponent after `e`, in either direction. @limit as an exponent: The number is invalid.',
+  DECIMAL_EXPONENT_MAX: 'Exponent after `e`. @limit (absolute value): The number is invalid.',
 }
 
 /** Larger units, largest first. */

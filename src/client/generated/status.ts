@@ -99,9 +99,9 @@ export interface ReportedStatus extends Record<string, unknown> {
   }
   /** Use `executed`, which has the same value. */
   delivered: number
-  /** Whether a replica is running. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
+  /** A replica's lifecycle state. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
   health: string
-  /** Why the replica has halted or is refusing clients. */
+  /** Why the replica has halted, is refusing clients, or is otherwise unhealthy, as with a hung disk or a wrong clock. */
   problem?: string
   /** Why the replica cannot run deployed code. It keeps working until a block calls such code. */
   sandboxProblem?: string
@@ -144,7 +144,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   twins: number[]
   /** Number of transactions for which this replica's clients are waiting. */
   waiting: number
-  /** Number of further transactions in the overload queue. Absent unless the replica is overloaded. */
+  /** Number of further transactions that are queued for admission, as during an overload. Absent if there are none. */
   queued?: number
   /** Statistics on the uplink, including whether it is the bottleneck. Absent up to release 0.7.0. */
   uplink?: {
@@ -298,7 +298,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   pendingBatches: number
   /** Number of consensus instances in memory, including final ones whose blocks are not in the ledger yet. */
   openInstances: number
-  /** Replicas computed different headers for the next height, so it cannot become final. */
+  /** Whether replicas computed different headers for the next height, which can keep it from becoming final. */
   headersDiffer: boolean
   /** The conflicting headers with the replicas that accepted them (rule N8). */
   headerConflict?: {
@@ -419,7 +419,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     }
     /** Number of the approved proposal. */
     proposal: number
-    /** Block time from which the old keys are retired. */
+    /** Block time at which the delay ends, and replicas start to retire the old keys. */
     dueMs: number
     /** Organizations whose replicas have confirmed that no old keys remain. */
     confirmations: string[]

@@ -255,12 +255,12 @@ export interface FuelQueries {
     readonly readings: number
     readonly vehicles: number
     readonly organizations: number
-    /** ln(delivered / declared) with its standard deviation. `null` without a reference dispenser (anchor). */
+    /** The estimated ln(delivered / declared), and its standard deviation. Both are `null` if the dispenser was not judged, or if no vehicles link it to a reference dispenser (anchor). */
     readonly errorPpm: number | null
     readonly deviationPpm: number | null
     /** The shortage that remains when one organization's vehicles are left out. The organization is chosen to minimize that shortage minus its standard deviation. */
     readonly withoutOnePpm: number | null
-    /** Log of the e-process against the hypothesis "within the maximum permissible error", in thousandths. */
+    /** Lower bound on the log of the e-value against the hypothesis "within the maximum permissible error", in thousandths. */
     readonly eValueMilli: number
     /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
     readonly conformingPpm: number
@@ -299,7 +299,7 @@ export interface FuelQueries {
     readonly region: string
     readonly owner: string
     readonly number: number
-    /** The id in `pki` of the dispenser's pulser, whose key signs volume declarations. */
+    /** The id in `pki` of the dispenser's pulser (its volume sensor), whose key signs volume declarations. */
     readonly instrument: string | null
     readonly status: DispenserStatus
     readonly registered: Moment
@@ -341,7 +341,7 @@ export interface FuelQueries {
     }[]
     /** Length of a voting window. In each window, at most one of a vehicle's readings counts per dispenser. */
     readonly windowMs: number
-    /** How many of a vehicle's readings at one dispenser get full weight. If there are more, they are scaled down so that their total weight stays the same. */
+    /** How many of a vehicle's readings at one dispenser get full weight. If there are more, all of them are scaled down, so that their total weight equals `votesPerVehicle` full readings. */
     readonly votesPerVehicle: number
     /** Cap on one enrolling organization's share of the weight in a dispenser's estimate. It is computed from the other organizations' uncapped weights, so a final share can be larger if several organizations are capped. */
     readonly organizationSharePpm: number
@@ -380,7 +380,7 @@ export interface FuelQueries {
     /** Thresholds for the CUSUM and for the evidence that a dispenser conforms, as natural logarithms in thousandths. */
     readonly cusumMilli: number
     readonly soundMilli: number
-    /** The verdict `conforming` rules out a shortage of this size or larger. */
+    /** The verdict `conforming` requires evidence against a shortage of this size or larger. */
     readonly soundShortagePpm: number
   }
 
@@ -542,7 +542,7 @@ export interface GovernanceMethods {
     readonly rejections: number
     /** Number of approvals required. */
     readonly needed: number
-    /** Replicas that have not caught up or not proven their new keys. An approved proposal waits for them. */
+    /** Replicas that have not caught up or not proven their new keys. Even with enough approvals, the proposal waits for them. */
     readonly waitsFor: readonly number[]
     readonly proposal: number
     readonly status: ProposalStatus
@@ -1015,7 +1015,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
+        /** Findings about the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1115,7 +1115,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
+        /** Findings about the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1163,7 +1163,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
+        /** Findings about the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
@@ -1269,7 +1269,7 @@ export interface MeasuringMethods {
           /** Whether an earlier result skipped this counter value. Absent before `measuring` 1.3.0. */
           readonly fillsGap?: boolean
         } | null
-        /** Findings on the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
+        /** Findings about the instrument and its key at block time, using the same codes as for signed records. Absent if the raw data was not signed, and before `measuring` 1.4.0. */
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
