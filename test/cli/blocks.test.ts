@@ -110,7 +110,9 @@ describe('etalon export', () => {
   it('exports a range of blocks, rejects an empty range, and does not overwrite an existing file', async () => {
     const some = await inProcess('export', ...where, '--from', '2', '--to', '3', '--out', at('some.jsonl'), '--json')
     expect(lastJson(some)).toMatchObject({ from: 2, to: 3, transactions: 2 })
+    const exported = readFileSync(at('some.jsonl'), 'utf8')
     expect((await inProcess('export', ...where, '--out', at('some.jsonl'))).exit).toBe(2)
+    expect(readFileSync(at('some.jsonl'), 'utf8')).toBe(exported)
     expect((await inProcess('export', ...where, '--from', '3', '--to', '2', '--out', at('none'))).exit).toBe(2)
     expect((await inProcess('export', ...where)).exit).toBe(2)
     const early = ['--from', '1', '--to', '1', '--out', at('early.jsonl')]

@@ -68,6 +68,17 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(0)
   })
 
+  it('frees the slot of a socket that authenticates and stays open', () => {
+    const { gate, cut, socket } = setup()
+    const sockets = ['a', 'b', 'c', 'd', 'e'].map(socket)
+    for (const stranger of sockets.slice(0, 3)) gate.admit(stranger)
+    gate.settled(sockets[0])
+    gate.admit(sockets[3])
+    expect(cut).toEqual([])
+    gate.admit(sockets[4])
+    expect(cut).toEqual([sockets[1]])
+  })
+
   it('counts sockets that close without authenticating', () => {
     const { gate, socket, count } = setup()
     const stranger = socket('s')

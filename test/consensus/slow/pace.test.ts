@@ -119,10 +119,20 @@ describe('L4: slow-leader detection', () => {
     expect(serve(other, { turn: () => 0, finish: () => 0.9 * finishMs, heights: 60 })).toBeDefined()
   })
 
-  it('requests no leader change while this replica is the leader or the network is idle', () => {
+  it('does not make a leader request its own replacement, even if every block becomes final late', () => {
     const leader = new OneReplica(1)
-    leader.giveBatch(1)
-    expect(sent(leader.wait(finishMs - 100), 'stop')).toEqual([])
+    for (let height = 1; height <= 60; height++) {
+      const effects = [...leader.giveBatch(height), ...leader.wait(0.9 * finishMs)]
+      expect(sent(effects, 'stop')).toEqual([])
+      const [{ value }] = sent(effects, 'propose')
+      leader.writes(height, value)
+      leader.accepts(height, value)
+      leader.write()
+    }
+    expect(leader.core.status().finalized).toBe(60)
+  })
+
+  it('requests no leader change while the network is idle', () => {
     expect(sent(new OneReplica(2).wait(MINUTES_10), 'stop')).toEqual([])
   })
 

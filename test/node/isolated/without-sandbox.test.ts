@@ -37,6 +37,18 @@ describe.concurrent('the sandbox self-test', () => {
     expect(await linesUnder(14, body)).toEqual([problem, '65536'])
   })
 
+  it('fails on every version of Node if a second WebAssembly memory cannot be reserved', async () => {
+    const body = `let reserved = 0
+      WebAssembly.Memory = new Proxy(WebAssembly.Memory, {
+        construct(Memory, args) {
+          if (++reserved > 1) throw new RangeError('WebAssembly.Memory(): could not allocate memory')
+          return new Memory(...args)
+        },
+      })
+      console.log(sandboxProblem())`
+    expect(await linesUnder(28, body)).toEqual([expect.stringContaining('ulimit -v')])
+  })
+
   it('passes if there is enough memory for calls and queries, but fails if the engine reports the wrong fuel usage', async () => {
     const body = `import { Machine } from './dist/src/contracts/sandbox/machine.js'
       const { end } = Machine.prototype

@@ -21,9 +21,12 @@ describe('duplicate process detection', () => {
   })
 
   it("does not mistake a restarted replica's newest process for a duplicate, even if old frames arrive late", () => {
-    expect(watched([1, 2, 1, 2, 3, 4, 3, 4, 5, 6, 7]).twins(11_000)).toEqual(
-      expect.not.arrayContaining([{ replica: 1, instance: 7 }]),
-    )
+    expect(watched([1, 2, 1, 2, 3, 4, 5, 6, 7]).twins(9_000)).toEqual([])
+    // Four late frames raise a report, but it names only processes that have ended.
+    expect(watched([1, 2, 1, 2, 3, 4, 3, 4, 5, 6, 7]).twins(11_000)).toEqual([
+      { replica: 1, instance: 4 },
+      { replica: 1, instance: 3 },
+    ])
     expect(watched([1, 2, 3, 4, 5, 6, 7, 8]).twins(8_000)).toEqual([])
     expect(watched([0, 0, 0]).twins(3_000)).toEqual([])
   })

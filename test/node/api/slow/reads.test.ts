@@ -57,13 +57,13 @@ describe('reads with minHeight', () => {
     const waiting = patiently(() => reader.state(KEY, { minHeight: 2 }))
     const query = patiently(async () => {
       const response = await fetch(`${urls[3]}/v1/query/identity/organizations?minHeight=2`, { method: 'POST' })
-      const answer = (await response.json()) as object
+      const answer = await response.json()
       return response.ok ? answer : Promise.reject(answer)
     })
     await network.append(0, 'one')
     await network.append(0, 'two')
     expect((await waiting).height).toBeGreaterThanOrEqual(2)
-    expect(await query).toMatchObject({ height: expect.any(Number) })
+    expect((await query).height).toBeGreaterThanOrEqual(2)
     const receipt = await clientOf(urls).submit('logbook', 'append', { category: 'c', subject: 's', payload: 'p' })
     const again = await patiently(() => reader.receipt(receipt.transaction, { minHeight: receipt.height }))
     expect(again.height).toBe(receipt.height)
