@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.js'
 import { equalBytes } from '../../base/bytes.js'
 import { damageText, isDamage } from '../../base/damage.js'
 import { renewed } from '../../base/renewed.js'
@@ -10,7 +11,7 @@ import type { Report } from '../events.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Uplink } from '../flow/uplink.js'
-import type { Forwarder, OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
+import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import { Latencies, type Latency } from '../status/latencies.js'
 import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
@@ -19,6 +20,7 @@ import { Admission, WAITING_MAX } from './admission.js'
 import { Backlog, type Submission, sizeOf, type Turn } from './backlog.js'
 import { CodeQuota } from './code-quota.js'
 import type { DailyBudget } from './daily-budget.js'
+import { Forwarding } from './forwarding.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
 import { type PrecheckModules, precheck } from './precheck.js'
@@ -26,11 +28,6 @@ import { badSignature, busy, type OwnRefusal, stopping } from './refusals.js'
 import { SignatureChecks } from './signature-checks.js'
 import { Tally } from './tally.js'
 
-/**
- * Total size of the forwarded transactions whose outcome an observer awaits.
- * @limit bytes: `replica/busy`
- */
-export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
 /**
  * While the uplink is saturated, an unsent transaction is refused once its remaining validity is less than this many ms
  * plus four round trips.
@@ -72,7 +69,6 @@ interface Waiting {
   /** The bytes reserved in the daily budget while the transaction is pending, or 0 if this replica did not admit it. */
   readonly budgetBytes: number
   readonly listeners: Listener[]
-  isForwarded?: boolean
 }
 
 interface Incoming {
@@ -102,7 +98,7 @@ export class Submissions {
   readonly #offered = new Tally()
   /** Transactions submitted directly, without going through the backlog or `offer`. */
   readonly #direct = new Tally()
-  #forwardedBytes = 0
+  readonly #forwarding: Forwarding
   #stopped: OwnRefusal | undefined
 
   constructor(context: ReplicaContext, modules: SubmissionModules) {
@@ -112,6 +108,7 @@ export class Submissions {
     this.#backlog = new Backlog(modules, this.#admission, (submissions, turn) => this.#takeAll(submissions, turn))
     this.#checks = new SignatureChecks(modules, (incoming, isValid) => this.#onVerdict(incoming, isValid))
     this.#latencies = new Latencies(modules.clock)
+    this.#forwarding = new Forwarding(modules.logger, (id, refusal) => this.#relay(id, refusal))
   }
 
   /**
@@ -289,38 +286,16 @@ export class Submissions {
       this.#refuse(listener, busy())
   }
 
-  /**
-   * Forwards an observer's transaction to the voters, and leaves admission to them because this ledger may lag. The
-   * receipt still comes from local execution.
-   * @returns false, without an outcome, if the transaction would exceed `FORWARDED_BYTES_MAX`
-   */
-  #forward(forwarder: Forwarder, { transaction, listener, settles }: Incoming): boolean {
-    const { id, bytes } = transaction
-    if (this.#forwardedBytes + bytes.length > FORWARDED_BYTES_MAX) return false
-    const waiting = this.#wait(transaction, listener)
-    if (waiting.isForwarded === true) return true
-    waiting.isForwarded = true
-    this.#forwardedBytes += waiting.transaction.bytes.length
-    const isAwaited = (): boolean => this.#waiting.get(id) === waiting
-    forwarder
-      .forward(transaction, settles, isAwaited)
-      .then((refusal) => {
-        if (refusal === undefined || !isAwaited()) return
-        // The client's next step is to ask this replica for a block that proves that the transaction expired, so delay
-        // the outcome until that block has arrived.
-        if (settles && refusal.code === 'transaction/expired') return
-        this.#remove(id)
-        for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })
-      })
-      .catch((error: unknown) => this.#modules.logger.error({ problem: problemText(error) }, 'forwarding failed'))
-    return true
-  }
-
   /** @returns false, without an outcome, if the replica is too busy for the transaction */
   #admit(transaction: Transaction, listener: Listener, settles = false): boolean {
     const { forwarder, observing } = this.#modules
-    if (forwarder !== undefined && observing.isObserver)
-      return this.#forward(forwarder, { transaction, listener, settles })
+    if (forwarder !== undefined && observing.isObserver) {
+      // An observer leaves admission to the voters, because its own ledger may lag.
+      if (!this.#forwarding.hasRoomFor(transaction)) return false
+      this.#wait(transaction, listener)
+      this.#forwarding.start(forwarder, transaction, settles)
+      return true
+    }
     // Use the final state rather than the ledger. Receipts are sent before their block is written, and a client may
     // submit as soon as it has the receipt for its enrolment.
     const { finalState, final } = this.#modules.chain
@@ -348,7 +323,7 @@ export class Submissions {
     const { organization } = waiting.transaction
     this.#quota.add(organization, -waiting.codeCost)
     this.#modules.dailyBudget.addWaiting(organization, -waiting.budgetBytes)
-    if (waiting.isForwarded === true) this.#forwardedBytes -= waiting.transaction.bytes.length
+    this.#forwarding.end(id)
     this.#waiting.delete(id)
   }
 
@@ -361,6 +336,14 @@ export class Submissions {
       this.#modules.dailyBudget.addWaiting(transaction.organization, budgetBytes)
     } else waiting.listeners.push(listener)
     return waiting
+  }
+
+  /** Passes the voters' refusal of a forwarded transaction on to its clients. */
+  #relay(id: Digest, refusal: Refusal): void {
+    const waiting = this.#waiting.get(id)
+    assert(waiting !== undefined, 'a forwarded transaction is waiting')
+    this.#remove(id)
+    for (const listener of waiting.listeners) answer(listener, refusal)
   }
 
   #refuse(listener: Listener, refusal: OwnRefusal): void {
@@ -430,9 +413,9 @@ export class Submissions {
     const finalMs = this.#modules.ledger.tip().header.timeMs
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
     const recentMs = this.#modules.clock.monotonicMs() - OBSERVER_LAG_MS_MAX
-    for (const [id, { transaction, isForwarded, sinceMs }] of this.#waiting) {
+    for (const [id, { transaction, sinceMs }] of this.#waiting) {
       const { validUntilMs } = transaction
-      const isUnderWay = isForwarded === true && sinceMs > recentMs
+      const isUnderWay = this.#forwarding.has(id) && sinceMs > recentMs
       if (validUntilMs < finalMs)
         this.#abandon(id, { code: 'transaction/expired', detail: 'it was not ordered before it expired' })
       else if (validUntilMs < latest && !isUnderWay) {

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { FORWARDED_BYTES_MAX } from '../../../src/replica/intake/submissions.js'
+import { FORWARDED_BYTES_MAX } from '../../../src/replica/intake/forwarding.js'
 import { testReplica, until } from '../../support/in-process.js'
 import { addObserver, isLevel, observableNetwork, VOTERS } from '../../support/observed-network.js'
 
