@@ -65,6 +65,9 @@ export interface QualityContext {
   readonly latestMs: number | undefined
 }
 
+/** Returns whether a curve earns the finding `weak-curve`. Released contracts store it, so this must not change. */
+export const isWeakCurve = (curve: string): boolean => curve.startsWith('secp192')
+
 /** Returns the findings that do not depend on earlier records. They are the same in all contract versions. */
 export function ownFindings(record: SignedRecord, { serial, curve }: QualityContext) {
   const { timeMs, clock, readings, serials } = record
@@ -80,7 +83,7 @@ export function ownFindings(record: SignedRecord, { serial, curve }: QualityCont
     'partly-unreadable': record.notes.length > 0,
     'version-unknown': !record.isVersionKnown,
     'signature-not-der': !record.isStrict,
-    'weak-curve': curve.startsWith('secp192'),
+    'weak-curve': isWeakCurve(curve),
   } as const
 }
 

@@ -1,6 +1,7 @@
 import type { TimeMs } from '../../../../protocol/types/index.js'
 import type { InstrumentKey, InstrumentRecord } from '../key-status.js'
 import { isVerificationOver } from '../legal-life.js'
+import { isWeakCurve } from '../record-quality.js'
 
 /** The findings on signed records that concern the instrument or its key, and so also apply to a measuring result. */
 export type ResultFinding = 'weak-curve' | 'verification-expired'
@@ -15,7 +16,7 @@ export function resultFindings(
   blockTimeMs: TimeMs,
 ): readonly ResultFinding[] {
   const findings: ResultFinding[] = []
-  if (curve.startsWith('secp192')) findings.push('weak-curve')
+  if (isWeakCurve(curve)) findings.push('weak-curve')
   if (isVerificationOver(instrument, blockTimeMs)) findings.push('verification-expired')
   return findings
 }
