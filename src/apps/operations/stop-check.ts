@@ -167,8 +167,8 @@ function problemOf(
 function mayHear(peer: PeerSummary, other: PeerSummary, watchedMs: number): boolean {
   const { roundTrips = [], silentForMs = Infinity, unheard = [] } = peer
   if (unheard.includes(other.replica)) return false
-  // A peer that has just started reports no broken links yet. So once its report is recent enough to count, also
-  // require a measured round trip as proof of the link.
+  // A peer that has just started has not detected its broken links yet, so also require a measured round trip. A status
+  // from the first seconds of the check is exempt, because it cannot make the verdict "safe" anyway.
   const isEarly = watchedMs - silentForMs < BROKEN_LINK_DELAY_MS
   return isEarly || roundTrips.some(({ replica }) => replica === other.replica)
 }

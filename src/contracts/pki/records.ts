@@ -18,7 +18,7 @@ export type LastRecord = Moment & {
    * none.
    */
   readonly recordTimeMs: TimeMs | null
-  /** Latest time that a record in this stream signed with a trusted clock, or `null` if none did. See `LastKnown`. */
+  /** The latest signed time in this stream that came from a trusted clock, or `null` if none did. See `LastKnown`. */
   readonly trustedTimeMs: TimeMs | null
   /** Latest values of the cumulative registers. */
   readonly registers: readonly RegisterValue[]

@@ -117,7 +117,7 @@ export class PeerTime {
   #finalBefore = new Set<Digest>()
   #stopped = false
 
-  /** @param sharesBudget whether a peer also pays from the budget of all non-voters (rule O3) */
+  /** @param sharesBudget whether a peer's time is also charged to the budget that all non-voters share (rule O3) */
   constructor(modules: PeerTimeModules, sharesBudget: (peer: ReplicaId) => boolean = () => false) {
     this.#modules = modules
     this.sharesBudget = sharesBudget

@@ -8,8 +8,8 @@ import { Worker } from 'node:worker_threads'
 const RESOURCES = { maxYoungGenerationSizeMb: 128, maxOldGenerationSizeMb: 2_048 }
 
 /**
- * Runs tasks in worker threads, one per core. The threads live as long as the pool: V8 needs seconds to optimize the
- * replica, longer than most histories take.
+ * Runs tasks in worker threads, one per core. The threads are reused, because V8 needs several seconds to optimize the
+ * replica's code, which is longer than most simulations run.
  *
  * @example
  * const pool = new WorkerPool<Task, Done>(new URL('./worker.js', import.meta.url))

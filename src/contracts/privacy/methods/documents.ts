@@ -5,8 +5,8 @@ import { object, Type } from '../../engine/type.js'
 import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } from '../records.js'
 
 /**
- * Length of a document's ciphertext on the ledger, in base64.
- * @limit characters: Store it elsewhere. The ledger keeps its hash.
+ * Maximum length of a ciphertext that is stored on the ledger, in base64.
+ * @limit characters: Store a longer document elsewhere. The ledger then keeps only its hash.
  */
 export const CIPHERTEXT_LENGTH_MAX = 32_768
 /**
