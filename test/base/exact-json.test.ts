@@ -38,7 +38,7 @@ describe('parseExactJson', () => {
     )
   })
 
-  it('treats the shortest decimal form of every finite double as exact', () => {
+  it('treats the shortest decimal form of randomly generated finite doubles as exact', () => {
     fc.assert(fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (it) => isExactNumber(String(it))))
   })
 })

@@ -22,7 +22,7 @@ describe('the benchmark with bandwidth-limited links', () => {
     expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
   })
 
-  it('passes a run that is slow and has retries, but no failures', () => {
+  it('passes a run without failures, even if it is slow and has retries', () => {
     expect(failuresOf(figuresOf())).toEqual([])
   })
 
@@ -36,7 +36,7 @@ describe('the benchmark with bandwidth-limited links', () => {
     expect(failuresOf(figuresOf(figures, load))).toEqual([failure])
   })
 
-  it('rejects a request to run replicas on another version if that version is not given or a replica id is out of range', async () => {
+  it('refuses to run some replicas on another version if --other is missing or a replica id is out of range', async () => {
     await expect(benchLinks({ ...SETTINGS, otherReplicas: [1] }, vi.fn())).rejects.toThrow('needs --other')
     await expect(benchLinks({ ...SETTINGS, other: 'HEAD', otherReplicas: [4] }, vi.fn())).rejects.toThrow('0 to 3')
   })

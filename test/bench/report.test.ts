@@ -59,7 +59,7 @@ it('the benchmark report prints fewer decimal places for larger numbers', () => 
   expect([0.123, 12.34, 1_234.5].map(numberText)).toEqual(['0.12', '12.3', '1,235'])
 })
 
-it('a plot draws every point within its plot area, even on a logarithmic axis', () => {
+it('a plot with a logarithmic axis draws its lowest and highest points within the plot area', () => {
   const points = [
     [1, 0.5],
     [900, 40],

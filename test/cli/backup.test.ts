@@ -32,7 +32,7 @@ describe('etalon backup', () => {
     await node.stop()
   })
 
-  it('leaves no output folder behind if it fails', async () => {
+  it('leaves no output folder behind if it fails because keys.json.used is missing', async () => {
     renameSync(node.path('keys.json.used'), at('aside'))
     expect(lastJson(await backup('failed'))).toMatchObject({ error: { code: 'keys/unreadable' } })
     expect(existsSync(at('failed'))).toBe(false)

@@ -97,14 +97,17 @@ describe('a charge detail record', () => {
     ['6, 5.99', 'undecided'],
     ['30, -18.25', 'undecided'],
     ['"30,0"', 'undecided'],
-  ])('for 11.75 kWh whose charging periods state %s kWh gets the verdict "%s"', async (volumes, verdict) => {
-    const dimensions = (volume) => `{"dimensions":[{"type":"TIME","volume":99},{"type":"ENERGY","volume":${volume}}]}`
-    const periods = `[${volumes.split(', ').map(dimensions)}]`
-    const file = cdr('11.75', undefined, { charging_periods: '!' }).replace('"!"', periods)
-    expect((await verdictOf(file)).chargeDetails).toMatchObject([{ verdict, energy: { verdict: 'matches' } }])
-    const { exit, title } = await verify(file, '--strict')
-    expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
-  })
+  ])(
+    'that bills 11.75 kWh, and whose charging periods state %s kWh, gets the verdict "%s"',
+    async (volumes, verdict) => {
+      const dimensions = (volume) => `{"dimensions":[{"type":"TIME","volume":99},{"type":"ENERGY","volume":${volume}}]}`
+      const periods = `[${volumes.split(', ').map(dimensions)}]`
+      const file = cdr('11.75', undefined, { charging_periods: '!' }).replace('"!"', periods)
+      expect((await verdictOf(file)).chargeDetails).toMatchObject([{ verdict, energy: { verdict: 'matches' } }])
+      const { exit, title } = await verify(file, '--strict')
+      expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
+    },
+  )
 
   it('is checked against its own total_energy, not the total_energy of the enclosing list', async () => {
     const { chargeDetails } = await verdictOf(`{"total_energy":99,"data":[${cdr('11.75')}]}`)
@@ -119,13 +122,13 @@ describe('a charge detail record', () => {
     ['11.6', 1],
     ['-11.75', 1],
   ])(
-    'has its total_energy compared with the signed energy at the precision that it states: %s',
+    'is compared with the signed energy using as many decimal places as its total_energy has: %s',
     async (energy, exit) => {
       expect((await verify(cdr(energy))).exit).toBe(exit)
     },
   )
 
-  it('is undecided if its amount matches only after rounding, which is a failure only with --strict', async () => {
+  it('is undecided if its amount matches only after rounding, and then fails only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
     expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
@@ -167,7 +170,7 @@ describe('a charge detail record', () => {
     },
   )
 
-  it('from a meter whose clock is only relative is undecided if it states another date, and fails if it overstates the duration', async () => {
+  it('is undecided if it states another date than a meter with a relative clock signed, and fails if it also overstates the duration', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
     expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
@@ -200,7 +203,7 @@ describe('a charge detail record', () => {
     [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
     [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
   ])(
-    'from a meter with an unsynchronized clock (Unix time %i ms) that states the times %j gets the verdict "%s"',
+    'whose meter has an unsynchronized clock (Unix time %i ms), and which states the times %j, gets the verdict "%s"',
     async (dayMs, times, verdict) => {
       const values = ['B', 'E'].map((TX, i) =>
         record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
@@ -324,7 +327,7 @@ describe('--billed with signed records', () => {
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
   ])(
-    'reports a wrong Alfen bill as a mismatch only with signed start and stop commands (tested %s them)',
+    'reports a wrong bill as a mismatch if the Alfen records have signed start and stop commands, and as undecided otherwise (case: %s commands)',
     async (_, verdict, [begin, end]) => {
       const weak = testKey('secp192r1', 3_790)
       const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]

@@ -95,7 +95,7 @@ describe('trust in the signer', () => {
     })
   })
 
-  it('requires a certificate chain to a trust anchor, with no laboratory acting as a CA', async () => {
+  it('requires a certificate chain to a trust anchor, and does not extend to a certificate that a laboratory issued', async () => {
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS))).toMatchObject({ state: 'trusted', anchor: 'CN=Authority' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], laboratory))).toMatchObject({ state: 'trusted' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], await newSigner('Authority')))).toMatchObject({
@@ -108,7 +108,7 @@ describe('trust in the signer', () => {
     expect(trustOf(reported(signedDcc(impostor, { certificates }), NOW_MS))).toMatchObject({ state: 'not-trusted' })
   })
 
-  it("requires a signer's certificate that had not expired at the time when the signature is proven to have existed", async () => {
+  it("requires that the signer's certificate had not yet expired when the signature is proven to have existed", async () => {
     const short = await newSigner('Short', { issuer: authority, days: 10 })
     expect(trustOf(reported(signedDcc(short), FROM_MS + 9 * DAY_MS))).toMatchObject({ state: 'trusted' })
     expect(trustOf(reported(signedDcc(short), FROM_MS + 11 * DAY_MS))).toMatchObject({ state: 'not-trusted' })

@@ -174,7 +174,7 @@ describe('checkSignature', () => {
     expect(checkSignature(bytes).state).toBe('invalid')
   })
 
-  it('rejects a signature that refers to a certificate hidden in the file rather than to the file itself', () => {
+  it('rejects a signature that covers a hidden copy of the calibration certificate instead of the whole file', () => {
     const text = file('signed-rsa').toString('utf8')
     const signature = /<ds:Signature[\s\S]*<\/ds:Signature>/.exec(text)?.[0] ?? ''
     const original = text.replace(signature, '').replace(/^<\?xml.*\?>\n/, '')

@@ -84,14 +84,14 @@ describe('the admin key in a genesis', () => {
     expect(existsSync(at('replaced', 'data'))).toBe(false)
   })
 
-  it("is rejected if the founder's organization lists an extra member that the founder did not add", async () => {
+  it("is rejected if the founder's organization lists an extra member that is not in the founder's public.json", async () => {
     await found('added', (members) => [...members, { ...stranger, name: 'second' }])
     expect(await verdicts('added')).toEqual(WRONG)
     copyFileSync(at('added.json'), at('added', 'public.json'))
     expect(await verdicts('added')).toEqual(all('ok'))
   })
 
-  it("causes only a warning on a mismatch if the founder's folder comes from an earlier release", async () => {
+  it("causes a warning instead of an error on a mismatch if an earlier release created the founder's folder", async () => {
     await found('old', () => [stranger])
     edit<object>(at('old', 'config.json'), (config) => ({ ...config, foundingAdminKey: undefined }))
     expect(await verdicts('old')).toEqual(all('warning'))

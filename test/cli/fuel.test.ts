@@ -34,7 +34,7 @@ describe('etalon fuel', () => {
     ['no before and after lists', '{}'],
     ['a string among the numbers', '{"before":[1,2],"after":[3,"4"]}'],
     ['fractions', '{"before":[0.5],"after":[1]}'],
-  ])('refuses to commit to tank levels with %s, and writes no file for revealing them', async (_, levels) => {
+  ])('refuses to commit to tank levels that have %s, and does not write the --opening file', async (_, levels) => {
     const refused = await commit(levels)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('cli/bad-arguments')])
     expect(existsSync(at('opening.json'))).toBe(false)

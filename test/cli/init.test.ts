@@ -40,7 +40,7 @@ it('etalon init can found a network whose organization has no metrology role', a
 })
 
 describe('etalon init --dev', () => {
-  it('creates all files needed to start the replicas', async () => {
+  it('creates a readable config and an API URL for each replica, and refuses to overwrite an existing network', async () => {
     const made = await inProcess('init', '--dev', '--replicas', '2', '--out', at('dev'), '--api-port', '9100', '--json')
     expect(made.exit).toBe(0)
     const { replicas, networkId } = lastJson(made) as { replicas: { config: string; url: string }[]; networkId: string }

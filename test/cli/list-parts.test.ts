@@ -76,7 +76,7 @@ it('a CSV report cell is escaped so that spreadsheets cannot treat it as a formu
 })
 
 it.each(ECDSA_CURVES)(
-  'a compressed %s key in a meter list is parsed to the same key as in the contract, in every supported encoding',
+  'a compressed %s key in a meter list is parsed to the same key as in the contract, from hexadecimal, base64 DER, PEM and (if the curve has one) did:key',
   (curve) => {
     const { compressed } = testKey(curve, 5)
     const spki = toBase64(Buffer.concat([CURVES[curve].spki.compressed, fromHex(compressed) as Uint8Array]))
@@ -210,7 +210,7 @@ describe('the instrument registry lookup for meter lists', () => {
     expect(answers).toHaveLength(2)
   })
 
-  it('lets a row be counted as already done, not as refused, if its transaction was executed but the response was lost', async () => {
+  it('lets a bulk command count a row as already done, not as refused, if its transaction was executed but the response was lost', async () => {
     chain.enliven('twice', testKey('ed25519', 2))
     const { sender } = scripted(() => {
       chain.suspend('twice')

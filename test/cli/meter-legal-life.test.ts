@@ -119,7 +119,7 @@ it('etalon meter records a meter exchange, and corrects a serial number', async 
   expect(shared.stderr).toContain('--list cannot be used with --serial')
 })
 
-it("a record whose signature does not cover its counter is valid from a meter's former operator only if it was anchored before the transfer", async () => {
+it("a record with an unsigned counter that a meter's former operator anchored is valid only if it was anchored before the meter was transferred", async () => {
   const record = { format: 'fabpki', message: '42', signature: keyOf(2).sign('42') } as const
   const before = await inFleet('utility', 2, { ...record, counter: 1 })
   await twice('utility', 1, 'transfer', '--list', file('m-2'), '--to', 'nmi')

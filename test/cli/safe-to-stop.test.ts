@@ -100,7 +100,7 @@ it("the safe-to-stop check decides whether several replicas can stop together, b
   expect(judged(rowOf(4), rowOf(4)).outcome).toBe('safe')
 })
 
-it('the safe-to-stop check lets an observer stop at once, unless an essential voter would stop with it', () => {
+it('the safe-to-stop check lets an observer stop at once, but not together with a voter that the quorum needs', () => {
   const down = { 3: { connected: false } }
   const observer = rowOf(4, down, { replica: 99, observer: {} })
   expect(outcomes([0, observer])).toBe('safe')

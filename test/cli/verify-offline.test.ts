@@ -83,7 +83,7 @@ describe('containers of signed records', () => {
     expect(records[0]).toMatchObject({ cryptographic: { verdict: 'good' }, counter: 1 })
   })
 
-  it('fail verification if a record has an unsupported format, but only cause a note if they state a different public key', async () => {
+  it('fail verification if a record has an unsupported format, but pass with a note if the container states a different public key', async () => {
     const unknown = '<value><signedData format="NEW">?</signedData></value>'
     const mixed = await verify(`<values>${value('OCMF')}${unknown}</values>`)
     expect([mixed.exit, mixed.stdout]).toEqual([

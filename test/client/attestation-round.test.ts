@@ -47,7 +47,7 @@ async function collect(voters: readonly Behaviour[], independent: readonly numbe
 }
 
 describe('an independent voter', () => {
-  it('is chosen as one of the f + 1 attesters, regardless of its position in the URL list', async () => {
+  it('is chosen as one of the f + 1 attesters, even if it comes late in the URL list', async () => {
     expect(await collect([1, 1, 1], [2])).toMatchObject({ signed: [2], saw: [2] })
     expect(await collect([1, 1, 1, 1], [2, 3])).toMatchObject({ signed: [0, 2], saw: [0, 2] })
     expect(await collect([1, 1, 1], [])).toMatchObject({ signed: [0], saw: [0] })

@@ -111,7 +111,7 @@ describe('client.blocks', () => {
     },
   )
 
-  it('called with a start height instead of options, retries during an outage unless the other replicas have pruned the block', async () => {
+  it('retries during an outage if it is given a start height instead of options, unless the other replicas have pruned the block', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

@@ -37,7 +37,7 @@ const codeOf = (open: () => unknown): string => {
 }
 
 describe('an envelope', () => {
-  it('can be opened by each recipient and by nobody else', () => {
+  it('can be opened by both of its recipients, but not with another key', () => {
     for (const { secretKey } of [maker, other]) {
       const opened = openEnvelope(NETWORK, sealed.envelope, secretKey)
       expect(opened.fields.map(({ name, value }) => ({ name, value }))).toEqual(FIELDS)
@@ -83,7 +83,7 @@ describe('a disclosure', () => {
   const record = { document: 'report-1', root: sealed.commitment.root, fields: 3 }
   const disclosure = discloseFields(opened, ['error'])
 
-  it('reveals the chosen fields and nothing about the others', () => {
+  it("contains only the chosen fields, and verifies against the document's record", () => {
     expect(disclosure.fields.map(({ name }) => name)).toEqual(['error'])
     expect(JSON.stringify(disclosure)).not.toContain('Person')
     expect(verifyDisclosure(record, disclosure)).toBe(true)

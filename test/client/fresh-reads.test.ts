@@ -63,7 +63,7 @@ describe('fresh reads', () => {
       'stateFile',
       async (client, options) => readStateFile(client.light, nativeSuite.sha256, await client.stateFile(key, options)),
     ],
-  ])('through %s see a write that ordinary reads miss because one replica lags and another lies', async (_, read) => {
+  ])('that use %s see a write that ordinary reads miss because one replica lags and another lies', async (_, read) => {
     const seen = (fresh: boolean) => read(unlucky(), { fresh }).then((it) => JSON.stringify(it), String)
     expect(await seen(false)).not.toContain('"name":"late"')
     expect(await seen(true)).toContain('"name":"late"')
@@ -98,7 +98,7 @@ describe('fresh reads', () => {
     expect(await read).toMatchObject({ height: receipt.height })
   })
 
-  it('accept a refusal only if f + 1 replicas return identical refusals', async () => {
+  it("ignore one replica's forged refusal, and report the refusal that f + 1 replicas agree on", async () => {
     const forging = answering(0, () => problem('identity/unknown-member', 403, { detail: 'forged' }))
     await expect(member(clientOf(forging, live(1), live(2)), 'nobody')).rejects.toMatchObject({
       code: 'identity/unknown-member',

@@ -18,7 +18,7 @@ beforeAll(async () => {
 })
 afterAll(() => server.close())
 
-it('the network clock sends one request for any number of concurrent callers', async () => {
+it('the network clock sends one request for 100 concurrent callers, and reuses the result for a later call', async () => {
   const clock = new NetworkClock([url])
   expect(clock.aheadMs).toBe(0)
   await Promise.all(Array.from({ length: 100 }, () => clock.nowMs()))

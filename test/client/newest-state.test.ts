@@ -11,7 +11,7 @@ const light = new LightClient(GENESIS, nativeSuite)
 /** States of meter-77 before its records were anchored, and after. */
 const [OLD, NEW] = [recorded('files/first-view.proof.json'), recorded('files/meter.proof.json')]
 
-it('a state read returns the newest response from a quorum, regardless of arrival order', () => {
+it('a quorum read returns the response with the greatest height, even if it is neither the first nor the last to arrive', () => {
   const answers = [4, 9, 7].map((height, replica) => ({ value: { replica, height, value: `at ${height}` } }))
   expect(newestOf(light.view, answers)).toEqual({ height: 9, value: 'at 9', replicas: [0, 1, 2] })
 })

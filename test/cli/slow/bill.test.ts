@@ -199,7 +199,7 @@ describe('the verification report for a series', () => {
     ])
   })
 
-  it('shows a long period by month', async () => {
+  it('groups energy by month if the period is long', async () => {
     const bars = barsOf(await pageOf(firstDays(household(122, DAY_MS), 122), '--zone', 'UTC'))
     expect(bars.join(' ')).toBe('Mar 2026,297.6 Apr 2026,288 May 2026,297.6 Jun 2026,288')
   })

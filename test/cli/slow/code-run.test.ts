@@ -135,7 +135,7 @@ describe('etalon code run with a program', () => {
     },
   })
 
-  it('runs a module with tail calls without an execution profile, but requires --no-profile if it also uses exception handling', async () => {
+  it('runs a module that uses tail calls by dropping the execution profile, but requires --no-profile if the module also uses exception handling', async () => {
     // Misread as an instruction, the number 6 would be `try`.
     const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
     expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({

@@ -123,7 +123,7 @@ describe.each([...CHAIN_CASES, ...LIST_CASES].map((it, at): [string, Case, numbe
 )
 
 describe('the certificate chain search', () => {
-  it('stops at its limit if the CAs all certify each other', () => {
+  it('stops after 1000 attempts if eight self-issued certificates of one CA certify each other', () => {
     const plan = planOf(1)
     const issuer = plan.chain[1] ?? plan.ca
     for (let serial = 1; serial <= 8; serial++) plan.extra.push([{ ...issuer, serial }, issuer])
@@ -152,7 +152,7 @@ describe('the certificate chain search', () => {
 })
 
 describe('a revocation list', () => {
-  it('also applies to a signature made before the list was issued, unless the certificate had expired by then and may have been dropped from the list', () => {
+  it('also covers a signature that predates the list, unless the certificate expired before the list was issued and may have been dropped from it', () => {
     const plan = planOf(3)
     const earlierMs = AT_MS - 50 * DAY_MS
     expect(verdictOf(judge(filesOf(plan), earlierMs))).toBe('good')

@@ -116,7 +116,7 @@ describe.skipIf(!hasXmlsec)('certificates that xmlsec1 signed', () => {
   )
 
   it.each(['#dcc', "#xpointer(id('dcc'))"])(
-    'are not reported as valid if a stylesheet lies outside the signed reference %s',
+    'are reported as unsupported if a stylesheet is added outside the element that the signature covers (reference: %s)',
     (uri) => {
       const signed = xmlsec.sign(template(new Random(1), { uri }))
       expect(signatureOf(signed).state).toBe('valid')

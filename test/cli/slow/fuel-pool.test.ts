@@ -112,7 +112,7 @@ describe('`etalon fuel pool`', () => {
     ])
   })
 
-  it('writes a statement with tank levels and flags for round volumes and missed refuels, but nothing that identifies the driver', async () => {
+  it("writes a statement with tank levels and flags for round volumes and missed refuels, but without the member's name, car, notes or coordinates", async () => {
     const { out, text } = await pool({
       'surname/export.csv': fuelio(ROWS),
       'surname/obd/2026-01-15 07-55-00.csv': trip(8),

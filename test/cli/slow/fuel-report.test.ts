@@ -230,7 +230,7 @@ describe('etalon fuel report', () => {
     expect(await warnings('nmi-2', statement())).toContain('has the same figures')
   })
 
-  it('asks the fleet to match only those stations that have a result', async () => {
+  it('asks the fleet to match an unknown address to a station only if the survey has a result for that address', async () => {
     await report(
       'nmi',
       'e',

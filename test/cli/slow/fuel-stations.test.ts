@@ -135,7 +135,7 @@ describe('the evidence on a station', () => {
     ],
     ['sp/fair', /is inconclusive: the results do not show a shortage/],
     ['sp/unknown', /is inconclusive: nobody has surveyed or inspected it/],
-  ])('claims no more than is proven about %s', async (station, words) => {
+  ])('states the verdict on %s, and why the evidence supports no stronger one', async (station, words) => {
     expect(oneLine((await inProcess('verify', await evidenceOn(station))).stdout)).toMatch(words)
   })
 

@@ -155,7 +155,7 @@ describe('a survey', () => {
     expect((await survey(text)).unjudged).toMatchObject({ stations: 3, litres: 93 })
   })
 
-  it('explains why it cannot assess any station', async () => {
+  it('explains the reason if none of the stations can be assessed', async () => {
     const { stdout, exit } = await inProcess('fuel', 'survey', file(statement({ vehicles: 2 })))
     expect([exit, stdout]).toEqual([0, expect.stringContaining('none has three vehicles')])
   })
@@ -211,7 +211,7 @@ describe('the same refuels', () => {
     expect(figures(await survey(content))).toEqual(figures(await survey(text)))
   })
 
-  it('give the same figures from overlapping exports in any order', async () => {
+  it('give the same figures from two overlapping exports, even if the later one comes first and its rows are reversed', async () => {
     const [header = ''] = text.split('\n')
     const [first, second] = [rows.slice(0, 900), rows.slice(600).reverse()].map((some) => [header, ...some].join('\n'))
     const found = await survey(second ?? '', file(first ?? ''))
@@ -289,7 +289,7 @@ describe('a survey of several files', () => {
     })
   })
 
-  it('needs a required column, or one named by --column, in only one of the files', async () => {
+  it('accepts a column that only one file has, and fails if all files lack a required column or one named by --column', async () => {
     const levels = file(telematics(() => 0).replace('Asset', 'Who'))
     expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
     const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr

@@ -35,16 +35,19 @@ function passphraseFile(text) {
   return at(text)
 }
 
-it.skipIf(!hasScript)('the CLI asks for every new passphrase twice, and changes nothing after a typo', async () => {
-  await newAdmin('typed', 'typed.json')
-  const before = readFileSync(at('typed'), 'utf8')
-  const encrypt = (...lines) => typing(lines, 'keys', 'encrypt', at('typed'))
-  expect((await encrypt('one', 'oen')).shown).toContain('the two passphrases differ')
-  expect(readFileSync(at('typed'), 'utf8')).toBe(before)
-  expect(await encrypt('one', 'one')).toMatchObject({ exit: 0, typed: 2 })
-  expect(await encrypt('one', 'two', 'two')).toMatchObject({ exit: 0, typed: 3 })
-  expect(opened(at('typed'), 'two')).toEqual(JSON.parse(before))
-})
+it.skipIf(!hasScript)(
+  'etalon keys encrypt asks for a new passphrase twice, and leaves the key file unchanged if the two entries differ',
+  async () => {
+    await newAdmin('typed', 'typed.json')
+    const before = readFileSync(at('typed'), 'utf8')
+    const encrypt = (...lines) => typing(lines, 'keys', 'encrypt', at('typed'))
+    expect((await encrypt('one', 'oen')).shown).toContain('the two passphrases differ')
+    expect(readFileSync(at('typed'), 'utf8')).toBe(before)
+    expect(await encrypt('one', 'one')).toMatchObject({ exit: 0, typed: 2 })
+    expect(await encrypt('one', 'two', 'two')).toMatchObject({ exit: 0, typed: 3 })
+    expect(opened(at('typed'), 'two')).toEqual(JSON.parse(before))
+  },
+)
 
 it("the CLI encrypts a replica's keys only while it is stopped, and a process with the old passphrase cannot overwrite them", async () => {
   const node = await RealNode.create()
@@ -65,7 +68,7 @@ it("the CLI encrypts a replica's keys only while it is stopped, and a process wi
 })
 
 it.skipIf(!hasScript)(
-  "the CLI asks for confirmation before replacing the only admin's key with an unverified key",
+  "the CLI asks for confirmation on a terminal, and otherwise warns, before it replaces the only admin's key with an unverified key",
   async () => {
     const node = await RealNode.create()
     onTestFinished(() => node.close())

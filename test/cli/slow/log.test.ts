@@ -304,7 +304,7 @@ describe('etalon log dcc', () => {
     expect((await compare('no schema')).stderr).toContain('error dcc/bad-schema')
   })
 
-  it('rejects an invalid file before anything is submitted', async () => {
+  it('refuses to register a file that has a DOCTYPE declaration', async () => {
     const bomb = at('bomb.xml')
     writeFileSync(bomb, '<!DOCTYPE a [<!ENTITY b "c">]><a>&b;</a>')
     expect(await log('dcc', 'register', bomb, '--key', key)).toMatchObject({

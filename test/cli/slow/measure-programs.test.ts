@@ -64,7 +64,7 @@ describe('device parameters', () => {
     [[...RANGE, '--device-values', '{"tare":1.5}'], 'tare is not an integer'],
     [['--device-parameters', '{"tare":[0,500]}', '--device-values', '{"tare":1}'], 'Give integer ranges'],
     [[...net('1'), ...net('2')], 'more expected results than test vectors'],
-  ])('are checked before anything is uploaded: %j', async (options, message) => {
+  ])('cause a usage error if the proposal has the options %j', async (options, message) => {
     expect(await as('maker', ...scale(...options))).toMatchObject({ exit: 2, stderr: expect.stringContaining(message) })
   })
 
@@ -246,7 +246,7 @@ describe('a measuring program', () => {
     expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
-  it('without an execution profile causes a warning that a NaN may explain why its recomputed result differs', async () => {
+  it('that has no execution profile triggers a warning that a NaN may be the cause if its recomputed result differs', async () => {
     const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
     const client = clientOf(async (url, init) => {
       const response = await fetch(url, init)

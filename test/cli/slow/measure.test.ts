@@ -35,7 +35,7 @@ describe('etalon measure', () => {
     })
   })
 
-  it('rejects an unknown algorithm before anything is submitted', async () => {
+  it('reports a usage error if a proposal names an unknown algorithm', async () => {
     const refused = await measure(
       'propose',
       'brake',

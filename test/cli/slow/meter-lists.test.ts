@@ -98,7 +98,7 @@ describe('meter import', () => {
     })
   })
 
-  it('reads every field from its column, and falls back to the options for empty cells', async () => {
+  it("reads a meter's type, operator, serial number, seals and key details from columns, and falls back to the options for empty cells", async () => {
     const [one, two] = [makeMeter('007'), makeMeter('b-2')]
     const list = file(
       'Delivery 17',

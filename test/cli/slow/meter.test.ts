@@ -277,7 +277,7 @@ describe('records', () => {
     expect([other.exit, lastJson(other)]).toEqual([1, expect.objectContaining({ cryptographic: { verdict: 'bad' } })])
   })
 
-  it('are anchored with a note about fields that are not machine-readable', async () => {
+  it('are anchored even if their quantity is not machine-readable, and the output says so', async () => {
     const key = instrumentKey('unreadable', 'P-256')
     await alive('m-20', key)
     const ending = async (counter: number, message: string) => {

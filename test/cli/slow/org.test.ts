@@ -163,7 +163,7 @@ describe('organizations', () => {
     await done('utility', 'withdraw', String(result.proposal))
   })
 
-  it('cannot be proposed if their public file has an additional member, or lacks the requested replica', async () => {
+  it('cannot be proposed for admission if their public file has an extra member, or has no replica although --with-replica is given', async () => {
     const { public: path } = await founder('bare')
     expectRefused(await by('maker', 'propose', 'admit', path, '--with-replica'), 1, 'bare has no replica')
     const two = edited(path, 'two.json', (it) => {
@@ -206,7 +206,7 @@ describe('replicas', () => {
     expectRefused(await by('maker', 'propose', 'add-replica', peer), 1, 'org/bad-public')
   })
 
-  it("cannot be removed if only one is left, or be rotated to another replica's key file or a key that is already in use", async () => {
+  it("cannot be removed if only one is left, and cannot switch to another replica's key file or to a key that is already in use", async () => {
     expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'invalid replica id "nmi"')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
@@ -223,7 +223,7 @@ describe('replicas', () => {
 })
 
 describe('a governance proposal', () => {
-  it("to change a contract's settings must specify all of them", async () => {
+  it("to change a contract's settings takes effect once approved, and is refused if its value is empty or not an object", async () => {
     writeFileSync(at('values.json'), '{ "cohortSizeMin": 7, "checksPerBlockMax": 2 }')
     await decided('parameters', 'privacy', `@${at('values.json')}`)
     const { stdout } = await inProcess('query', 'governance', 'parameters', '{"contract":"privacy"}', '--json')

@@ -58,7 +58,7 @@ describe('for encrypted sums, etalon privacy', () => {
     )
   })
 
-  it("rejects a secret key that does not match the cohort's key, and submits nothing", async () => {
+  it("refuses to open a cohort's sum with a secret key that does not match the cohort's key", async () => {
     const opened = await privacy('open', 'c-1', '--secret', at('other.key.json'), '--key', key)
     expect(opened).toMatchObject({ ...fails('keys/invalid'), stdout: '' })
     expect(opened.stderr).toContain('other.key.json is not the secret of the key sums, which cohort c-1 uses')

@@ -47,7 +47,7 @@ describe('etalon verify', () => {
     expect((await inProcess('verify', at('receipt.json'), '--genesis', genesis)).stdout).toMatch(/^valid\ntransaction /)
   })
 
-  it('detects a change in any line of a receipt file', async () => {
+  it('rejects a receipt file if the last letter or digit of any one line is changed', async () => {
     const lines = readFileSync(at('receipt.json'), 'utf8').trimEnd().split('\n')
     let tried = 0
     for (const [i, line] of lines.entries()) {

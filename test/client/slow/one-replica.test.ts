@@ -89,7 +89,7 @@ describe('the refusal of a transaction', () => {
       path === '/v1/transactions' ? refusal(code) : honest()
 
   it.each(['transaction/expired', 'transaction/bad-signature'])(
-    'with %s from one replica makes the client try the next replica',
+    'by one replica with the code %s makes the client try the next replica',
     async (code) => {
       const receipt = await clientOf({ fetch: firstLies(refusing(code)) }).submit('logbook', 'append', entry())
       expect(receipt.status).toBe('done')
@@ -214,7 +214,7 @@ describe('the network time', () => {
   })
 
   it.each([-60, 60])(
-    "is the earlier of the local time and a replica's time if too few replicas respond (replica clock off by %i min)",
+    "is no later than either the local time or a replica's time if too few replicas respond (replica clock off by %i min)",
     async (minutes) => {
       const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
       const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
