@@ -46,7 +46,7 @@ describe('the attack chart', () => {
     expect(attacked[0]).toEqual({ share: 0.25, caption: '100/s' })
   })
 
-  it('never rounds the share of served transactions up to 100 % if a transaction was refused', () => {
+  it('rounds the share of served transactions down to 99.9 % if one of 10,000 transactions was refused', () => {
     expect(servedPercentOf(run({}, load(9_999, 2, { refused: 1 })))).toBe(99.9)
   })
 

@@ -135,7 +135,7 @@ it("a load generator assigns its clients to the replicas in turn, starting at it
   expect(open.arrivals).toEqual([0, 0, 1, 0])
 })
 
-it('the measurement detects a falling CPU cost per transaction regardless of the number of samples', () => {
+it('the measurement finds the same fall in CPU cost per transaction with 10 samples as with 901', () => {
   const samples = (count, cpuAt) => Array.from({ length: count + 1 }, (_, i) => ({ cpuMicros: cpuAt(i), finalized: i }))
   for (const count of [9, 900]) expect(costFall(samples(count, Math.sqrt))).toBeCloseTo(0.233, 2)
   expect(costFall(samples(9, (i) => (i === 0 ? 0 : 1_000 + i)))).toBe(0)

@@ -118,7 +118,7 @@ describe('a folder of results', () => {
     return folder
   }
 
-  it('identifies runs by all their settings, and refuses to mix results from different hosts', () => {
+  it('finds a stored run by its settings, but not with a different duration, and refuses to mix results from different hosts', () => {
     const path = temporary()
     new ResultFolder(path, HERE).add(run({}, load(100, 2)))
     expect(new ResultFolder(path, HERE).find(SETTINGS)?.figures.tps).toBe(100)

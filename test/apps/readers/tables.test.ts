@@ -71,7 +71,7 @@ describe('the table reader', () => {
     await expect(readTableText(at('large.csv'))).rejects.toThrow(`more than the limit of ${TABLE_BYTES_MAX} bytes`)
   })
 
-  it('returns every possible interpretation of an ambiguous number', () => {
+  it('returns both interpretations of the ambiguous number 1.234, and infers the decimal mark from other cells if they agree', () => {
     const cells = ['1.234', '1,234.5', '1.234,5', '0,125', '1 234', '0x10', '1,2,3', '']
     expect(cells.map(possibleNumbers)).toEqual([[1.234, 1234], [1234.5], [1234.5], [0.125], [1234], [], [], []])
     expect([['1.234'], ['1.234', '2,5'], ['1.5', '2,5']].map(decimalMarkOf)).toEqual([undefined, ',', undefined])

@@ -70,7 +70,7 @@ it.each([
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
 ])(
-  'a billing run checks the billed amounts %s and %s both at their own precision and at the finest precision used in the list',
+  'a billing run checks each of the billed amounts %s and %s at its own precision and at the finest precision used in the list',
   async (first, second, expected) => {
     const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
     const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)

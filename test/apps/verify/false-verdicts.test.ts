@@ -13,7 +13,7 @@ describe('an export of blocks', () => {
   const verify = (heights: readonly number[]) =>
     verifyEvidence(heights.map((height) => `${JSON.stringify(blockAt(height))}\n`).join(''), { genesis: GENESIS })
 
-  it('may begin at any height', async () => {
+  it('may begin after the first block', async () => {
     expect(await verify([2, 3, 4])).toMatchObject({ valid: true, from: 2, to: 4 })
   })
 

@@ -89,7 +89,7 @@ describe('an XML signature', () => {
     expect(signatureOf(signed(keyInfo(other, authority), covered))).toEqual(SWAPPED)
   })
 
-  it('is verified with a signed certificate rather than an unsigned one, and its unsigned properties are ignored', () => {
+  it('is verified with the certificate that it covers rather than with another embedded one, and its unsigned properties are ignored', () => {
     const forged = properties([other]).replace('Id="p"', 'Id="q"')
     expect(signatureOf(signed(keyInfo(other) + forged, properties([named])))).toEqual(SWAPPED)
     expect(signatureOf(signed(keyInfo(other) + forged))).toMatchObject({ ...KEY_ONLY, signingTime: null })

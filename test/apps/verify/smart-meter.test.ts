@@ -144,7 +144,7 @@ describe('a bill', () => {
     ['invalid', DAY.with(END, gateway.reading(24, { status: '4' }))],
     ['a minute late', DAY.with(END, gateway.reading(24, { time: '2026-01-14T23:01:01Z' }))],
   ])(
-    'is checked against a range instead of an exact amount if the reading at the end of its period is %s',
+    'is checked against a minimum and a maximum instead of an exact amount if the reading at the end of its period is %s',
     async (_, entries) => {
       const bills = ['11.4 kWh', '11.5 kWh', '12 kWh', '12.6 kWh']
       const verdicts = await Promise.all(bills.map((billed) => outcome(xmlOf(entries), { billed })))
@@ -152,7 +152,7 @@ describe('a bill', () => {
     },
   )
 
-  it('is not checked against a range if one of the bounding readings is signed by a different key', async () => {
+  it('is not checked if the first reading after its period is signed by a different key', async () => {
     expect(await outcome(xmlOf([...DAY.slice(0, END), stranger.reading(25)]))).toBe('several-keys')
   })
 

@@ -120,7 +120,7 @@ it('a restarted replica resumes voting even if one member never answers the quer
   expect(attacker.inbox.some(({ frame }) => frame.kind === 'ask')).toBe(true)
 })
 
-it('a replica rate-limits its responses when a peer keeps asking for its own earlier votes', async () => {
+it('a replica rate-limits its responses if a peer keeps repeating the query about earlier votes', async () => {
   await votes(0)
   attacker.inbox.length = 0
   const startMs = skippingClock.monotonicMs()
@@ -133,7 +133,7 @@ it('a replica rate-limits its responses when a peer keeps asking for its own ear
   expect(answers.length).toBeLessThanOrEqual(10 * seconds)
 })
 
-it('a replica keeps voting if a member falsely reports that it has a twin, and flags only that member, whose process id keeps changing', async () => {
+it('a replica keeps voting if a member falsely accuses it of having a twin, and flags only that member, whose instance id keeps changing', async () => {
   await until(
     () => CORRECT.every((id) => attacker.inbox.some(({ from, frame }) => from === id && frame.kind === 'status')),
     'statuses',

@@ -330,7 +330,7 @@ describe('a regency change', () => {
     expect(network.get(0).replica.status()).toMatchObject({ regency: 1, phase: 'normal' })
   })
 
-  it('is not triggered by an invalid SYNC, whichever regency the SYNC names', async () => {
+  it('is not triggered by an invalid SYNC for a nearby or a very distant regency', async () => {
     const far = Number.MAX_SAFE_INTEGER - (Number.MAX_SAFE_INTEGER % 4) - 1
     const regencies = [3, FAR, far]
     for (const regency of regencies) {

@@ -112,7 +112,7 @@ describe('the sender of a transaction', () => {
     await expectRefusal(small, 401, 'transaction/bad-signature')
   })
 
-  it('can be vouched for only if it presents its own token to a replica of its own organization', async () => {
+  it("is not vouched for without a token, with another client's token, or by another organization's replica", async () => {
     const own = { mode: 'vouched', client: TEST_CLIENT } as const
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
     await expectRefusal(await forge({ authentication: own }), 401, 'api/unauthorized')
@@ -122,7 +122,7 @@ describe('the sender of a transaction', () => {
     await expectRefusal(foreign, 403, 'transaction/foreign-vouching', headers)
   })
 
-  it('cannot enroll a member with only a token, or with a client key', async () => {
+  it('cannot enroll a member if it authenticates with a token or with a client key', async () => {
     const authentication = { mode: 'vouched', client: TEST_CLIENT } as const
     const enroll = { contract: 'identity', method: 'enroll' }
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }

@@ -212,7 +212,7 @@ describe('for instrument records, all crypto suites', () => {
     }
   })
 
-  it('reject random bytes of any length below 150 as a signature or key', () => {
+  it('reject 0 to 149 random bytes as a signature, and as a key if their length is wrong', () => {
     for (let length = 0; length < 150; length++) {
       expect(verdict('verifyP256Der', uncompressed, message, random.bytes(length))).toBe(false)
       if (length !== 33 && length !== 65)

@@ -152,7 +152,7 @@ describe('the tables exported from a network', () => {
       expect(readFileSync(at('stopped', table, '000000000001.csv'), 'utf8')).toContain(`"'=1+1 <img`)
   })
 
-  it('store a reading only as text if it does not fit the decimal column', async () => {
+  it("leave a reading's decimal column empty if the value does not fit, and keep the value as text", async () => {
     expect(
       await parquet.query(
         "SELECT value, value_text, signed_time FROM readings WHERE instrument = 'gaps' ORDER BY counter",

@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it("keeps the first record after a hold's period, and only the hashes of the later expired records", () =>
+  it('keeps the held records and the next one in full, and only the hashes of later expired records', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)

@@ -137,7 +137,7 @@ describe('an erasure', () => {
     expect(await gateway.health()).toMatchObject({ backlog: 0 })
   })
 
-  it('never extends into the future, and selects records that have no signed timestamp by their arrival time', async () => {
+  it('ends at the current time if its period extends into the future, and uses the arrival time for records without a signed timestamp', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const untimed = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', { MS: meter.serial, PG: 'F1', RD: [] })

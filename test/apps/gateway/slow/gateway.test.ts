@@ -28,7 +28,7 @@ it('a gateway closes its archive on a network that has no blocks yet', async () 
 })
 
 describe.each(MODES)('a gateway in %s mode', (mode) => {
-  it('anchors each record once, however it is encoded, and serves proofs that verify offline', async () => {
+  it('anchors a record once, even if it is resent in XML or with an equivalent ECDSA signature, and serves proofs that verify offline', async () => {
     const [one, two] = await Promise.all([world.enrol(), world.enrol()])
     const anchored = await world.counting()
     const options = { mode, data: world.newFolder(), batchSize: 3 }
@@ -139,7 +139,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
 })
 
 describe('a gateway that batches records', () => {
-  it('never exceeds the configured batch size', async () => {
+  it('anchors the current batch if the next delivery would make it exceed the configured batch size', async () => {
     const meter = await world.enrol()
     const gateway = await world.start({ batchSize: 3, waitMs: 3_600_000 })
     for (const first of [1, 3]) await gateway.deliver(`${reading(meter, first)}\n${reading(meter, first + 1)}`)

@@ -255,7 +255,7 @@ describe.skipIf(!hasPostgres)('tables created by 0.3.0', () => {
     expect(() => checkOwner(header, owner, MIGRATIONS.slice(0, 1))).toThrow('have version 2')
   })
 
-  it('are migrated no matter how long the migration takes', async () => {
+  it("are migrated even if the migration takes an hour and exceeds the database's timeouts", async () => {
     const { name, url, client, owner, content } = await restored()
     await postgres.limitWorkToOneSecond(name)
     await client.query('BEGIN; LOCK etalon_gateway_counters')

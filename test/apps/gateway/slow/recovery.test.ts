@@ -110,7 +110,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
 })
 
 describe('after a recovery, a gateway', () => {
-  it('serves no proofs until it is restarted if a second recovery discards the view that the first recovery created', async () => {
+  it('needs a restart before it serves proofs again if a second recovery discards the view that the first one created', async () => {
     const meter = await world.enrol()
     const options = { mode: 'single', data: world.newFolder() } as const
     const gateway = await world.start(options)

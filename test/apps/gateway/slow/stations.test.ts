@@ -256,7 +256,7 @@ describe('a billing run', () => {
     return { gateway, meter, old }
   }
 
-  it('writes the series file for a checked bill, and lists every bill that does not match with the reason', async () => {
+  it('writes the series file for a checked bill, and gives the reason for each bill that does not match', async () => {
     const { gateway, meter, old } = await fleet()
     const id = meter.instrument
     const { exit, out, rows, ...printed } = await run(

@@ -150,7 +150,7 @@ describe('the tank log reader', () => {
     expect(readTankLog(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
   })
 
-  it('finds every refuel, and reports row ranges that reproduce each volume', () => {
+  it('finds both refuels in a log, and reports row ranges that reproduce each volume', () => {
     const trip = (from: number, to: number) => times(from - to, 0).map((_, i) => from - i)
     const text = plain([...LEVELS, ...trip(80, 30), ...times(40, 30), ...times(40, 70), ...trip(70, 60)])
     const { refuels } = readTankLog(text, {}, TANK)
@@ -257,7 +257,7 @@ describe('refuel detection', () => {
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
   })
 
-  it('uses only stationary samples, and flags a refuel if the vehicle is moving in all later samples', () => {
+  it('prefers samples taken while the vehicle is stationary, and flags a refuel if the vehicle is moving in all later samples', () => {
     const refuelOf = (...parts: readonly (readonly [number, string])[]) =>
       readTankLog(timed('Speed (mph),Fuel (%)', ...parts), {}, TANK).refuels
     expect(refuelOf([40, '30,39'], [4, '0,40'], [40, '0,70'])).toMatchObject([{ samples: 4, volumeMicrolitre: 15e6 }])

@@ -12,7 +12,7 @@ import { eventually, Nodes } from '../../../support/processes.js'
 
 const at = temporaryFolder()
 
-it('etalon timestamp follows a network, can be restarted after being killed, reports its state, and never reveals a password', async () => {
+it("etalon timestamp follows a network, can be restarted after being killed, reports its state, and keeps the authority's password out of its reports and files", async () => {
   const tsa = await LocalAuthority.start()
   onTestFinished(() => tsa.close())
   const network = await Nodes.start(1)

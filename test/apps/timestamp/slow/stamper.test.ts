@@ -245,7 +245,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(2, 3), failures()]).toEqual([[[0], [1]], {}])
   })
 
-  it('keeps the stamps of blocks that a recovery discarded, and refuses any other fork', async () => {
+  it('keeps the stamps of blocks that a recovery discarded, and refuses a fork that the recovery does not explain', async () => {
     await pass(0, 5)
     const left = network.hashes.get(4) as Digest
     network.recover(2)
@@ -356,7 +356,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(healthOf(stamper).warnings).toEqual([])
   })
 
-  it("still reports a renewal's missing revocation data after a restart, whichever authority made the renewal", async () => {
+  it("still reports a renewal's missing revocation data after a restart, if the second authority made the renewal", async () => {
     start([a, b])
     await pass(0, 1)
     setDay(30)

@@ -78,7 +78,7 @@ describe('an evidence file from a network', () => {
     },
   )
 
-  it.each(FILES)('of kind %s fails verification if its signature is changed', async (_, path, result) => {
+  it.each(FILES)('fails verification if its signature is changed (kind: %s)', async (_, path, result) => {
     const changed = fixture(path).replaceAll(
       /(signature\\?": ?\\?")(.)/g,
       (_, key, it) => key + (it === 'a' ? 'b' : 'a'),
@@ -86,12 +86,12 @@ describe('an evidence file from a network', () => {
     expect(await verdictOf(changed, NETWORK)).toBe(result)
   })
 
-  it.each(FILES)('of kind %s is refused with options that belong to another file type', async (_, path) => {
+  it.each(FILES)('is refused with options that belong to another file type (kind: %s)', async (_, path) => {
     for (const name of ['publicKey', 'trust', 'crl'])
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
 
-  it('can be verified with --proof if it is a record from a fleet batch, but not if it is a receipt or a state proof', async () => {
+  it('can be verified with --proof if it is a record from a batch, but not if it is a receipt or a state proof', async () => {
     const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
     expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
     expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
@@ -227,7 +227,7 @@ it.each([
   expect(stderr).toMatch(/Pass a receipt, .* signed meter records, or a calibration certificate/)
 })
 
-it('the verifier can be imported by package name without loading any replica code', () => {
+it('the verifier can be imported by package name without loading libp2p, Fastify or LevelDB', () => {
   const hook = `export const resolve = (name, context, next) => {
     if (/libp2p|fastify|^level$/.test(name)) throw new Error('loaded ' + name)
     return next(name, context)

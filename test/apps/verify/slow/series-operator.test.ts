@@ -24,7 +24,7 @@ describe('an honest operator', () => {
     expect(verdict).toMatchObject({ complete: true, records: 97, findings: [], energy: { kWh: '9.6' } })
   })
 
-  it('gets a complete series with the true energy, regardless of the order of records in a closing and of records outside the period', async () => {
+  it('gets a complete series with the true energy, even if each closing lists its records in reverse or records outside the period are shown', async () => {
     expect(new Set(worlds.flatMap(({ traits }) => traits))).toEqual(new Set(['register', 'sessions', ...TRAITS]))
     for (const { seed, meter, fromMs, toMs, closings, trueWh } of worlds) {
       const reversed = closings.map((it) => ({ ...it, records: it.records.toReversed() }))
@@ -67,7 +67,7 @@ describe('a dishonest operator', () => {
   })
 })
 
-it('the verifier does not crash on randomly mutated series, which trigger every expected kind of finding', async () => {
+it('the verifier does not crash on randomly mutated series, which trigger every kind of finding except not-checked', async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.series`
   const count = out ? shortOrLong(1_000, 20_000) : 400
   const random = new Random(37)
