@@ -39,7 +39,7 @@ describe('N4: speculative execution', () => {
     expect(kinds(effects).indexOf('execute')).toBeGreaterThan(placeOf(effects, 'write', 'message'))
   })
 
-  it('runs in order, with each height building on the previous one', () => {
+  it('runs in height order, even if higher heights are prepared first', () => {
     const one = new OneReplica(SELF)
     expect(all([...one.prepare(3), ...one.prepare(2)], 'execute')).toEqual([])
     expect(all(one.prepare(1), 'execute').map(({ height }) => height)).toEqual([1, 2, 3])
@@ -232,7 +232,7 @@ describe('N6: a certificate', () => {
     expect(all(effects, 'final')).toHaveLength(1)
   })
 
-  it('proves that its regency was installed, so the replica never votes in a lower regency, even after a restart', () => {
+  it('proves that its regency was installed, so the replica stops voting in the old regency and remembers the new one after a restart', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     const effects = one.learn(one.certificateOf(1, 3))

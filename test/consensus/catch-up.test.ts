@@ -42,7 +42,7 @@ it("a replica briefly waits for a proposal's missing batches before downloading 
   expect(blocksAsked(one.wait(1_000))).toContainEqual({ from: 2, to: 12 })
 })
 
-it('a replica downloads blocks only from members of the view as long as f + 1 members offer them', () => {
+it('a replica does not download blocks from non-members if f + 1 members of the view offer those blocks', () => {
   const one = new OneReplica(2)
   for (const peer of [0, 1, 10, 11, 12]) one.hear(peer, { final: 200 })
   const asked = all(one.wait(10_000), 'fetch').flatMap(({ from }) => from)

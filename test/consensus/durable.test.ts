@@ -111,7 +111,7 @@ describe('D3: after a crash, a replica', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')).toHaveLength(1)
   })
 
-  it('resumes voting in the same regency only after two more windows of blocks, even if its peers lag', () => {
+  it('resumes voting in the same regency only after more than two windows of new blocks, even if its peers lag', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.write()

@@ -6,7 +6,7 @@ import { OneReplica } from './specification/one-replica.js'
 const where = (cluster: Cluster): string => cluster.nodes.map((node) => JSON.stringify(node.core.status())).join('\n')
 
 describe('N6: a decided block', () => {
-  it('becomes final on the remaining replicas if the only one to finalize it crashes and another has sent STOP', () => {
+  it('becomes final on the remaining replicas if the only replica that finalized it crashes, and one of the others has sent STOP', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed)
       // Replica 3 gets the batch but no votes, so it requests another leader. Only replica 0 learns the decision.

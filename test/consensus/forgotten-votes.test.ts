@@ -50,11 +50,11 @@ describe('D4: after a graceful restart, a barred replica', () => {
   })
 })
 
-describe('T2: after a disk loss, the height and regency that a replica must reach before it votes again', () => {
+describe('T2: after a disk loss, a replica', () => {
   // Three of seven answer while their own disks are lost, one after the other, and two others lag. There are never more
   // than two faults at once. Before its loss, this replica voted at height 20, which was certified without the two.
   it.each(['lost', 'following', 'twin'] as const)(
-    'are not derived from the status of members that abstain with reason "%s"',
+    'ignores members that abstain with reason "%s" when it determines from which height it may vote again',
     (abstention) => {
       const one = lostOf(7)
       for (const id of [0, 1, 3]) one.hear(id, { abstention })
@@ -65,13 +65,13 @@ describe('T2: after a disk loss, the height and regency that a replica must reac
     },
   )
 
-  it('may be derived from the status of barred members, because their logs are intact', () => {
+  it('uses the status of barred members to determine from which height it may vote again, because their logs are intact', () => {
     const one = lostOf(7)
     for (const id of one.others) one.hear(id, { abstention: 'barred' })
     expect(one.core.status().silentUntil).toBe(2 * WINDOW)
   })
 
-  it('are not reached by learning a certificate for a later height without its blocks', () => {
+  it('keeps abstaining if it learns a certificate for a high enough block but does not have the blocks', () => {
     const one = lostOf(4)
     for (const id of one.others) one.hear(id, {})
     one.learn(certificateAt(2 * WINDOW + 1))

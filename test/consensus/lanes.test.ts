@@ -53,7 +53,7 @@ describe('L1: lane numbering:', () => {
     expect(all(one.giveBatch(2), 'drop-batches')).toMatchObject([{ digests: [digest(2)] }])
   })
 
-  it("a restarted leader remembers each lane's last ordered batch, and does not propose it again", () => {
+  it("a restarted leader remembers a lane's last ordered batch, and does not propose it again", () => {
     const one = new OneReplica(1)
     one.decide(1)
     one.write()

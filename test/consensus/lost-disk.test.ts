@@ -131,7 +131,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(ask()).toBeGreaterThan(0)
   })
 
-  it('gets no support for a leader change unless its status shows that it lost a disk and has caught up', () => {
+  it('gets no support for a leader change if its status does not report the lost disk, or shows that it has not caught up', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
@@ -185,7 +185,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
   })
 
-  it('sends a STOPDATA only in a regency above all that its peers had requested, and only after writing more than two windows of blocks', () => {
+  it('sends no STOPDATA until the regency is higher than any that its peers had requested, and it has written more than two windows of blocks', () => {
     const one = told([1, 3, 1])
     follow(one, 1, 2 * WINDOW + 1)
     expect(sent(one.stops(one.others, 3), 'stop-data')).toEqual([])

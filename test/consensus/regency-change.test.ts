@@ -129,7 +129,7 @@ describe('R2: leader change requests', () => {
     expect(isJoined(one.give(0, stop(2, 1, 2)))).toBe(true)
   })
 
-  it("are ignored if they predate their sender's latest restart, however high their sequence number", () => {
+  it("are ignored if they predate their sender's latest restart, even if they have a higher sequence number", () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 1 })
     one.give(0, { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 99 })
@@ -172,7 +172,7 @@ describe('R2: leader change requests', () => {
     expect(one.core.status()).toMatchObject({ regency: 2, phase: 'syncing' })
   })
 
-  it('are joined at once if the leader resigns, or if so many peers are barred that no quorum can vote (D3, D4)', () => {
+  it('make a replica send its own STOP at once if the leader resigns, or if so many peers are barred that no quorum can vote (D3, D4)', () => {
     expect(isJoined(new OneReplica(SELF).stop(1, 2, 'resign'))).toBe(true)
     expect(isJoined(new OneReplica(SELF).stop(0, 2, 'resign'))).toBe(false)
     const one = new OneReplica(SELF)
@@ -196,7 +196,7 @@ describe('R3: the STOPs for a new regency', () => {
     ).toEqual([0, 1, 3])
   })
 
-  it('install the regency if they form a quorum, regardless of their age', () => {
+  it('install the regency if they form a quorum, even if their senders have withdrawn them', () => {
     const one = new OneReplica(SELF)
     one.stops([0, 1, 3], 0)
     one.step({ kind: 'installation', stops: [0, 1, 3].map((sender) => stop(sender)) })

@@ -21,7 +21,7 @@ describe('after a leader change, the selection of values to carry over', () => {
     expect(choose([say({ base: baseAt(3) }), say({ base: baseAt(5) }), say()])).toMatchObject({ base: 5, top: 5 })
   })
 
-  it('picks the value locked in the highest regency, whichever replica reports it (R7)', () => {
+  it('picks the value locked in the highest regency if three replicas report different locks (R7)', () => {
     const of = (regency: number, name: string) => say({ locks: [lock(1, regency, digestOf(name))] })
     const choice = choose([of(2, 'old'), of(4, 'new'), of(3, 'middle')])
     expect(choice).toMatchObject({ bindings: [[1, digestOf('new')]] })
@@ -56,7 +56,7 @@ describe('after a leader change, the selection of values to carry over', () => {
     expect(choice).toMatchObject({ base: 1, top: 1, bindings: [] })
   })
 
-  it('fails if a relevant lock or base has no certificate (R6)', () => {
+  it('fails if a reported base, or a lock that is not superseded, has no certificate (R6)', () => {
     const locked = say({ locks: [lock(1, 2)] })
     expect(choose([locked], [])).toContain('lock 1 of regency 2 is not proven')
     expect(choose([say({ base: baseAt(2) })], [])).toContain('base 2 is not proven')
@@ -100,7 +100,7 @@ describe('after a leader change, the selection of values to carry over', () => {
     }
   })
 
-  it('accepts a certificate from any regency as proof of a base, as long as the header matches (R6)', () => {
+  it('accepts a certificate from a later regency as proof of a base, as long as the header matches (R6)', () => {
     const base = baseAt(2, 1)
     expect(choose([say({ base })], [finality(2, 3, base.digest, base.header)])).toMatchObject({ base: 2 })
     expect(isProven(say({ base }), [finality(2, 3, base.digest, base.header)], 1)).toBe(true)

@@ -100,7 +100,7 @@ describe('L6: responses to resent messages', () => {
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([answer])
   })
 
-  it('are sent only for final heights, even if the block is not yet written to the ledger', () => {
+  it('are sent for a final block even before it is written to the ledger, but not for a height that is not final', () => {
     const one = new OneReplica(2)
     expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
     one.decide(1)

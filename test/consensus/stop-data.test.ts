@@ -160,7 +160,7 @@ describe('R6: SYNC', () => {
     expect(sent(say(leader, 3), 'sync')[0]?.stopData.map(({ sender }) => sender)).toEqual([1, 2, 3])
   })
 
-  it('is resent to replicas that missed it, and is never rebuilt', () => {
+  it('is resent unchanged to a replica whose STOPDATA arrives late', () => {
     const leader = gathering()
     say(leader, 0)
     const [sync] = sent(say(leader, 1), 'sync')
@@ -170,7 +170,7 @@ describe('R6: SYNC', () => {
     ])
   })
 
-  it('is accepted only from the leader of its regency', () => {
+  it('is ignored if it does not come from the leader of its regency', () => {
     const one = new OneReplica(2)
     const message = { kind: 'sync', regency: 3, stopData: [], proofs: [] } as const
     expect(one.give(0, message)).toEqual([])

@@ -51,7 +51,7 @@ describe('N1: the proposal size limits', () => {
 })
 
 describe('N2: the window', () => {
-  it('advances only once a block is both certified and executed', () => {
+  it('does not advance past a certified block until that block is executed', () => {
     const one = new OneReplica(SELF)
     one.executes = false
     for (let height = 1; height <= 5; height++) one.giveBatch(height)
@@ -81,7 +81,7 @@ describe('N2: the window', () => {
     expect(sent(effects, 'accept')).toMatchObject([{ height: 5 }])
   })
 
-  it('lets a replica send ACCEPT for one more height only after a block is written to the ledger', () => {
+  it('delays an ACCEPT for a height beyond it until another block is written to the ledger', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
     for (let height = 2; height <= 4; height++) expect(sent(one.prepare(height), 'accept')).toMatchObject([{ height }])
@@ -117,7 +117,7 @@ describe('N2a: WRITE', () => {
     expect(kinds(one.propose(2))).not.toContain('persist')
   })
 
-  it('is sent only for a proposal from the regency’s leader', () => {
+  it("is not sent for a proposal from a replica that is not the regency's leader", () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     const value = one.value(1)

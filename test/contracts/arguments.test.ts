@@ -58,7 +58,7 @@ describe('parseArguments', () => {
     expect(parseArguments(utf8(text))).toEqual({ value: JSON.parse(text) })
   })
 
-  it('never throws and never pollutes a prototype', () => {
+  it('neither throws nor pollutes Object.prototype on random input', () => {
     fc.assert(
       fc.property(
         fc.oneof(fc.json({ maxDepth: 10 }), fc.string({ unit: fc.constantFrom(...'{}[]":,\\1a ') })),

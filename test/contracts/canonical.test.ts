@@ -54,7 +54,7 @@ describe('canonical JSON', () => {
     fc.assert(fc.property(text, (it) => void expect(encodeCanonical(it)).toBe(JSON.stringify(it))))
   })
 
-  it('sorts keys, including numeric ones, by UTF-16 code units, and contains no white space', () => {
+  it('sorts keys as strings, even numeric ones, and contains no white space', () => {
     expect(encodeCanonical({ b: [1, { z: true, a: null }], a: 'x', '10': 0, '9': 0, é: 0 })).toBe(
       '{"10":0,"9":0,"a":"x","b":[1,{"a":null,"z":true}],"é":0}',
     )

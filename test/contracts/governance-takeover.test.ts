@@ -142,7 +142,7 @@ describe('an admin takeover', () => {
     [-1, '', 'governance/not-due'],
     [0, 'governance/bad-takeover', ''],
   ])(
-    'can be either cancelled or completed, but not both, at %i ms from the end of the delay',
+    'can be cancelled only before its delay ends, and completed only from then on (offset from the end: %i ms)',
     async (offsetMs, ...expected) => {
       const codes = []
       for (const act of [(chain) => propose(chain, KEEP), (chain) => retireKeys(chain, 'ptb', [])]) {
@@ -181,7 +181,7 @@ describe('an admin takeover', () => {
     expect([changes[32], changes[0]].map((it) => propose(chain, it).code)).toEqual(['governance/bad-takeover', ''])
   })
 
-  it('can be completed only by replicas in the current view', async () => {
+  it('cannot be completed by a client, or by an organization that has no replica in the current view', async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -287,7 +287,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, change, { kind: 'cancel-switch', contract: 'governance' })
   })
 
-  it('can be in the same proposal as a change that cancels a takeover, but not as one that starts a takeover', async () => {
+  it('can share a proposal with the cancellation of a takeover, but not with the start of one', async () => {
     const [back, change] = [switchTo(version), await replacement()]
     expect([propose(start(), back, change).code, propose(start(), change, back).code]).toEqual([REFUSED, REFUSED])
     const expulsion = [

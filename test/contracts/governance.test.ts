@@ -201,7 +201,7 @@ describe('V4: a key rotation', () => {
 })
 
 describe('consensus keys', () => {
-  it('can be announced only by their holder, so nobody can void a proposal by claiming the proposed key', () => {
+  it('cannot be announced by a replica that does not hold them, so it cannot void a proposal by claiming the proposed key', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }

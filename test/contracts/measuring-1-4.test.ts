@@ -74,14 +74,14 @@ describe('a recalibration', () => {
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
   })
 
-  it("evicts a parameter's oldest value beyond 64 stored values, and data that needs the evicted value is then refused", () => {
+  it("evicts a parameter's oldest value once more than 64 are stored, and data that needs the evicted value is then refused", () => {
     const bench = calibrated()
     for (let i = 1; i <= 64; i++) bench.calibrateMeter({ gainPpm: 20 }, 'body', { fromCounter: 10 * i })
     expect(outcomeOf(bench.recordSignedWith(9, { gainPpm: 10 }))).toContain('no longer has the value of gainPpm')
     expect(gainAt(bench, 10)).toBe(20)
   })
 
-  it('keeps values set under measuring 1.3.0 for late data, but applies to all counters if made after a downgrade to 1.3.0', () => {
+  it('keeps values from measuring 1.3.0 for late data, but replaces the values for all counters if it is made after a downgrade to 1.3.0', () => {
     const bench = calibrated('1.3.0')
     gainAt(bench, 5)
     bench.switchTo('1.4.0').calibrateMeter({ gainPpm: 20 }, 'body')
@@ -127,7 +127,7 @@ describe('an authority', () => {
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
-  it('cannot have another organization record results for its instrument with calibration values that it set itself', () => {
+  it("cannot use calibration values that it set itself by having another organization record its instrument's results", () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
     bench.transfer('body')
@@ -167,7 +167,7 @@ describe('a software version that ignores a device parameter', () => {
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
 
-  it('is refused even if the version that uses the parameter needed no endorsements', () => {
+  it('is refused even if the version that uses the parameter needed no approval', () => {
     const bench = new DeviceBench({ parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 } })
     bench.proposeDeclaring([GAIN])
     bench.propose('brake-2', '0.1.0', { software: 'heat' })
@@ -198,7 +198,7 @@ describe('a software version that ignores a device parameter', () => {
 })
 
 describe('transferring an instrument', () => {
-  it('stops the former operator from recording results with any method, until the instrument is transferred back', () => {
+  it('stops the former operator from recording results of built-in algorithms, deployed algorithms and programs, until the instrument is transferred back', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('body')
     const refusal = 'measuring/not-operator meter was transferred to body, which needs a system of its own'
@@ -210,7 +210,7 @@ describe('transferring an instrument', () => {
     expect(outcomeOf(program.recordSignedWith(1, { gainPpm: 10 }))).toBe(refusal)
   })
 
-  it('stops an organization that the former operator appointed from recording results, but not one that the manufacturer appointed', () => {
+  it('stops an organization from recording results if the former operator appointed it, but not if the manufacturer did', () => {
     const bench = new DeviceBench().withInstrument()
     bench.transfer('maker')
     const register = (system: string, from: string) =>

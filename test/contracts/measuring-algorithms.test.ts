@@ -192,7 +192,7 @@ describe('energy-1', () => {
     )
   })
 
-  it('rounds each line of the bill half up, and then adds up the rounded lines', () => {
+  it('rounds each line of the bill to the nearest cent, and then adds up the rounded lines', () => {
     const monday = Date.UTC(2026, 10, 23, 4)
     // 05:00 to 07:00 local: 1 hour low, 1 hour high
     const computed = run(

@@ -179,7 +179,7 @@ describe('L4: if proposed batches arrive late, the leader', () => {
     return one
   }
 
-  it.each([1, 5])('is replaced within seconds, however many batches each proposal has (%i)', (batches) => {
+  it.each([1, 5])('is replaced within seconds (batches per proposal: %i)', (batches) => {
     const ms = withhold(new OneReplica(2), { batches })
     expect(ms).toBeGreaterThanOrEqual(lateMsMax)
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)

@@ -90,7 +90,7 @@ describe('integer arithmetic:', () => {
     )
   })
 
-  it('division never returns negative zero, which canonical JSON does not permit', () => {
+  it('divide and mulDiv round a small negative result to zero, not to negative zero, which canonical JSON does not permit', () => {
     expect(Object.is(divide(-1, 2), 0)).toBe(true)
     expect(Object.is(mulDiv(-1, 1, 3), 0)).toBe(true)
   })

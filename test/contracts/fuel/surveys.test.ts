@@ -163,7 +163,7 @@ describe('the ranking', () => {
     expect(await chain.order({ place: 'SP' })).toEqual(['d'])
   })
 
-  it('matches a full sort of all stations at each point in time as results expire', async () => {
+  it('lists the same top 30 stations as a full sort, on four dates between which results expire', async () => {
     const random = new Random(5)
     const chain = new SurveyChain()
     const ids = Array.from({ length: 320 }, (_, i) => `s${i}`)
@@ -260,7 +260,7 @@ describe('the fuel contract', () => {
     ['runtime/invalid-arguments', calling('listStations', 'watch', { ...list, stations: [{ id: 'a', name: 'a\nb' }] })],
     ['identity/not-authorized', calling('inspectStation', 'body', { station: 'sp/a', passed: true })],
     ['fuel/no-result', calling('withdrawResults', 'oil', { stations: ['sp/a'] })],
-  ])('refuses an invalid survey call with %s (case %#)', async (code, produce) => {
+  ])('returns the refusal code %s for an invalid survey call (case %#)', async (code, produce) => {
     const chain = accused()
     expect(await produce(chain)).toBe(code)
     expect(chain.faults).toEqual([])

@@ -50,7 +50,7 @@ describe('L6: on a lossy transport,', () => {
     }
   })
 
-  it('a regency change is delayed only while its messages are being lost', () => {
+  it('a regency change completes after a period in which all STOP, all STOPDATA or all SYNC messages are lost', () => {
     for (const kind of ['stop', 'stop-data', 'sync'] as const) {
       const cluster = new Cluster(4, 6)
       cluster.crash(1)

@@ -112,7 +112,7 @@ describe('fraud detection', () => {
     expect(suspectsOf(judged(crowd(6, DISPENSERS, 900, errors))).length).toBeGreaterThan(20)
   })
 
-  it('catches a reference dispenser that was honest only during its inspection, without skewing other estimates', () => {
+  it('catches a reference dispenser that was honest only during its inspection, and keeps the mean estimated error of honest dispensers below 0.8 %', () => {
     const errors = { 0: -105_361, 9: -51_293 }
     const five = [0, 1, 2, 3, 4].map((dispenser) => ({ dispenser, errorPpm: 0, uncertaintyPpm: 500 }))
     const { findings } = judged(crowd(7, DISPENSERS, 600, errors), five)

@@ -235,7 +235,7 @@ describe('the fuel contract refuses', () => {
     expect(field.do('reveal', 'club', second.reveal).code).toBe('fuel/stale')
   })
 
-  it('a commitment from a vehicle with too many open refuels, until those expire and count as withheld', async () => {
+  it('a commitment from a vehicle with too many open refuels, until those refuels expire and their readings count as withheld', async () => {
     const field = ready()
     for (let i = 0; i < OPEN_REFUELS_MAX; i++) field.must('commit', 'club', field.plan(open).commit)
     expect(field.do('commit', 'club', field.plan(open).commit).code).toBe('fuel/too-many-open')

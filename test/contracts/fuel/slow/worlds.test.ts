@@ -12,7 +12,7 @@ import { looksOf, WORLDS, type World } from '../../../../bench/worlds/worlds.js'
 const SMALL: World = { ...WORLDS.baseline, dispensers: 30, vehicles: 150 }
 
 describe("the fuel contract's simulation", () => {
-  it('detects at least 80 % of the fraud in a small city, with almost no false positives', () => {
+  it('detects at least 80 % of the fraud in a small city, and flags at most 4 % of the honest dispensers', () => {
     const outcomes = [1, 2].map((seed) => runWorld('small', SMALL, seed))
     const report = reportOf('baseline', outcomes)
     expect(report.sensitivity).toBeGreaterThanOrEqual(0.8)
@@ -25,7 +25,7 @@ describe("the fuel contract's simulation", () => {
     expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
   })
 
-  it('gives no unfounded verdict if 90 % of the dispensers share an error and there is no reference dispenser', () => {
+  it('gives no verdict without a reference dispenser, even if 90 % of the dispensers under-deliver by the same amount', () => {
     const world = { ...WORLDS.shifted, dispensers: 20, vehicles: 100 }
     expect(runWorld('small', world, 6).unfounded).toBe(0)
   })
@@ -60,7 +60,7 @@ describe('the survey simulation', () => {
     vehicles: 50,
   })
 
-  it('finds the stations that under-deliver, and marks no honest station as suspect if one fleet lies', async () => {
+  it('meets its targets and marks no honest station as suspect, even if one fleet lies', async () => {
     const world = small('one-liar')
     const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
     expect([missed, counts.honestMarked]).toEqual([[], 0])

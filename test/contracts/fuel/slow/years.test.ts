@@ -251,12 +251,15 @@ it.each([
   [0, -60_000],
   [-60_000, 0],
   [-30_000, -35_000],
-])('the evidence score weights the odds for the whole period (%i ppm) and for recent months (%i ppm) 3:1', (...ppm) => {
-  const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
-  const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
-  const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
-  expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
-})
+])(
+  'the evidence score averages the odds for the whole period (%i ppm) and for recent months (%i ppm), with weights of 3 to 1',
+  (...ppm) => {
+    const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
+    const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
+    const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
+    expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
+  },
+)
 
 it('a shortage in the last three months is detected even if the average over the whole period hides it', async () => {
   const chain = accused([])
@@ -336,7 +339,7 @@ it('over years of random calls, the ranking matches a full sort and the verdicts
   ])
 })
 
-it("a station's evidence can be stored and queried even with the most results and the longest strings", async () => {
+it("a station's evidence can be stored and queried even with the maximum number of results and strings of the maximum length", async () => {
   const fleets = Array.from({ length: 49 }, (_, i) => `${i}`.padEnd(64, 'x'))
   const chain = new SurveyChain('1.2.0', fleets)
   const id = 'i'.repeat(64)
