@@ -26,7 +26,7 @@ describe('a software version', () => {
     expect(last.events[1]?.data).toMatchObject({ codeHash: codeHash('brake-2') })
   })
 
-  it('can be proposed only by a manufacturer, and approved only by authorities', () => {
+  it('cannot be proposed or approved by a utility, which is neither a manufacturer nor an authority', () => {
     const it = new Measuring(new Chain())
     expect(it.propose('brake-2', '1.0.0', {}, 'grid').code).toBe('identity/not-authorized')
     expect(it.approve(it.propose('brake-2', '1.0.0'), 'grid').code).toBe('identity/not-authorized')
@@ -96,7 +96,7 @@ describe('a software version', () => {
 
 /** WELMEC 7.2, extensions L and T. */
 describe('the event log of a system', () => {
-  it('records every attempt, including those with the wrong software, as a chain with consecutive counters', () => {
+  it('records the registration, two measurements, a refused attempt and the retirement as a chain with consecutive counters', () => {
     const it = new Measuring(new Chain())
     it.approved('brake-2', '1.0.0')
     const results = [

@@ -49,7 +49,7 @@ describe('the verification period', () => {
   })
 
   it.each(['setVerification', 'correctSerial', 'correctEndorsement'])(
-    "can be set, and an instrument's details corrected, only by authorities: the operator cannot call %s",
+    "and an instrument's details cannot be changed by the operator through %s",
     (method) => {
       expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
     },
@@ -194,7 +194,7 @@ describe("an authority's update to an instrument", () => {
     expect(await found(chain, 'M-1')).toEqual(['station'])
   })
 
-  it("can backdate a key's activation as far as all endorsers agree, without changing the status as of earlier heights", () => {
+  it("can backdate a key's activation to the earliest time that all endorsers accept, without changing the status as of earlier heights", () => {
     const chain = new LifeChain()
     const steps = [[chain.height, at(3)]]
     for (const [from, sinceMs, activeSinceMs] of [
@@ -231,7 +231,7 @@ describe("an authority's update to an instrument", () => {
     expect([4, 5].map((timeMs) => statusAt(chain.stored('meter'), 1, timeMs))).toEqual(['unknown', 'active'])
   })
 
-  it('always leaves room in the history for a revocation, even with the longest strings', () => {
+  it('cannot use the history entries that are reserved for revocations, even with the longest strings', () => {
     const chain = new LifeChain()
     const long = (i: number) => ({
       serial: `${String.fromCodePoint(0x1f500 + i)}${'\u{1f50f}'.repeat(63)}`,

@@ -338,7 +338,7 @@ it('randomly mangled records do not make the contract fault', () => {
 })
 
 describe('verify', () => {
-  it("finds the signing key among all the instrument's keys, and reports that key's status as known at a given height", async () => {
+  it("finds the signing key even after it was replaced, and reports that key's status as of a given height", async () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs

@@ -145,7 +145,7 @@ const recordOf = (chain: MeterChain): InstrumentRecord =>
   JSON.parse(new TextDecoder().decode(chain.state.get('pki/instruments/m'))) as InstrumentRecord
 
 describe('statusAt', () => {
-  it('agrees with a reference model for every time and every as-of height', () => {
+  it('agrees with a reference model after random events, at the times around each event and as of every height', () => {
     const seen = new Set<KeyStatus>()
     fc.assert(
       fc.property(fc.array(step, { maxLength: 24 }), (steps) => {

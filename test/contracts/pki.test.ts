@@ -84,7 +84,7 @@ describe("an instrument's key", () => {
     expect(chain.anchor('meter', key, 1).code).toBe('')
   })
 
-  it('can be proposed, endorsed and revoked only by organizations with the required role', () => {
+  it('cannot be proposed, endorsed or revoked by an organization that lacks the required role', () => {
     const chain = new Chain()
     expect(chain.propose('meter', key, {}, 'grid').code).toBe('identity/not-authorized')
     chain.propose('meter', key)
@@ -130,7 +130,7 @@ describe("an instrument's key", () => {
 })
 
 describe('revocation', () => {
-  it('can be backdated, and a second revocation can only move it earlier', () => {
+  it('can be backdated, and a further revocation must have an earlier effective time', () => {
     const chain = new Chain()
     chain.activate('meter', key)
     expect(chain.revoke('meter', 4_500).value).toEqual({
@@ -264,7 +264,7 @@ describe('verify', () => {
     }
   }
 
-  it('separates the cryptographic verdict from the legal verdict', async () => {
+  it('reports the cryptographic verdict and the legal verdict separately', async () => {
     const chain = new Chain()
     chain.propose('meter', key)
     expect(await verdicts(chain, {})).toMatchObject({

@@ -70,7 +70,7 @@ describe("the sum of a cohort's encrypted readings", () => {
     expect(it.close('grid', 'street-8').code).toBe('privacy/cohort-too-small')
   })
 
-  it('has a contribution record only for the meters that have contributed', async () => {
+  it('has a contribution record for a meter that contributed, and none for a meter that did not', async () => {
     const it = new Privacy(new Chain()).filled()
     const ask = (meter: string) => it.chain.ask('privacy.contribution', { cohort: 'street-7', meter })
     expect(await ask('meter-1')).toMatchObject({ value: { ciphertextHash: expect.any(String) } })

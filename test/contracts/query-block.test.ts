@@ -45,7 +45,7 @@ describe('a query', () => {
   })
 
   it.each(['height', 'timeMs'])(
-    'cannot read %s through the method-only host call that code built with release 0.6.0 uses',
+    'cannot read %s through the host call that code built with release 0.6.0 uses, which is available only to methods',
     async (fact) => {
       const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
       expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')

@@ -171,7 +171,7 @@ describe('a method call', () => {
         for (let i = 0; i <= STATE_CHANGES_MAX; i++) ctx.state.set(`${i}`, 1)
       },
     ],
-  ])('ends with the same generic fault receipt and no changes for %s', (_, handler) => {
+  ])('returns the generic fault receipt and changes no state if it fails with %s', (_, handler) => {
     const chain = trial((ctx) => {
       ctx.state.set('before', 1)
       return handler(ctx)
@@ -339,7 +339,7 @@ describe('execution', () => {
     )
   })
 
-  it('refuses a call for the same reason as the admission check, and never reports a runtime error for an admitted call', () => {
+  it('refuses a call for the same reason as the admission check, and returns no runtime error code for a call that passed the check', () => {
     fc.assert(
       fc.property(sent, ([{ method, args }, from, signed]) => {
         const chain = new Chain()

@@ -59,7 +59,7 @@ describe('sandbox globals', () => {
     },
   )
 
-  it('expose nothing from the host, use UTC, and have a single NaN value', () => {
+  it('do not include process, require or fetch, use UTC, and give NaN a fixed bit pattern', () => {
     const nan = 'new Uint32Array(Float32Array.of(Math.sqrt(globalThis.x ?? -1), 0 * Infinity).buffer)'
     const body = `return [typeof process, typeof require, typeof fetch, new Date(0).getHours(), ...${nan}]`
     expect(returning(body)().result).toEqual(['undefined', 'undefined', 'undefined', 0, 0x7fc0_0000, 0x7fc0_0000])

@@ -73,6 +73,6 @@ describe('a task', () => {
   )
 })
 
-it('workers can run every task of the built-in contracts without loading those contracts', () => {
+it('the built-in task list, which workers use, contains every task that the built-in contracts declare', () => {
   expect(tasksOf(BUILT_IN_CONTRACTS)).toEqual(tasksOf([]))
 })

@@ -81,7 +81,7 @@ describe('the next version of a contract', () => {
     expect(['kept', 'changed', 'added'].map((name) => call(chain, name).value.says)).toEqual(['kept', 'new', 'added'])
   })
 
-  it('has no effect until it is approved by vote', () => {
+  it('does not change the contract set hash or the method costs before it is approved by vote', () => {
     const [old, next] = [start([FIRST]), start([FIRST, SECOND])]
     expect(next.runtime.contractSetHash).toBe(old.runtime.contractSetHash)
     expect(costs((it) => next.runtime.costOf(it))).toEqual(costs((it) => old.runtime.costOf(it)))
@@ -138,7 +138,7 @@ describe('the next version of a contract', () => {
 })
 
 describe('call arguments', () => {
-  it('are validated the same way if a module has extended Object.prototype', () => {
+  it('get the same validation error after a module has extended Object.prototype', () => {
     const send = () =>
       start([]).send('logbook.append', { from: 'grid', client: 'c', args: { extra: 1 } }).receipt.detail
     const expected = send()

@@ -67,7 +67,7 @@ test("the forecast on the fuel page shows that a region's first inspection would
   expect(deviationsPpm).toEqual([undefined, expect.any(Number)])
 })
 
-test('the forecast on the fuel page changes no other verdict if a dispenser that under-delivered later passes an inspection', () => {
+test('the forecast on the fuel page shows no change to other verdicts if an under-delivering dispenser passes an inspection', () => {
   const { data, series } = regionOf({ ...GOOD, cheat: readingsOf(30, -150_000) }, ['good', 'fine', 'fair'])
   expect(outlookOf(data, series, 'cheat').inspection.changed).toEqual([])
 })

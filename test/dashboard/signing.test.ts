@@ -15,7 +15,7 @@ test("the dashboard derives a block's leader from the members of that block's vi
   expect(leaderOf(block(3, 1), VIEWS)).toBeUndefined()
 })
 
-test('the dashboard computes the share of blocks that a replica signed only over the views that the replica belonged to', () => {
+test('the dashboard counts only the views that a replica belonged to when it computes the share of blocks that the replica signed', () => {
   const blocks = [block(0, 1, 0, 1), block(0, 1, 0, 2), block(1, 1, 0, 1, 3), block(1, 1, 0, 1, 2)]
   expect([0, 1, 3].map((replica) => shareOf(replica, blocks, VIEWS))).toEqual([1, 0.75, 0.5])
   expect(shareOf(3, blocks.slice(0, 2), VIEWS)).toBeUndefined()

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
-it('no translation file overrides a key from another', async () => {
+it('no key is defined in more than one translation file', async () => {
   const folder = new URL('../../dashboard/src/texts/', import.meta.url)
   const modules = await Promise.all(readdirSync(folder).map((file) => import(new URL(file, folder).href)))
   const keys = modules.flatMap((module) => Object.values<object>(module).flatMap(Object.keys))

@@ -32,7 +32,7 @@ describe('the protocol rules', () => {
   const code = citedIn(read('src'))
   const tests = titledIn(read('test'))
 
-  it('are each cited by the code that implements them', () => {
+  it('are each cited in the source code', () => {
     expect(defined.size).toBeGreaterThan(35)
     expect(missing(defined, code)).toEqual([])
   })
@@ -50,7 +50,7 @@ describe('the protocol rules', () => {
     expect(missing(tests, defined)).toEqual([])
   })
 
-  it('are reported if no code or no test title cites them', () => {
+  it("are reported if they are missing from the code's citations or from the test titles", () => {
     expect(missing(['N1', 'N99'], citedIn(['/** Bounds (rules N1 and N2). */']))).toEqual(['N99'])
     expect(missing(['N1', 'D4'], titledIn(["it('N1: a proposal is bounded', () => {})"]))).toEqual(['D4'])
   })

@@ -20,7 +20,7 @@ it('a lease can be renewed before it expires, and queries see its expiry only af
   expect([swap('ada', 'ada'), swap(undefined, 'bo')]).toEqual(['refused', 'done'])
 })
 
-it('a watch that starts during writes sees each write exactly once, and reports an expiry', async () => {
+it('a watch that starts during writes sees each later write exactly once, and reports an expiry', async () => {
   const { nodes, stop } = await startNetwork({ replicas: 1, contracts: [store], logger: silent })
   onTestFinished(stop)
   const handle = nodes[0].contract(store)

@@ -115,18 +115,21 @@ it.each(['missing', 'outdated', 'revived'])(
 )
 
 describe('the scrub', () => {
-  it.each(['crash', 'stop'])('finishes a pass even if the ledger is reopened after a %s at every step', async (end) => {
-    let { database, ledger } = await written(12)
-    let nowMs = 0
-    for (let wrapped = false; !wrapped; ) {
-      expect([nowMs < 50 * 60_000, ledger.scrubTimes().completedMs]).toEqual([true, undefined])
-      nowMs += 60_000
-      ;({ wrapped } = await ledger.scrub(10, { nowMs }))
-      if (end === 'stop') await ledger.close()
-      ledger = await openWith({ database })
-    }
-    expect(ledger.scrubTimes()).toEqual({ startedMs: nowMs, completedMs: nowMs })
-  })
+  it.each(['crash', 'stop'])(
+    'finishes a pass even if each scrub step is followed by a %s and a restart',
+    async (end) => {
+      let { database, ledger } = await written(12)
+      let nowMs = 0
+      for (let wrapped = false; !wrapped; ) {
+        expect([nowMs < 50 * 60_000, ledger.scrubTimes().completedMs]).toEqual([true, undefined])
+        nowMs += 60_000
+        ;({ wrapped } = await ledger.scrub(10, { nowMs }))
+        if (end === 'stop') await ledger.close()
+        ledger = await openWith({ database })
+      }
+      expect(ledger.scrubTimes()).toEqual({ startedMs: nowMs, completedMs: nowMs })
+    },
+  )
 
   it.each([false, true])('marks exactly the blocks with missing or damaged rows (quick: %s)', async (isQuick) => {
     const { database, ledger } = await written()

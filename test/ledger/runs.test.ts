@@ -141,7 +141,7 @@ describe('every ledger write', () => {
 })
 
 describe('the finality proof for a height', () => {
-  it('can use the certificate of a later block, up to the maximum window size ahead', async () => {
+  it('can use the certificate of a later block that is at most the maximum window size ahead', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(LIMITS.windowMax + 1)))
@@ -153,7 +153,7 @@ describe('the finality proof for a height', () => {
     expect(await problemsOf(database)).toEqual([])
   })
 
-  it('is reported as missing by verification when no certificate is close enough', async () => {
+  it('is reported as missing by verification if the next certificate is more than the maximum window size ahead', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await ledger.append(nextRun(ledger, contents(LIMITS.windowMax + 3)))

@@ -60,7 +60,7 @@ function applyTo(state: Map<string, Uint8Array>, changes: readonly StateChange[]
   }
 }
 
-test('the state tree computes the same roots and proofs as the reference definition after any sequence of writes and removals', () => {
+test('the state tree computes the same roots and proofs as the reference definition after random sequences of writes and removals', () => {
   fc.assert(
     fc.property(fc.array(block, { maxLength: 6 }), fc.constantFrom(0, 1 << 20), (blocks, cacheBytesMax) => {
       const stored = new StoredTree(cacheBytesMax)
@@ -96,7 +96,7 @@ function expectProof(tree: StateTree, state: State, key: string): void {
   if (value !== undefined) expect(verifyStateProof(sha256, tree.root(), key, undefined, proof)).toBe(false)
 }
 
-test('the state tree computes the same root for any order of changes to different keys', () => {
+test('the state tree computes the same root if changes to different keys are shuffled', () => {
   const distinct = fc.uniqueArray(fc.record({ key, value }), { selector: (change) => change.key, maxLength: 30 })
   fc.assert(
     fc.property(block, distinct, fc.infiniteStream(fc.nat()), (before, changes, order) => {

@@ -144,7 +144,7 @@ test('the write-ahead log refuses a newer format version', async () => {
   await expect(open(new MemoryDisk({ [PATH]: header }))).rejects.toMatchObject({ code: 'wal/format' })
 })
 
-test('the write-ahead log keeps synced records after a crash, and loses records that were only appended', async () => {
+test('the write-ahead log keeps synced records after a crash, and loses records that were appended but not synced', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   log.append(utf8('synced'))
@@ -231,7 +231,7 @@ for (const failing of ['write', 'datasync'] as const) {
   })
 }
 
-test('a crash at any point in a rewrite leaves either the old or the new write-ahead log', async () => {
+test('a crash leaves the old write-ahead log if a step of the rewrite failed, and the new log if the rewrite finished', async () => {
   const steps = ['create', 'write', 'datasync', 'rename', 'syncFolderOf', undefined] as const
   for (const failing of steps) {
     const disk = await diskWith('old 1', 'old 2')
@@ -278,7 +278,7 @@ test('the write-ahead log applies rewrites, appends and syncs in the order in wh
   expect(texts((await open(disk)).records())).toEqual(['newer'])
 })
 
-test('the write-ahead log rejects empty or oversized records, and rejects all writes once it is closed', async () => {
+test('the write-ahead log rejects empty or oversized records, and rejects appends and rewrites once it is closed', async () => {
   const log = await open(new MemoryDisk())
   expect(() => log.append(new Uint8Array())).toThrow(AssertionFailed)
   expect(() => log.append(new Uint8Array(LOG_RECORD_BYTES_MAX + 1))).toThrow(AssertionFailed)

@@ -183,7 +183,7 @@ describe('deployed code', () => {
     expect(chain.send('probe.call', { from: 'maker' }).value).toEqual([11, '1.1.0'])
   })
 
-  it('runs beside another contract that was approved in the same block', () => {
+  it('works for both contracts if two are approved in the same block', () => {
     const chain = deployTogether(counter(), counter({ name: 'other', version: '2.0.0' }))
     expect(['probe', 'other'].map((name) => chain.send(`${name}.call`, { from: 'maker' }).value)).toEqual([
       [11, '1.0.0'],
@@ -228,7 +228,7 @@ describe('an upload', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.startsWith('governance/upload'))).toEqual([])
   })
 
-  it('never evicts an approved file, even one that was uploaded a second time', async () => {
+  it('does not evict an approved file, even one that was uploaded a second time', async () => {
     const { upload, has } = start(counter())
     for (const file of [counter(), ...[1, 2, 3, 4].map((padding) => counter({}, padding))]) upload(file)
     expect(await has(counter())).toBe(true)

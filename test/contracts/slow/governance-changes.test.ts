@@ -116,7 +116,7 @@ describe('organizations', () => {
     expect(() => decide(chain, { kind: 'expel', organization: 'grid' })).toThrow('governance/unknown-organization')
   })
 
-  it('can be expelled only if their replica is removed too', async () => {
+  it('that run a replica can be expelled only if that replica is removed too', async () => {
     const chain = start()
     const expel = { kind: 'expel', organization: 'body' }
     expect(() => decide(chain, expel)).toThrow('governance/runs-a-replica')
@@ -214,7 +214,7 @@ describe('the block size limits', () => {
     ['transactionsMax', 512, 32_768],
     ['bytesMax', 524_288, 8_388_608],
     ['costMax', 1, 1_000_000],
-  ])('accept values of %s only within its allowed range', (name, minimum, maximum) => {
+  ])('accept the minimum and maximum of %s, and refuse values just outside that range', (name, minimum, maximum) => {
     for (const value of [minimum, maximum]) {
       expect(decide(start(), bounds({ [name]: value })).value).toMatchObject({ status: 'approved' })
     }
@@ -291,7 +291,7 @@ describe('contract versions', () => {
     expect(say(chain).value).toMatchObject({ version: '1.0.0' })
   })
 
-  it('do not contribute to the genesis state, except for the first version', () => {
+  it('after the first one do not contribute to the genesis state', () => {
     const genesis = () => [{ key: 'first', value: 1 }]
     const chain = start({ ...OLD, genesis }, { ...NEW, genesis: () => [{ key: 'first', value: 2 }] })
     const entries = chain.runtime.genesisState().filter(({ key }) => key.startsWith('dial/'))

@@ -123,7 +123,7 @@ describe('an attested result', () => {
     expect(bench.record().value).toMatchObject({ outcome: 'refused-version', reason: 'withdrawn' })
   })
 
-  it("is the only way to record a program's result, so the methods that accept raw data are refused", () => {
+  it('is required for a measuring program, so the three methods that accept raw data are refused', () => {
     const bench = new ProgramBench().withProgram()
     const signed = bench.signedHash(1)
     const results = [
@@ -194,7 +194,7 @@ describe('the files of a program', () => {
     expect(bench.proposeProgram({ version: '2.0.0' }, wasiProgram({ padding: 1 })).code).toBe('measuring/too-much-code')
   })
 
-  it('must be stored: the program is refused if an earlier contract version approved it without keeping them', () => {
+  it('must be on the ledger, so a result is refused if an earlier contract version approved the program without keeping its files', () => {
     const bench = new ProgramBench()
     bench.proposeProgram()
     bench.register('flat', 'heat')

@@ -67,7 +67,7 @@ describe('findings within a record', () => {
       ['time-backwards'],
       ['time-backwards'],
     ],
-  ])('match the separate expectations for pki 2.0.0 and 2.1.0 for %s', (_, readings, released, current) => {
+  ])('are as expected under both pki 2.0.0 and pki 2.1.0 for %s', (_, readings, released, current) => {
     expect(new StationChain('2.0.0').findings('T1', readings)).toEqual(released)
     expect(new StationChain('2.1.0').findings('T1', readings)).toEqual(current)
   })
@@ -246,7 +246,7 @@ describe('pki 2.1.0', () => {
     [5, 'undecided', ''],
     [13, 'entitled', ''],
   ])(
-    "considers every possible time zone if a key is suspended %i hours after a record's local time",
+    "allows for an unknown time zone when it judges a record whose key was suspended %i hours after the record's local time",
     (hours, verdict, code) => {
       const chain = chainWith(weak)
       chain.suspend('meter', { sinceMs: LOCAL_2026 * 1_000 + hours * HOUR_MS })
@@ -255,7 +255,7 @@ describe('pki 2.1.0', () => {
     },
   )
 
-  it('lets a client re-check an anchored record without a signed time zone, and get "undecided" after a backdated suspension', () => {
+  it('gives "undecided" when a client rechecks an anchored record that has no time zone after a backdated suspension', () => {
     const chain = chainWith(weak)
     const { value: result, events } = anchor(chain, 'sml', edl40Sml(weak))
     const receipt = { result, events, height: chain.height, timeMs: chain.timeMs }

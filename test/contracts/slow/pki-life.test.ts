@@ -96,7 +96,7 @@ describe('type approval', () => {
 })
 
 describe('suspension', () => {
-  it('disables a key until the key is resumed, and can be imposed or lifted only by an authority', async () => {
+  it("blocks an instrument's records until it is lifted, and cannot be imposed by the manufacturer or lifted by a utility", async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.suspend('meter', {}, 'maker').code).toBe('identity/not-authorized')
@@ -236,7 +236,7 @@ describe('key usages', () => {
 })
 
 describe('seals', () => {
-  it('cause new records to be refused while they are broken, until an authority renews them', async () => {
+  it('that are broken cause new records to be refused until an authority renews the seals', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { seals: ['S-1'], operator: 'grid' })
     chain.addKey('meter', two, { usages: ['config'] })
@@ -286,7 +286,7 @@ describe("an instrument's history", () => {
   })
 })
 
-it('a proposed key can be retired, and can then never become active', async () => {
+it('a proposed key can be retired, and can then no longer be endorsed', async () => {
   const chain = new MeterChain()
   chain.register('meter', one)
   chain.retire('meter')

@@ -329,7 +329,7 @@ describe('the refusal suite', () => {
     expect(Object.keys(RUNTIME_CASES).sort()).toEqual(refusals.map((refusal) => refusal.code).sort())
   })
 
-  it('confirms that the description of every refusal is a full sentence', () => {
+  it('confirms that the description of every refusal starts with a capital letter and ends with a full stop', () => {
     const all = [...refusals, ...contracts.flatMap((it) => [...it.methods, ...it.queries]).flatMap((it) => it.refusals)]
     for (const { code: name, text } of all) expect(text, name).toMatch(/^[A-Z].{10,}\.$/)
   })

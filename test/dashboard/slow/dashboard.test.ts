@@ -468,7 +468,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the browser mentions a NaN as a possible cause if rerunning a measuring program that has no profile gives a different result',
+  'the browser mentions a NaN as a possible cause of a different result when it reruns a measuring program that has no WebAssembly profile',
   async () => {
     const { wasi, withoutProfile } = await programs()
     for (const [rawData, result] of Object.entries(await withoutProfile())) {
@@ -821,7 +821,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'on a phone, no page overflows, no table hides a column, and no label overlaps its value',
+  'on a phone, the main pages do not overflow, hide a table column or let a label overlap its value',
   async () => {
     const page = await open('api')
     await page.setViewportSize(PHONE)
@@ -843,17 +843,20 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('no page has serious accessibility violations', async () => {
-  const page = await open('')
-  for (const address of PAGES) {
-    await page.goto(`${processes.url(0)}/#/${address}`)
-    await page.locator('.card').first().waitFor()
-    expect(await violations(page), address).toEqual([])
-  }
-  await page.emulateMedia({ colorScheme: 'dark' })
-  expect(await violations(page), 'dark').toEqual([])
-  await close(page)
-})
+test.skipIf(!isInstalled)(
+  'the pages in the menu, a block page and a state page have no serious accessibility violations',
+  async () => {
+    const page = await open('')
+    for (const address of PAGES) {
+      await page.goto(`${processes.url(0)}/#/${address}`)
+      await page.locator('.card').first().waitFor()
+      expect(await violations(page), address).toEqual([])
+    }
+    await page.emulateMedia({ colorScheme: 'dark' })
+    expect(await violations(page), 'dark').toEqual([])
+    await close(page)
+  },
+)
 
 test("the dashboard's compressed assets stay within their size budget", () => {
   const folder = fileURLToPath(new URL('../../../dist/dashboard/assets/', import.meta.url))

@@ -4,7 +4,7 @@ import { RealObserver } from '../../support/real-observer.js'
 
 // Needs Chromium, which CI installs.
 test.skipIf(!isInstalled)(
-  'an observer is labelled as such on its own dashboard, is not counted as a voter, and is listed by voters',
+  "an observer is labelled as such on its own dashboard, is not counted as a voter, and appears on a voter's dashboard",
   async () => {
     const [observer, browser] = await Promise.all([RealObserver.create(), launchBrowser()])
     onTestFinished(() => browser.close().then(() => observer.close()))

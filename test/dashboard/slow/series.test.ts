@@ -53,7 +53,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
   })
   afterAll(() => browser?.close())
 
-  it("checks a smart meter gateway's export, and shows success only once a proof shows that the network attests the gateway's key", async () => {
+  it("checks a smart meter gateway's export, and reports success only after it gets a proof that the network attests the gateway's key", async () => {
     const gateway = new SmartMeterGateway()
     const xmlOf = (...hours: readonly number[]) => exportXml({ [IMPORT]: hours.map((it) => gateway.reading(it)) })
     writeFileSync(at('export.cms'), inContainer(xmlOf(0, 24, 48), 1_000))
@@ -80,7 +80,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^The file is not valid: the key that signed it/)
   })
 
-  it('compares a series with the bill, and verifies its signatures only once, with WebCrypto', async () => {
+  it('compares a series with several billed amounts, and verifies each signature only once, using WebCrypto', async () => {
     await open(
       GOOD,
       `window.checks = 0

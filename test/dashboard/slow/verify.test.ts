@@ -161,23 +161,26 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the verification page recognizes the type of each file that a reader chooses', async () => {
-  await page.goto(`${processes.url(0)}/verify.html`)
-  const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
-  await choose('newer')
-  await says(/^The genesis document is missing/)
-  await choose('genesis')
-  await says(/^This is no receipt, but a valid proof of pki\/instruments\/meter-7/)
-  await choose('reading')
-  await says(/^NOT VALID/)
-  await choose('old')
-  await says(/^Valid/)
-  await choose('note')
-  await says(/^The instrument proof cannot be used/)
-  writeFileSync(path('letter'), 'Dear inspector')
-  await choose('letter')
-  await says(/^letter.json is not a receipt/)
-})
+test.skipIf(!isInstalled)(
+  'the verification page tells genesis files, receipts and instrument proofs apart, and rejects an unrelated file',
+  async () => {
+    await page.goto(`${processes.url(0)}/verify.html`)
+    const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
+    await choose('newer')
+    await says(/^The genesis document is missing/)
+    await choose('genesis')
+    await says(/^This is no receipt, but a valid proof of pki\/instruments\/meter-7/)
+    await choose('reading')
+    await says(/^NOT VALID/)
+    await choose('old')
+    await says(/^Valid/)
+    await choose('note')
+    await says(/^The instrument proof cannot be used/)
+    writeFileSync(path('letter'), 'Dear inspector')
+    await choose('letter')
+    await says(/^letter.json is not a receipt/)
+  },
+)
 
 test.skipIf(!isInstalled)('the verification page verifies a single record from a batch', async () => {
   await page.goto(`${processes.url(0)}/verify.html`)
@@ -446,7 +449,7 @@ async function show(address: string): Promise<void> {
 }
 
 test.skipIf(!isInstalled)(
-  'each command that a page shows gives the expected verdict on the files downloaded from that page',
+  'the commands shown on transaction, state and standalone pages give the expected verdicts on the files downloaded from those pages',
   async () => {
     for (const [open, verdicts] of [
       [() => show(`transaction/${reading}`), ['0 valid', '1 NOT VALID']],

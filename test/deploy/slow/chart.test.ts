@@ -118,11 +118,11 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     expect(unready[1]?.metadata.labels).toMatchObject(rendered.one('ServiceMonitor').spec.selector.matchLabels)
   })
 
-  it('runs no gateways by default, or with the values of an earlier chart', () => {
+  it('deploys no gateways with the default values, or with older values that have no gateway section', () => {
     for (const { all } of [render(), render('--set=gateway=null')]) expect(all('Deployment')).toEqual([])
   })
 
-  it("adds gateways that only the gateway Service selects, and leaves the replica's StatefulSet unchanged", () => {
+  it("adds gateway pods that are selected only by the gateway Service, and leaves the replica's StatefulSet unchanged", () => {
     const { all, one } = render(OPTIONAL, GATEWAYS)
     expect(one('StatefulSet')).toEqual(render(OPTIONAL).one('StatefulSet'))
     const servicesOf = (kind: string) =>

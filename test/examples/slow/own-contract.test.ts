@@ -53,7 +53,7 @@ describe('a custom contract', () => {
     await expect(network.start(3)).rejects.toMatchObject({ code: 'ledger/other-genesis' })
   })
 
-  it('gives the same outcomes in an in-memory test network as in a real one', async () => {
+  it('gives the same outcomes in an in-memory test network as in a real network', async () => {
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
     const inMemory = new TestNetwork([weightRegistry])
     const outcomeOf = async (call: () => unknown) => {

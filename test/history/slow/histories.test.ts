@@ -191,7 +191,7 @@ it.each(
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519 and P-256.
 const GOVERNANCE = ['governance@2.2.0', 'governance@2.3.0']
 it.each(shortOrLong(GOVERNANCE, ['pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', ...GOVERNANCE]))(
-  'a history has the same outcomes with the noble crypto suite: %s',
+  'the first scenario of a history has the same outcomes with the noble crypto suite: %s',
   async (name) => {
     const entries = entriesOf(name)
     const scenario = entries.slice(

@@ -143,7 +143,7 @@ test('the ledger identifies the damaged row in the error when a read fails', asy
   await ledger.close()
 })
 
-test('a replaced block is detected at any height by verification, and near the tip when the ledger opens', async () => {
+test('a replaced block header is detected by verification both far below and near the tip, and at startup only near the tip', async () => {
   const blocks = TAIL_BLOCKS + 8
   for (const height of [5, blocks - 2]) {
     const database = await written(blocks)

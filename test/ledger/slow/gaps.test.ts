@@ -242,7 +242,7 @@ describe('pruning', () => {
     expect(await formatOf(database)).toBe(5)
   })
 
-  it('by an older release sets the lower bound for backfill, which is kept after a snapshot is adopted', async () => {
+  it('by an older release sets a lower bound for backfill, and adopting a snapshot keeps that bound', async () => {
     const database = memoryDatabase()
     await (await ledgerOf(9, database)).prune(4)
     expect((await openWith({ database })).floor()).toBe(1)
@@ -254,7 +254,7 @@ describe('pruning', () => {
   })
 })
 
-it('the ledger contains exactly the expected blocks after any sequence of appends, snapshots, backfills, prunes and restarts', async () => {
+it('the ledger contains exactly the expected blocks after random sequences of appends, snapshots, backfills, prunes and restarts', async () => {
   const step = fc.tuple(fc.constantFrom('append', 'adopt', 'fill', 'prune', 'restart'), fc.nat(LAST), fc.nat(6))
   const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 12 }), async (steps) => {
     const database = memoryDatabase()

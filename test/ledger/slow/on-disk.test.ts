@@ -245,7 +245,7 @@ describe('the block contents database', () => {
       expect(await readdir(path)).not.toContain('contents')
     }))
 
-  it("does not keep the ledger from reporting corruption if the main database's CURRENT file is lost", () =>
+  it("does not hide the loss of the main database's CURRENT file, which the ledger reports as corruption", () =>
     inFolder(async (path) => {
       await withTable(path)
       await rm(`${path}/CURRENT`)
@@ -254,7 +254,7 @@ describe('the block contents database', () => {
 })
 
 describe('a cached value', () => {
-  it('stays current after every write, even if it was read during the write', () =>
+  it('matches the latest write, even if the key was read during that write', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       for (const text of ['one', 'two', undefined, 'three']) {

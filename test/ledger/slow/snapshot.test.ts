@@ -96,7 +96,7 @@ describe('forged snapshot data', () => {
     }
   })
 
-  it('in a chunk is detected before any of it is stored', async () => {
+  it('in a chunk is detected before any part of the chunk is stored', async () => {
     const ledger = await source()
     const target = await openWith({ database: memoryDatabase() })
     const { manifest, chunks } = await manifestOf(ledger)

@@ -152,7 +152,7 @@ describe('the staged state root', () => {
     { weight: 2, arbitrary: fc.record({ kind: fc.constant('write' as const), count: fc.nat(9), wait: fc.boolean() }) },
   )
 
-  it('is correct after any sequence of staging, discarding and writing blocks', () =>
+  it('is correct after random sequences of staging, discarding and writing blocks', () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, cached) => {
         const database = memoryDatabase()

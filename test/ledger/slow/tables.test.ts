@@ -110,7 +110,7 @@ describe('a LevelDB table file in the block contents database', () => {
     ['its deletion', (table) => rmSync(table), HEIGHTS],
     ['the loss of its folder', (table) => rmSync(join(table, '..'), { recursive: true }), HEIGHTS],
     ['the loss of its manifest', (table) => rmSync(join(table, '../CURRENT')), []],
-  ])('loses only the blocks that are affected by %s', async (_, damage, lost) => {
+  ])('loses only the affected blocks, if there are any, after %s', async (_, damage, lost) => {
     const { path, table } = copy()
     damage(table)
     expect(await heal(path)).toEqual(lost)
@@ -124,7 +124,7 @@ describe('a LevelDB table file in the block contents database', () => {
     expect([lost.includes(90), lost.length <= 4]).toEqual([true, true])
   })
 
-  it('keeps its intact rows, and its lost blocks stay marked as damaged, after a crash right after the table is replaced', async () => {
+  it('keeps its intact rows and the damage marks of its lost blocks if the process crashes right after a repair replaces the table', async () => {
     const { path, table } = copy()
     flip((bytes) => offsetOf(bytes, 10))(table)
     truncateSync(table, offsetOf(readFileSync(table), 149))
@@ -150,7 +150,7 @@ describe('a LevelDB table file in the block contents database', () => {
 describe('a LevelDB table file in the main database', () => {
   const zeroHeaders = zero(pageBefore(heightKey('header', 60)), 512)
 
-  it('is repaired if it has lost only block headers', async () => {
+  it('is repaired if it has lost nothing but block headers', async () => {
     const { path, table } = copy('')
     zeroHeaders(table)
     expect(await heal(path)).toContain(60)

@@ -29,7 +29,7 @@ describe('a transaction index page', () => {
   const digest = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'))
   const location = fc.record({ height: fc.integer({ min: 1, max: 2 ** 40 - 1 }), index: fc.nat(2 ** 24 - 1) })
 
-  it('contains exactly the transactions whose ids start with its bit prefix, after any number of splits', () => {
+  it('contains exactly the transactions whose ids start with its bit prefix, after splits on 2 to 6 bits', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(digest, location)), fc.integer({ min: 1, max: 5 }), (located, bits) => {
         const all = new Map(located)
@@ -191,7 +191,7 @@ describe('the transaction index', () => {
     fc.tuple(counts, share, fc.nat(2)).map((args) => (model: Model) => model.crash(...args)),
   )
 
-  it('finds exactly the transactions in the retained blocks, after any sequence of appends, restarts, crashes and pruning', async () => {
+  it('finds exactly the transactions in the retained blocks, after random sequences of appends, restarts, crashes and pruning', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
         const model = await new Model().open()

@@ -42,7 +42,7 @@ describe('an XML file for the S.A.F.E. transparency software', () => {
     expect(textsOf(container)).toEqual([ocmf, ocmf, alfen, alfen, sml, toBase64(bytesOf(sml)), xml])
   })
 
-  it('yields the format and public key of each record, and marks encrypted records as such', () => {
+  it("yields a record's format and public key, and marks an encrypted record as such", () => {
     const signed = `<signedData format="OCMF">${ocmf}</signedData><publicKey encoding="hex"> ${strong.key} </publicKey>`
     expect(readContainer(values(signed))).toEqual([{ format: 'ocmf', text: ocmf, publicKey: strong.key }])
     const encrypted = '<encodedData format="OCMF">3082</encodedData>'

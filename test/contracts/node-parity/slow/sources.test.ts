@@ -105,12 +105,12 @@ describe('a value that leaves the sandbox', () => {
     call = await callerOf([...REFUSED, ...KEPT].flatMap(([value]) => ways(value)))
   })
 
-  it.each(REFUSED)('is refused if JSON would lose a part of it: %s', (value, detail) => {
+  it.each(REFUSED)('is refused if converting it to JSON would lose information: %s', (value, detail) => {
     for (const way of ways(value))
       expect(call(way)).toMatchObject({ code: 'runtime/contract-fault', detail: expect.stringContaining(detail) })
   })
 
-  it.each(KEPT)('is stored as JSON if that loses nothing: %s', (value, stored) => {
+  it.each(KEPT)('is stored as JSON if the conversion loses no information: %s', (value, stored) => {
     const [returned, read, emitted, passed] = ways(value).map(call)
     expect([returned.result, read.result, emitted.events[0].data, passed.result]).toEqual(Array(4).fill(stored))
   })

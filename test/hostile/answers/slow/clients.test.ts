@@ -137,7 +137,7 @@ describe("a voter that pretends to be the network's only voter", () => {
     await CALLS['a fresh query'](veteran)
   })
 
-  it('cannot get a query result confirmed if the client has only one other address', async () => {
+  it('cannot get a query result confirmed if the client knows the address of only one other voter', async () => {
     const client = stand.clientOf(network, [founder, far(0)])
     await expect(client.confirmedQuery(...QUERY)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })

@@ -36,7 +36,7 @@ const lie = (answer: (url: string) => Response | undefined) =>
 const lieInStatus = (text: string) => lie((url) => (url.endsWith('/status') ? new Response(text) : undefined))
 const etalon = (...args: readonly string[]) => inProcess(...args, '--url', urls.join(), '--json')
 
-it('`etalon status` and `etalon why` tolerate a status in which any field is missing or has the wrong type', async () => {
+it('`etalon status` and `etalon why` tolerate a status in which a top-level field is missing or has the wrong type', async () => {
   const fields = shortOrLong(['peers', 'bounds', 'history', 'organization'], Object.keys(genuine))
   for (const field of fields) {
     for (const value of [undefined, null, {}, [null], 'text', -1e300]) {

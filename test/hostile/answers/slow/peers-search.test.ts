@@ -96,7 +96,7 @@ describe('V5: the search for voters', () => {
     expect([sim.hintsOf(1), sim.hintsOf(2)]).toEqual([[], [at(2)]])
   })
 
-  it('soon stops restarting for a peer that keeps reconnecting, but still queries a newly connected peer immediately', async () => {
+  it('is restarted only a limited number of times by a peer that keeps reconnecting, but still queries a new peer immediately', async () => {
     sim.connect(1, truth)
     for (let second = 0; second < SECONDS; second++) {
       sim.connect(0, truth)
@@ -148,7 +148,7 @@ describe('V5: an address hint', () => {
     expect([sim.hintsOf(2), sim.book.found.length]).toEqual([[at(2)], FOUND_MAX])
   })
 
-  it('saved by release 0.7.0 is loaded, is saved again in a compatible format, and expires even across restarts', () => {
+  it('from release 0.7.0 is loaded, is saved again in a compatible format, and expires even across restarts', () => {
     const path = join(sim.data, 'addresses')
     writeFileSync(path, `${keyOf(2)} ${at(2)}\n`)
     const running = sim.openBook()
