@@ -22,12 +22,15 @@ describe('the npm package', () => {
     expect([...files].filter((path) => /^dist\/src\/(cli|apps\/(gateway|operations))\//.test(path))).toEqual([])
   })
 
-  it.each(['cli', 'library'])('includes the licence text of every package in the %s bundle', (name) => {
-    const entries = readFileSync(`dist/bundle/${name}/licenses.txt`, 'utf8').split(`\n${'-'.repeat(80)}\n`)
-    expect(entries.length).toBeGreaterThan(100)
-    expect(entries.pop()).toContain(readFileSync('LICENSE', 'utf8'))
-    expect(entries.filter((it) => it.length < 500 && !it.includes('whose text is at the end'))).toEqual([])
-  })
+  it.each(['cli', 'library'])(
+    'includes a licence text for every package that licenses.txt lists for the %s bundle',
+    (name) => {
+      const entries = readFileSync(`dist/bundle/${name}/licenses.txt`, 'utf8').split(`\n${'-'.repeat(80)}\n`)
+      expect(entries.length).toBeGreaterThan(100)
+      expect(entries.pop()).toContain(readFileSync('LICENSE', 'utf8'))
+      expect(entries.filter((it) => it.length < 500 && !it.includes('whose text is at the end'))).toEqual([])
+    },
+  )
 
   it('contains the examples, the files for operators, and the sealed sources with their compiled form', () => {
     const folders = ['docs', 'examples', 'deploy', 'src/sealed', 'CHANGELOG.md']

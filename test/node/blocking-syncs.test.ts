@@ -46,7 +46,7 @@ function blocks(source: string): boolean {
   return importedBy(source).some((name) => HELPERS.includes(name))
 }
 
-it('only the listed source files use blocking disk syncs', () => {
+it('outside src/apps, src/cli and src/sim, only the listed source files use blocking disk syncs', () => {
   const files = readdirSync('src', { recursive: true }).filter((file) => /^(?!(apps|cli|sim)\/).*\.ts$/.test(file))
   expect(files.filter((file) => blocks(sourceOf(file))).sort()).toEqual(Object.keys(BLOCKING).sort())
 })

@@ -4,7 +4,7 @@ import { inProcess } from '../cli/support.js'
 import { avoidMidnight } from '../support/midnight.js'
 import { RealNode } from '../support/real-node.js'
 
-it('a used-up daily budget survives a restart, is shown to operators, and is enforced on every submission path', async () => {
+it('a used-up daily budget survives a restart, is shown to operators, and is enforced on single, batch, channel and embedded submissions', async () => {
   await avoidMidnight()
   const files = await RealNode.create()
   onTestFinished(() => files.close())

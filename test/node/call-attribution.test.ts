@@ -52,7 +52,7 @@ it('a vouched call is attributed to the client that made it', async () => {
   await expectCall(await network.nodes[0].contract(moduleOf('1.0.0'), { client: 'kiosk' }).call(), { member: 'kiosk' })
 })
 
-it('a signed call is attributed to its member even after the key is retired, but not before enrolment or for another organization', async () => {
+it('a signed call is attributed to the member who owns the key, even after the key is retired, unless the call predates the enrolment or names another organization', async () => {
   const [node] = network.nodes
   const signer = testSigner('ada')
   const { keyType, publicKey } = signer

@@ -30,7 +30,7 @@ describe('the cgroups v2 limits', () => {
     [{ 'a/b:c/cpu.max': '800000 100000', 'a/cpu.max': '150000 50000', 'a/memory.max': 600 }, 3, 600],
     [{ 'cpu.max': '10000 100000', 'memory.max': 900, 'a/memory.high': 800 }, 1, 800],
     [{ 'a/cpu.max': '6400000 100000', 'other/cpu.max': '100000 100000', 'other/memory.max': 1 }, 16, NONE],
-  ])('in the files %j allow %i cores and %d bytes', (files, cores, bytes) => {
+  ])('are read from the files %j as %i cores and %d bytes', (files, cores, bytes) => {
     expect(limitsWith('0::/a/b:c', MOUNT, files)).toEqual([cores, bytes])
   })
 

@@ -151,7 +151,7 @@ describe('an in-process network', () => {
       expect(use).toThrow('counter is not a contract definition')
   })
 
-  it('tells both a node and a client to request a smaller page if a response is too large', async () => {
+  it('suggests a smaller page if a query response is too large, whether the query is made on a node or on a client', async () => {
     for (const handle of [network.nodes[0].contract(old), clientOf('maker').contract(old)])
       await expect(handle.flood()).rejects.toMatchObject({ remedy: expect.stringContaining('smaller page') })
   })

@@ -61,7 +61,7 @@ describe('a key created for a recovery', () => {
     expect(open().isUnused(made)).toBe(true)
   })
 
-  it('can be activated without changing the announced next key, which is replaced only once it is reported as unusable', () => {
+  it('does not change the announced next key when it is activated, until that next key is reported as unusable', () => {
     const keys = open()
     keys.retain([first])
     const announced = keys.next()

@@ -52,7 +52,7 @@ describe('a config reload', () => {
     expect(live.authenticate('old')).toBe('billing')
   })
 
-  it('always reports which changed options need a restart, but not those that were only set to their default value', () => {
+  it('lists the changed options that need a restart, lists them again on the next reload, and omits options that were merely set to their default value', () => {
     const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, reads: 'open', tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })

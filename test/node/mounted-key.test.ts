@@ -28,7 +28,7 @@ describe('a secret file', () => {
     ['the user and its group', 0o440, 5, 7, 5, false],
     ['root, who runs the process and may write', 0o640, 0, 0, 0, false],
   ])(
-    'is classified as private or not if it belongs to %s (mode %i, owner %i:%i, user %i, private: %s)',
+    'is classified correctly if it belongs to %s (mode %i, owner %i:%i, user %i, private: %s)',
     (_, mode, uid, gid, user, expected) => {
       expect(isPrivate({ mode, uid, gid }, { uid: user, groups: [5, 7] })).toBe(expected)
     },

@@ -44,7 +44,7 @@ describe('FrameDecoder', () => {
     )
   })
 
-  it('reassembles large frames from chunks of any size', () => {
+  it('reassembles large frames from small and large chunks', () => {
     const frames = [700_000, 3, 0, 300_000, LIMIT].map(frameOf)
     const bytes = encode(...frames)
     for (const chunkSize of [1_000, 65_536, 262_143, bytes.length]) {

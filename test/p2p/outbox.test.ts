@@ -91,7 +91,7 @@ describe('Outbox', () => {
     expect(written).toBeLessThan(500_000 + WRITE_BYTES_MAX)
   })
 
-  it('refuses and counts frames that do not fit, but accepts one frame larger than its capacity when empty', () => {
+  it('refuses and counts frames that do not fit, but an empty outbox accepts one frame that exceeds its capacity', () => {
     const { outbox, counters } = createOutbox(1_000)
     expect(outbox.offer(frameOf(2_000))).toBe(true)
     expect(outbox.offer(frameOf(0))).toBe(false)

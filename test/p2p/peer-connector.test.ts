@@ -29,7 +29,7 @@ async function warnings(unreachableMsMax: number): Promise<readonly string[]> {
   return warned
 }
 
-it('the peer connector warns that a peer is unreachable only after the peer has had time to start', async () => {
+it('the peer connector gives a peer time to start before it warns that the peer is unreachable', async () => {
   expect(await warnings(600_000)).toEqual([])
   expect(await warnings(0)).toEqual(['cannot reach the peer; retrying'])
 })

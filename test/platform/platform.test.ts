@@ -6,7 +6,7 @@ import { platformFindings } from '../../src/node/checkup/platform-checkup.js'
 import { whyOnlyForTrials } from '../../src/platform/system.js'
 import { grantsToStrangers } from '../../src/platform/windows-acl.js'
 
-it('only src/platform checks the operating system or uses platform-specific APIs', () => {
+it('no file outside src/platform and src/sim mentions process.platform, process.getuid, process.geteuid, /dev/tty or symlinkSync', () => {
   const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
   const others = files.filter((it) => it.endsWith('.ts') && !/^(platform|sim)\//.test(it))
   const unportable = /process\.(platform|gete?uid)|\/dev\/tty|\bsymlinkSync\b/

@@ -73,7 +73,7 @@ describe.each(['done', 'refused'])('a receipt file with the status "%s"', (statu
     expect(verifies(Buffer.concat([file, file]))).toBe(false)
   })
 
-  it('does not verify if a space is inserted into any of its strings', () => {
+  it('does not verify if a space is inserted at the start of any of its strings', () => {
     const text = read().toString('utf8')
     const values = text.matchAll(/"(?:[^"\\]|\\.)*"/g)
     for (const { index } of values) {

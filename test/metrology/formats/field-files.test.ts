@@ -109,7 +109,7 @@ describe('a file of records', () => {
     },
   )
 
-  it('is not treated as a container if it holds a single bare record, or none', () => {
+  it('is not treated as a container if it holds just one bare record, or no record at all', () => {
     const records = [multiLine(1), `\u0002${pcdfRecord(strong)}\u0003`, wrapped(toBase64(bytesOf(edl40Sml(weak))))]
     const others = [`<?xml version="1.0"?>${mennekesXml(weak).replace(/^<\?.*?\?>/, '')}`, first.slice(0, 25)]
     expect([...records, ...others, 'a'.repeat(300), '[3,"m",{}]\n[3,"n",{}]'].map(readContainer)).toEqual(

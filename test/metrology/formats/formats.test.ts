@@ -59,7 +59,7 @@ describe('the OBIS code parser (IEC 62056-6-1)', () => {
     )
   })
 
-  it('recognizes registers that only count up', () => {
+  it('distinguishes cumulative registers from other registers', () => {
     const all = [
       '1-0:1.8.0',
       '1-0:2.8.1',

@@ -20,7 +20,7 @@ describe.each([
   ['end time', unsigned32(LOCAL_2026 + 600), signed64(LOCAL_2026 + 600 - 2 ** 32)],
   ['unit', '621e52ff', `${signed64(30 + 256)}52ff`],
   ['scaler', '621e52ff', `621e${signed64(-1 - 256)}`],
-])('tampering with an ISA-EDL40P %s outside the signed bits', (_, before, after) => {
+])('changing the bits of an ISA-EDL40P %s that the signature does not cover', (_, before, after) => {
   const altered = withField(before, after)
   const { seals, readings } = readWithIsoTimes('sml', GENUINE)
 

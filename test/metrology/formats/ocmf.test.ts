@@ -34,7 +34,7 @@ const algorithmOf = (text: string) => /"SA":"([^"]+)"/.exec(text)?.[1]
 
 describe('signed OCMF records', () => {
   it.each(VECTORS)(
-    'from OpenSSL are parsed and verified on $curve, with counter $counter',
+    'are parsed and verified if OpenSSL signed them (curve $curve, counter $counter)',
     ({ curve, publicKey, record: text, counter, timeMs }) => {
       const record = read(text)
       const key = parsePublicKey(publicKey)
@@ -56,7 +56,7 @@ describe('signed OCMF records', () => {
   )
 
   it.each(VECTORS)(
-    'are also parsed with the signature in r || s form on $curve, with counter $counter',
+    'are also parsed if the signature is in r || s form (curve $curve, counter $counter)',
     ({ record: text }) => {
       const record = read(text)
       const compact = signatureFromDer(record.scheme.curve, record.signature) as Uint8Array
@@ -108,7 +108,7 @@ const build = (payload: string, signature = '{"SD":"00"}') => `OCMF|${payload}|$
 const withReading = (reading: string) => build(`{"PG":"T1","RD":[${reading}]}`)
 const changed = (from: string, to: string) => withReading(READING.replace(from, to))
 
-it('the known OCMF units have a canonical D-SI form', () => {
+it('the OCMF parser converts the known OCMF units to canonical Digital SI (D-SI) notation', () => {
   for (const name of ['kWh', 'Wh', 'mOhm', 'uOhm']) {
     const unit = read(changed('kWh', name)).readings[0]?.unit ?? ''
     expect(parseUnit(unit)).toMatchObject({ canonical: unit })
@@ -222,7 +222,7 @@ describe('rare but valid OCMF input', () => {
     expect(read(build(`{"PG":"T1","X":"|","RD":[${READING}]}`))).toMatchObject({ notes: [], counter: 1 })
   })
 
-  it('may have any minor format version, but an unknown major version is flagged', () => {
+  it('may have the format version "1" or "1.4", but an unknown major version is flagged', () => {
     const versions = ['"1.4"', '"1"', '"9.0"', '"10.0"', '1']
     expect(versions.map((it) => read(build(`{"FV":${it}}`)).isVersionKnown)).toEqual([true, true, false, false, false])
   })
@@ -270,7 +270,7 @@ describe('parseJsonText', () => {
     return number === undefined ? value : Number(number)
   }
 
-  it('accepts what JSON.parse accepts, up to its maximum depth', () => {
+  it('returns the same value as JSON.parse for generated JSON without unpaired surrogates or `__proto__`', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 5, noUnicodeString: false }), fc.constantFrom(0, 2), (value, indent) => {
         const text = JSON.stringify(value, undefined, indent)

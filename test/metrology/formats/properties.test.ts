@@ -68,7 +68,7 @@ describe.each(Object.entries<Parser>(RECORD_PARSERS))('a modified %s record', (_
   })
   const signedBytes = ({ seals }: MeterRecord): string => seals.map(({ bytes }) => toHex(bytes)).join()
 
-  it('has the same readings as the original if its signed bytes are unchanged', () => {
+  it('has the same readings as the original, apart from an unsigned time zone, if its signed bytes are unchanged', () => {
     const originals = samples.map((sample) => parse(sample) as MeterRecord).filter(({ seals }) => seals.length > 0)
     let compared = 0
     const property = fc.property(mutated(samples), (text) => {
@@ -92,7 +92,7 @@ describe('a file of records', () => {
     fc.assert(property, RUNS)
   })
 
-  it('yields its records in order, whatever text lies between them', () => {
+  it('yields its records in order, even with lines of random words between them', () => {
     const { ocmf, alfen, pcdf } = RECORD_PARSERS
     const record = fc.constantFrom(ocmf.samples[0], alfen.samples[0], pcdf.samples[0])
     const words = fc.stringMatching(/^[\w :.,()äß-]{0,60}$/)

@@ -31,9 +31,9 @@ const read = (text: string, curve?: KeyCurve): PublicKey => {
   return parsed
 }
 
-describe('SubjectPublicKeyInfo', () => {
+describe('a public key', () => {
   it.each(CURVES)(
-    'is parsed for $curve, compressed or uncompressed, as hexadecimal, base64 and PEM',
+    'on $curve is parsed from a SubjectPublicKeyInfo in hexadecimal (compressed or uncompressed), base64 or PEM',
     ({ curve, spki, compressedSpki }) => {
       const known = read(spki)
       expect(known).toMatchObject({ algorithm: 'ecdsa', curve })
@@ -67,11 +67,11 @@ describe('SubjectPublicKeyInfo', () => {
     expect(parsePublicKey('{"kty"')).toHaveProperty('problem')
   })
 
-  it('is parsed for Ed25519 (RFC 8410)', () => {
+  it('is parsed from an Ed25519 PEM file (RFC 8410)', () => {
     expect(read(ED25519_PEM)).toMatchObject({ algorithm: 'ed25519', curve: 'ed25519' })
   })
 
-  it.each(RSA)('is parsed for RSA as PEM, hexadecimal and a JWK: $alg', ({ publicKey }) => {
+  it.each(RSA)('of type RSA is parsed identically from PEM, hexadecimal DER and JWK: $alg', ({ publicKey }) => {
     const known = read(publicKey)
     expect(known).toMatchObject({ algorithm: 'rsa', curve: 'rsa' })
     const object = createPublicKey(publicKey)
@@ -132,7 +132,7 @@ describe('SubjectPublicKeyInfo', () => {
     ['half of a surrogate pair', '\ud800'],
     ['an RSA key of 512 bits', '305c300d06092a864886f70d0101010500034b003048024100'.padEnd(188, '7')],
     ['an Ed25519 key of small order', `302a300506032b6570032100${'0'.repeat(64)}`],
-  ])('is rejected without throwing: %s', (_, text) => {
+  ])('is rejected, without an exception, if it is invalid: %s', (_, text) => {
     expect(parsePublicKey(text)).toHaveProperty('problem')
   })
 })

@@ -85,7 +85,7 @@ describe('parseUnit', () => {
     expect(unit(text)).toMatchObject({ canonical, symbol })
   })
 
-  it('returns the dimension as base unit exponents, in twelfths', () => {
+  it('returns the dimension as the exponent of each SI base unit, multiplied by 12', () => {
     const none = { second: 0, metre: 0, kilogram: 0, ampere: 0, kelvin: 0, mole: 0, candela: 0 }
     expect(unit('\\kilo\\watt\\hour').dimension).toEqual({ ...none, second: -24, metre: 24, kilogram: 12 })
     expect(unit('\\volt\\per\\hertz\\tothe{1_2}').dimension).toMatchObject({ second: -30, ampere: -12 })

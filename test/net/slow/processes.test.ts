@@ -148,7 +148,7 @@ it("a name that getent reports as unknown is not looked up again in Node's threa
   expect(await lookUp('127.1')).toEqual({ printed: '', asked: ['127.1', 'localhost'] })
 })
 
-it('a host name is never interpreted as a command-line option', async () => {
+it('the host name `--help` is not passed to getent, which would read it as an option', async () => {
   expect(await lookUp('--help')).toEqual({ printed: '', asked: [] })
 })
 

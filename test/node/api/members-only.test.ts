@@ -117,7 +117,7 @@ describe('a client with a hardware key', () => {
   })
 })
 
-it("every route is either listed as public, or needs a token or a member's signature", async () => {
+it("every route except the public routes and the submission routes needs a token or a member's signature", async () => {
   const { paths } = (await (await get('/openapi.json')).json()) as { paths: Record<string, object> }
   const values: Record<string, string> = {
     id: transaction,
@@ -151,7 +151,7 @@ it("every route is either listed as public, or needs a token or a member's signa
   }
 })
 
-it('an unauthorized request gets the same refusal whether or not the item exists, however the path is encoded', async () => {
+it('an unauthorized request gets the same refusal for a known and an unknown transaction, and is also refused if its path is disguised', async () => {
   const known = await refused(get(`/v1/transactions/${transaction}`, { 'if-none-match': `W/"${transaction}"` }))
   expect(await refused(get(`/v1/transactions/${'0'.repeat(64)}`))).toEqual(known)
   for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
@@ -250,7 +250,7 @@ it.each([
   [{ host: '127.0.0.2' }, false],
   [{ host: '::1' }, false],
   [{ host: 'localhost' }, false],
-] as const)('doctor checks whether the API settings %j leave reads open to anyone (warns: %s)', (api, isWarned) => {
+] as const)('doctor checks whether the API options %j leave reads open to anyone (warns: %s)', (api, isWarned) => {
   const expected = isWarned ? [{ what: 'reads', isGood: true, isWarning: true }] : []
   expect(checkReads({ api: { port: 1, ...api } })).toMatchObject(expected)
 })

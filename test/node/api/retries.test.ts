@@ -121,7 +121,7 @@ it.each([
   },
 )
 
-it('the API reports an unknown outcome for an expired transaction if the replica has no block past its deadline', async () => {
+it('the API reports an unknown outcome if a transaction has expired but the replica has no block later than the deadline', async () => {
   const encoded = await network.encode(network.identity(0), 'logbook', 'append', JSON.parse(FIRST))
   setLinks('disconnect', 0, [1, 2, 3])
   advanceClocks(WINDOW_MS)

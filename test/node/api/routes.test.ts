@@ -107,7 +107,7 @@ describe('POST /v1/transactions/batch', () => {
     }
   })
 
-  it('refuses an empty list, more than 500 transactions, and anything but a list of strings', async () => {
+  it('refuses an empty list, more than 500 transactions, and a body that has no list of transactions', async () => {
     const path = `${url}/v1/transactions/batch`
     const many = Array.from({ length: 501 }, () => 'AAAA')
     for (const body of [{ transactions: [] }, { transactions: many }, { transactions: 'AAAA' }, {}, []]) {
@@ -239,7 +239,7 @@ it('the API lets clients revalidate cached blocks and receipts with an ETag', as
 })
 
 describe('GET /v1/blocks/:height/receipts', () => {
-  it('returns all receipts with a proof, and waits for a block that is not final yet', async () => {
+  it('returns the receipts of a block with a proof, and waits for a block that is not final yet', async () => {
     const { finalized } = (await (await get('/v1/status')).json()) as { readonly finalized: number }
     /** Repeats the request if the replica gave up waiting, as it does on a slow machine. */
     const next = async (): Promise<Response> => {
@@ -440,7 +440,7 @@ function parseMetrics(text: string): Map<string, number> {
 }
 
 describe('the API', () => {
-  it('lists every route with a summary in GET /openapi.json', async () => {
+  it('lists its other HTTP routes in GET /openapi.json, each with a summary', async () => {
     const document = (await (await get('/openapi.json')).json()) as {
       readonly openapi: string
       readonly paths: Record<string, Record<string, { readonly summary?: string }>>

@@ -25,7 +25,7 @@ describe.concurrent('the sandbox self-test', () => {
   }
 
   // Each WebAssembly memory reserves 8 to 10 GiB. Newer versions of Node reserve less under a limit, and then both fit.
-  it('fails and releases its memory if the address space fits the sandbox for calls but not the one for queries', async () => {
+  it('fails and releases its memory if the address space has room for the call sandbox but not for the query sandbox', async () => {
     const body = `console.log(sandboxProblem())
       console.log(new WebAssembly.Memory({ initial: 1 }).buffer.byteLength)`
     const bootBoth = `import { machineOfCalls, machineOfQueries } from './dist/src/contracts/sandbox/sandbox.js'
@@ -37,7 +37,7 @@ describe.concurrent('the sandbox self-test', () => {
     expect(await linesUnder(14, body)).toEqual([problem, '65536'])
   })
 
-  it('fails on every version of Node if a second WebAssembly memory cannot be reserved', async () => {
+  it('fails if a second WebAssembly memory cannot be reserved', async () => {
     const body = `let reserved = 0
       WebAssembly.Memory = new Proxy(WebAssembly.Memory, {
         construct(Memory, args) {

@@ -64,7 +64,7 @@ describe('the status of an embedded node', () => {
     expect(releases).toHaveBeenCalledOnce()
   })
 
-  it('is added to node.replica without breaking its other properties and methods', () => {
+  it('is available on node.replica, whose other properties and methods still work', () => {
     const onHalt = vi.fn()
     voter.replica.onHalt = onHalt
     expect(voter.replica.onHalt).toBe(onHalt)

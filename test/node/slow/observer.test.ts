@@ -371,7 +371,7 @@ it.each([
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
 })
 
-it('an observer reports a refusal to the 0.5.0 Python client as an unknown outcome unless f + 1 voters confirm it', async () => {
+it('an observer returns `outcome-unknown` to the 0.5.0 Python client instead of a refusal, unless f + 1 voters confirm the refusal', async () => {
   const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
   await observer.launch(observer.voters.slice(0, 1))
   const transaction = await ofStranger()

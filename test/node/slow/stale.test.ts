@@ -145,7 +145,7 @@ describe('when an observer is cut off from the voters,', () => {
     expect(await (await fetch(`${url}/metrics`)).text()).toMatch(/^etalon_stale 1$/m)
   })
 
-  it("a client does not mistake the observer's tip for the network's, and warns about stale state", async () => {
+  it("a client does not mistake the observer's height for the network's height, and warns about stale state", async () => {
     const { client, warnings } = clientOf([url])
     await expect(client.height()).rejects.toMatchObject(behind())
     expect(await client.state(KEY)).toMatchObject({ height: oldTip })

@@ -154,7 +154,7 @@ describe('P4: when all connections come from one address', () => {
     expect(listener.count('refused.socketRate')).toBe(1)
   })
 
-  it('a dial ticket identifies its sender, and is invalid if sent back to its issuer or to a third peer', async () => {
+  it('the ticket that a dialling peer presents identifies that peer, and is valid only at the peer that it was made for', async () => {
     const keys = await Promise.all([0, 1, 2].map(() => generateTransportKey()))
     const [ids, [a, b, c]] = [keys.map(peerIdOf), keys.map((key) => new Tickets(key))]
     const owners = [b.forDialling(ids[0]), c.forDialling(ids[0]), b.forDialling(ids[2]), a.forDialling(ids[1]), '']

@@ -5,7 +5,7 @@ import { inProcess } from '../../cli/support.js'
 import { RealNode } from '../../support/real-node.js'
 import { ReplicaProcess } from '../../support/replica-process.js'
 
-it('after a SIGBUS crash, a replica starts despite a damaged LevelDB file of blocks, but exits with status 4 if a state file is damaged', async () => {
+it('after a SIGBUS crash, a replica starts if a LevelDB table that holds blocks is damaged, but exits with status 4 if a table that holds state is damaged', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   const first = await node.start()

@@ -251,7 +251,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await postgres.query('SELECT max(height) FROM blocks', 'limited')).toEqual([[10]])
   })
 
-  it('fails if a recovery abandoned the blocks it copied, but not if the replica merely lags', async () => {
+  it('fails if a recovery has abandoned blocks that the feed already copied, but not if the replica merely lags', async () => {
     await run('recovered', chainOf(10))
     await run('recovered', chainOf(8))
     const tip = async () => ({ block: { height: 8, time: '2100-01-01T00:00:00.000Z' } })

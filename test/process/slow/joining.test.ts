@@ -61,7 +61,7 @@ describe('V5: after the founders have left and a recovery has changed a transpor
     await network.settle([observer])
   })
 
-  it('observers explain why they cannot join, and an admitted one joins after a reload corrects `peers`', async () => {
+  it('observers explain why they cannot join, and an admitted observer joins once its `peers` option is corrected and reloaded', async () => {
     const stranger = await network.newObserver()
     await Promise.all([observer.start(), stranger.configure(via(first)).start()])
     await says(observer, 'It reaches no voter of view 0: nmi (replica 0), notified (replica 1).')

@@ -36,7 +36,7 @@ it('a replica is alive, but neither ready nor healthy, while f + 1 peers are mor
   expect(await json('health')).toMatchObject({ healthy: false, health: 'running', quorum: 'present', behind })
 })
 
-it('a replica stays ready if its peers are at most `window` blocks ahead, only one is far ahead, or their reports are stale', async () => {
+it('a replica stays ready if its peers are at most `window` blocks ahead, if only one peer is far ahead, or if the reports from its peers are stale', async () => {
   const { window } = network.genesis.parameters
   claim([window, window, window])
   await expectSoon([200, 200, 200])

@@ -240,7 +240,7 @@ describe('the OpenAPI document', () => {
     for (const path of ['/v1/health', '/v1/ready']) await call(observer, path, 503)
   })
 
-  it('has been checked against a 200 response from every route by the preceding tests', () => {
+  it('is covered by the preceding tests, which validate a 200 response from every route', () => {
     expect(served.size).toBeGreaterThan(20)
     expect([...served].filter((route) => !seen.has(`${route} 200`))).toEqual([])
   })

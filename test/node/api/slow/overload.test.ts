@@ -36,7 +36,7 @@ it('under overload, the API queues submissions, reports the queue length, and ev
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('\netalon_submissions_queued_total 7\n')
 })
 
-it("each of two replicas counts half of a block's transactions as its share for admission control", async () => {
+it("in a network of two, a replica counts half of a block's transactions as its share for admission control", async () => {
   const network = await InProcessNetwork.start(2)
   onTestFinished(() => network.close())
   const finished = vi.spyOn(Admission.prototype, 'finished')

@@ -118,7 +118,7 @@ describe('a quorum read', () => {
     expect(withoutOne.replicas).toEqual([0, 1, 2])
   })
 
-  it('sees all previously acknowledged writes even if one replica lags', async () => {
+  it('sees an acknowledged write even if one replica has not received it', async () => {
     await until(() => network.get(0).replica.status().connected.length === 3, 'connected')
     await network.append(0, 'before')
     await until(() => network.get(3).ledger.tip().header.height >= 1, 'the first block everywhere')
@@ -174,7 +174,7 @@ describe('reads that wait for a block', () => {
     gate.close()
   })
 
-  it('as part of a quorum read are answered once the speculatively executed blocks are final or rolled back', async () => {
+  it('are answered once the speculatively executed blocks are final or rolled back, if they belong to a quorum read', async () => {
     for (const end of [{ height: 3 }, { executed: 2 }]) {
       const chain = stubbed({ height: 1, executed: 3, finalized: 1 })
       const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
@@ -214,7 +214,7 @@ describe('reads that wait for a block', () => {
     expect(listeners.size).toBe(0)
   })
 
-  it('do not block transactions, even together with event streams that nobody reads', async () => {
+  it('do not hold up transactions, even if there are also event streams that nobody reads', async () => {
     await network.append(0, 'first')
     const controller = new AbortController()
     setMaxListeners(0, controller.signal)

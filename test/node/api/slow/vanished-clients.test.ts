@@ -77,7 +77,7 @@ describe('a WebSocket channel', () => {
 })
 
 describe('a new event stream', () => {
-  it('evicts the oldest stream from its address at the per-address limit, and the oldest of all at the global limit', async () => {
+  it('replaces the oldest stream of the same address if that address is at its limit, and the oldest stream overall if the server is at its limit', async () => {
     const url = await network.serve(0, PROXY)
     const oldest = await listen(url, OTHER)
     const oldestOfOne = await listen(url, ONE)

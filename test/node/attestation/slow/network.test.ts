@@ -224,7 +224,7 @@ describe('the SDK', () => {
     expect(measured.failures).toMatchObject([{ url: urls[0], error: { code: 'client/unreachable' } }])
   })
 
-  it('gives up after f + 1 replicas if the input is rejected, but tries them all if the program traps', async () => {
+  it('gives up once f + 1 replicas have rejected the input, but tries all four replicas if the program traps', async () => {
     const rejected = clientOf()
     const rejection = rejected.measure({ ...FLAT, rawData: utf8(`!${SECRET}`) })
     await expect(rejection).rejects.toMatchObject({ code: 'measuring/bad-input', message: SECRET })
@@ -240,7 +240,7 @@ describe('the SDK', () => {
 })
 
 describe('the attestation service', () => {
-  it('serves only the organization that operates the measuring system', async () => {
+  it('refuses an organization that does not operate the measuring system', async () => {
     await expect(clientOf('maker').measure()).rejects.toMatchObject({ code: 'measuring/not-operator' })
   })
 

@@ -57,7 +57,7 @@ describe('the check for WebAssembly profile 1', () => {
     expect(withProfile(file)).toEqual({ failed: `it cannot be loaded: ${problem}` })
   })
 
-  it('accepts every kind of operand in WebAssembly 2.0', () => {
+  it('accepts WebAssembly 2.0 instructions whose operands could be misread as the forbidden `try` instruction', () => {
     // Misread as an instruction, the number 6 would be `try`.
     const six = (field: string) => field.repeat(7)
     const fields = `${six('(table 9 funcref)')} ${six('(data "")')} ${six('(elem func $pair)')}
@@ -139,7 +139,7 @@ describe('NaNs', () => {
     })
   })
 
-  it('are canonicalized wherever the program could observe their bits, such as through `copysign`', () => {
+  it('are canonicalized before the program can observe their bits through `copysign` or a global variable', () => {
     const nan = `(f64.sqrt ${load('f64')})`
     const one = '(f64.const 1)'
     const expressions = [
@@ -290,7 +290,7 @@ describe("a program's stack", () => {
   const layout = (stackTop: number, dataAt: number) =>
     assemble(`(module (memory 32) (global (mut i32) (i32.const ${stackTop})) (data (i32.const ${dataAt}) "abc"))`)
 
-  it("triggers a warning only if it is placed above the program's data in memory", () => {
+  it("triggers a warning only if it lies above the program's data in memory", () => {
     expect(stackWarning(layout(66_576, 1_024))).toContain('--stack-first')
     // The layouts of Rust and Go, and a module without a stack.
     for (const it of [layout(1_048_576, 1_048_576), layout(0, 4_096), wasiProgram()])
