@@ -115,7 +115,7 @@ describe.each(WAYS)('the package installed %s', (way) => {
     expect(await etalon('measure', 'algorithms', '--verify')).toContain('brake-1')
   })
 
-  it('builds a contract with the same hash as the checkout, and deploys it', async () => {
+  it('builds a contract to the same hash as the checkout does, and deploys it', async () => {
     const source = 'examples/own-contract/contract.ts'
     const { hash } = await buildCode(source)
     expect(await etalon('code', 'build', join(here.home, source), '--out', 'weights.js')).toContain(hash)

@@ -6,7 +6,7 @@ import { contextOf } from '../../src/replica/index.js'
 import { admittedPeers } from '../../src/replica/ordering/admitted-peers.js'
 import { testGenesis, testReplica } from '../support/in-process.js'
 
-it('a candidate is not admitted as a peer if a member or a candidate from an earlier proposal has the same transport key', () => {
+it("a candidate is not admitted as a peer if its transport key already belongs to a member or to an earlier proposal's candidate", () => {
   const genesis = testGenesis(4, {}, 5)
   const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
   const candidate = (id: number, keysOf: number) => ({ proposal: id, replica: { ...testReplica(keysOf), id } })

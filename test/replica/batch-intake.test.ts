@@ -163,7 +163,7 @@ describe('P2: the batch intake', () => {
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3, 4, 7, 9])
   })
 
-  it('verifies a batch only once, however often it arrives and from whichever peer', async () => {
+  it('verifies a batch only once, even if another peer sends it again during and after verification', async () => {
     const { begun, give, end, taken } = intake()
     const batch = full(FLOOD, 1)
     void give(batch)
@@ -229,7 +229,7 @@ describe('P2: batches whose signatures are expensive to verify', () => {
     expect(begun.map(({ number }) => number)).toEqual([7])
   })
 
-  it("are charged to their author's time budget once when skipped, however often they arrive, and again when verified", () => {
+  it("are charged to their author's time budget once when skipped, even if they arrive three times, and again when verified", () => {
     const { begun, give, held, paid } = intake()
     for (let i = 0; i < 3; i++) void give(signed(2))
     expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([0, 30])

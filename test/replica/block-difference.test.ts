@@ -35,7 +35,7 @@ describe('the block difference report', () => {
     expect(compare(own, peer)).toEqual({ field: 'receiptRoot', transaction: 'id of two', stateKey: 'b' })
   })
 
-  it('names a key that only one of the blocks wrote or removed', () => {
+  it('names a key that one block removed and the other left unchanged or wrote', () => {
     const peer = block({ stateRoot: ROOT }, [change('a', '1'), change('b')])
     expect(compare(block({}, [change('a', '1')]), peer)).toEqual({ field: 'stateRoot', stateKey: 'b' })
     expect(compare(block({}, [change('a', '1'), change('b', '1')]), peer)).toEqual({

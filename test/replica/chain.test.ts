@@ -164,7 +164,7 @@ const tip = () => ledger.tip().header.height
 const since = (mark: number) => told.slice(mark)
 
 describe('speculative blocks', () => {
-  it('are rolled back if a different value is executed at a lower height, and kept if the same value is submitted again', async () => {
+  it('are rolled back if a different value is executed at their height or below, and kept if the same value is submitted again', async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     await run(1, [a, b, c])
     expect(counters.get('blocks-executed')).toBe(3)
@@ -212,7 +212,7 @@ describe('a certificate', () => {
     expect(ledger.header(4)?.hash).toBe(blocks[3]?.sealed.hash)
   })
 
-  it('makes blocks available to peers and clients before they are written, each with its proof', async () => {
+  it('makes blocks available to peers before they are written, and is sent along with them', async () => {
     const values = [valueAt(1), valueAt(2), valueAt(3)]
     const blocks = await peerBlocks(values)
     let written: () => void = () => undefined
@@ -233,7 +233,7 @@ describe('a certificate', () => {
     expect(chain.finalBlock(1)?.finality.certificate.cid).toBe(2)
   })
 
-  it('for a block that differs from the locally executed one causes an error', async () => {
+  it('causes an error if its block differs from the locally executed one', async () => {
     await run(1, [valueAt(1)])
     const [other] = await peerBlocks([valueAt(2)])
     expect(() => chain.makeFinal(certify(other))).toThrow('final with another block')

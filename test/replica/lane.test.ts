@@ -33,7 +33,7 @@ function live(start: number, head: LanePlace, room = () => Infinity): { readonly
   return { lane, pack }
 }
 
-it('a restarted replica never reuses an incarnation of its lane, even if none of its batches executed', () => {
+it('a replica picks a new incarnation of its lane at each restart, even if none of its batches executed', () => {
   // The head is ahead of the start counter, because a view change began another incarnation.
   const head = { incarnation: 6, number: 4 }
   const used = [6, 7, 8].map((start) => live(start, head).pack())

@@ -93,7 +93,7 @@ describe('L8: the call queue', () => {
     expect([queued.place.withdraw(), network.get(0).replica.status().queued]).toEqual([true, undefined])
   })
 
-  it('fails all calls when the replica stops, and lets a call be withdrawn only if it was never admitted', async () => {
+  it('fails admitted, queued and new calls when the replica stops, and lets a call be withdrawn only if it was never admitted', async () => {
     const { network, encode, enqueue, fillUp } = await stalled()
     const calls = await fillUp()
     const transaction = await encode()
@@ -109,7 +109,7 @@ describe('L8: the call queue', () => {
   })
 })
 
-it('L8: signature checks report their results in the order in which the transactions arrived, whichever worker finishes first', async () => {
+it('L8: signature checks report their results in the order in which the transactions arrived, even if the workers finish in reverse order', async () => {
   const [workers, verdicts] = [[], []]
   const ingress = { verifyTransactions: (all) => new Promise((done) => workers.push(() => done(all.map(Boolean)))) }
   const checks = new SignatureChecks({ ingress, clock: { soon: setImmediate } }, (it, isValid) =>

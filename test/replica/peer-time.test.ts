@@ -4,7 +4,7 @@ import { PeerTime } from '../../src/replica/intake/peer-time.js'
 import { testBatch } from '../consensus/cluster.js'
 import { silent } from '../support/in-process.js'
 
-it("P3: running a batch's tasks ahead of time is limited by the CPU budget of the peer that created it, and each batch is refunded at most once", () => {
+it("P3: a batch's tasks run ahead of time only within its author's CPU budget, and their cost is refunded at most once", () => {
   const clock = { monotonicMs: () => 0, after: () => () => undefined }
   const time = new PeerTime({ clock, logger: silent, counters: { add: () => undefined } })
   const pay = (number: number, lane = 1): boolean => time.payTasks(testBatch(lane, number), 20_000)
@@ -13,7 +13,7 @@ it("P3: running a batch's tasks ahead of time is limited by the CPU budget of th
   expect([pay(2), pay(3)]).toEqual([true, false])
 })
 
-it("P3: fetching a block is exempt from a peer's CPU budget only if the peer has never fetched that height or a higher one", () => {
+it('P3: a block fetch counts as new only if the peer has not yet fetched that height or a higher one', () => {
   const mark = new HighWaterMark()
   expect([1, 1, 5, 2, 3].map((height) => mark.advance(height))).toEqual([true, false, true, false, false])
   expect([mark.advance(6, 9), mark.advance(9, 12), mark.advance(12), mark.advance(13)]).toEqual([
@@ -24,7 +24,7 @@ it("P3: fetching a block is exempt from a peer's CPU budget only if the peer has
   ])
 })
 
-it("P3: only the first fetch of each snapshot part is exempt from a peer's CPU budget", () => {
+it('P3: a snapshot fetch counts as new only if none of its parts has already been served for that snapshot', () => {
   const served = new ServedParts()
   const requests = [['a', 7], ['b'], ['c', 'a'], ['d', 'd'], []]
   expect(requests.map((parts) => served.add(10, parts))).toEqual([true, true, false, false, false])

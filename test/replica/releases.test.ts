@@ -69,7 +69,7 @@ describe('missing contract versions', () => {
     expect(seenBy(chain).missingVersions).toEqual([])
   })
 
-  it('are reported for a member that has sent no status only until the approved version takes effect', () => {
+  it('are reported for a member that has sent no status, but only until the approved version takes effect', () => {
     const chain = proposed()
     approve(chain)
     const statuses = [statusWith({ version: '0.2.0', contracts: [] })]

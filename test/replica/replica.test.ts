@@ -55,7 +55,7 @@ describe('a network of replicas', () => {
     expect(await others.at(-1)).toMatchObject({ code: 'replica/busy' })
   })
 
-  it('reports the same block when the same transaction is submitted again, to any replica', async () => {
+  it('reports the same block when a transaction is submitted to three different replicas', async () => {
     network = await InProcessNetwork.start(4)
     const args = { category: 'test', subject: 'subject', payload: 'once' }
     const transaction = await network.encode(network.identity(0), 'logbook', 'append', args)
@@ -83,7 +83,7 @@ describe('a network of replicas', () => {
     expect(await network.append(1, 'back again')).toMatchObject({ kind: 'final' })
   })
 
-  it('serves every block that it reports as final, however long the ledger takes to write it', async () => {
+  it('serves a final block to a peer even while a slow ledger is still writing it', async () => {
     network = new InProcessNetwork(4)
     network.ledgerWriteDelayMs = 40
     for (const id of [0, 1, 2]) await network.start(id)
@@ -103,7 +103,7 @@ describe('a network of replicas', () => {
     await peer.leave()
   })
 
-  it('accepts transactions from a client that was enrolled in a final block, however long the ledger takes to write that block', async () => {
+  it("accepts a transaction from a newly enrolled client even while a slow ledger is still writing the enrollment's block", async () => {
     network = new InProcessNetwork(4)
     network.ledgerWriteDelayMs = 40
     for (const id of [0, 1, 2, 3]) await network.start(id)

@@ -71,7 +71,7 @@ describe('O3: the reply pacer', () => {
     expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)
   })
 
-  it("sends a peer no further reply until it answers a probe, resends a lost probe, and then serves only that peer's newest request", () => {
+  it("withholds further replies until the peer answers a probe, resends a lost probe, and then serves only that peer's newest request", () => {
     const { clock, link, pacer } = voter(1_250)
     const serves = [0, 1, 2, 3].map(() => vi.fn(() => MIB))
     const calls = (): number[] => serves.map(({ mock }) => mock.calls.length)

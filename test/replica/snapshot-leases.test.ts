@@ -56,14 +56,14 @@ describe('T6: a superseded snapshot', () => {
     expect(warnings).toEqual([])
   })
 
-  it('is retained for a peer that requested it while it was the newest snapshot, even if that peer was already past the previous one', () => {
+  it("is retained for a peer that requested it before it was superseded, even if that peer's height is above the previous snapshot's", () => {
     report(1, CURRENT + 5)
     leases.renew(1, CURRENT + 10)
     expect(retained()).toEqual([])
     expect([...leases.retain([CURRENT + 10], CURRENT + 20)]).toEqual([CURRENT + 10])
   })
 
-  it('is dropped when its peer switches to another snapshot, so each peer can have only one retained', () => {
+  it('is dropped when its peer switches to another snapshot, so at most one is retained per peer', () => {
     leases.renew(1, 10)
     leases.renew(1, 20)
     leases.renew(2, 30)

@@ -29,7 +29,7 @@ describe('a replica', () => {
     ['keeps all blocks, and peers have pruned', false, PRUNED],
     ['prunes, and peers have pruned', true, PRUNED],
     ['prunes, and is far behind', true, FAR],
-  ])('falls back to a snapshot only on reports from f + 1 peers if it %s', (_, prunes, claim) => {
+  ])('needs reports from f + 1 peers before it falls back to a snapshot (case: it %s)', (_, prunes, claim) => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 

@@ -19,7 +19,7 @@ describe('the ambush fault', () => {
     expect(sprung.some((line) => line.includes('by ACCEPT'))).toBe(true)
   })
 
-  it('is planned only for four or more replicas, and shares a round only with `disk-full` and `stalled-ledger` faults', () => {
+  it('is planned only for four or more replicas, and shares a round only with `disk-full` and `stalled-ledger` faults, except in the `amnesia` scenario', () => {
     let rounds = 0
     for (let seed = 1; seed <= 100; seed++) {
       // This scenario combines an ambush with a restart on purpose.

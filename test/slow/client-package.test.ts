@@ -91,7 +91,7 @@ describe('the package etalon-client', () => {
     expect([...used].filter((method) => /sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? ''))).toEqual([])
   })
 
-  it('can sign, and can verify signatures against compressed keys on every curve, in its browser build', async () => {
+  it('has a browser build that can sign, and can verify signatures against compressed keys on every ECDSA curve', async () => {
     const browser = await import(pathToFileURL(join(built, 'browser.js')).href)
     const vectors = JSON.parse(readFileSync('test/vectors/ecdsa/openssl.json', 'utf8'))
     const bytes = (hex: string) => Buffer.from(hex, 'hex')

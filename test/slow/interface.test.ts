@@ -7,11 +7,11 @@ import { ALL_PLANTS } from '../support/interface-plants.js'
 if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 
 describe('the public interface', () => {
-  it('includes everything that earlier releases offered', () => {
+  it('includes everything that earlier releases offered, apart from the listed exceptions', () => {
     expect(compare()).toEqual({ status: 0, stderr: '', findings: [] })
   })
 
-  it('snapshot of an existing release cannot be recorded again', () => {
+  it('cannot be recorded again for a release that already has a snapshot', () => {
     expect(compare('--record', '1e5742b')).toMatchObject({
       status: 1,
       findings: [expect.stringContaining('never recorded again')],

@@ -119,7 +119,7 @@ describe('batch verification', () => {
     expect(isValidSignature(nativeSuite, { ...job, message: new Uint8Array(job.message.length) })).toBe(false)
   })
 
-  it("needs no signature for a vouched transaction, but detects vouching by another organization's replica", () => {
+  it('needs no signature for a vouched transaction, but detects one that a replica vouched for on behalf of another organization', () => {
     const vouched = transactionOf('vouched')
     const batch = { digest: BATCH_DIGEST, lane: 0, incarnation: 1, number: 1, transactions: [vouched], bytes: BATCH }
     expect(clientSignature(vouched)).toBeUndefined()

@@ -18,7 +18,7 @@ describe('L1: the lane order', () => {
     expect(takeInOrder(all, heads, below)).toEqual(all.slice(0, 3))
   })
 
-  it("accepts any first batch if the lane's head is unknown", () => {
+  it("accepts the first batch that it sees in a lane, without checking the batch number, if the lane's head is unknown", () => {
     const heads = new Map<number, { incarnation: number; number: number }>()
     expect(takeInOrder([batch(1, 5, 40), batch(1, 5, 42)], heads, () => undefined)).toEqual([batch(1, 5, 40)])
   })

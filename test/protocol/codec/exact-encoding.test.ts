@@ -84,7 +84,7 @@ function readByProtobuf(candidate: Uint8Array) {
 }
 
 describe('ExactReader', () => {
-  it('accepts exactly the messages that re-encode to the same bytes, and reads the same values', () => {
+  it('accepts a message if and only if it re-encodes to the same bytes, and reads the same values as the protobuf library', () => {
     const property = fc.property(bodies, mutations, (body, changes) => {
       let changed = body
       for (const { at, removed, inserted } of changes) {

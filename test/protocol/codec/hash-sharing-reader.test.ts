@@ -10,7 +10,7 @@ function roundTrip(path: Uint8Array[], fieldsMax?: number): Uint8Array[] | undef
   return decodeWire(wire.ProvenReceipt, new HashSharingReader(bytes), fieldsMax)?.path
 }
 
-it('the hash-sharing reader returns the same Uint8Array instance each time a hash is repeated', () => {
+it('the hash-sharing reader returns the same Uint8Array instance for a repeated hash', () => {
   const [first, , third] = roundTrip([HASH, HASH.toReversed(), HASH]) ?? []
   expect(first).toEqual(HASH)
   expect(third).toBe(first)

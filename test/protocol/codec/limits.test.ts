@@ -356,7 +356,7 @@ describe('the consensus message decoder', () => {
     expect(encodeFrame({ kind: 'envelope', bytes }).length).toBeLessThan(DEFAULT_LIMITS.frameBytesMax.consensus)
   })
 
-  it('rejects any message nested in a SYNC except a STOPDATA without proofs', () => {
+  it('rejects a SYNC that nests another SYNC, a WRITE, or a STOPDATA with proofs', () => {
     const sync = signed(2, { kind: 'sync', regency: 2, stopData: [], proofs: [] })
     const write = signed(2, { kind: 'write', height: 1, regency: 2, digest: digestOf('value') })
     // Bytes that the encoder would omit.

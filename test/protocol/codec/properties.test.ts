@@ -290,7 +290,7 @@ function check<T>(arbitrary: fc.Arbitrary<T>, holds: (input: T) => void): void {
 }
 
 describe('encoding and then decoding preserves', () => {
-  it('transactions, whose id covers everything except the signature', () => {
+  it('transactions, whose id does not depend on the signature', () => {
     check(fc.tuple(transaction, fixed(64), fixed(64)), ([fields, one, other]) => {
       const body = encodeTransactionBody(NETWORK_ID, fields)
       const none = fields.authentication.mode === 'vouched'

@@ -56,7 +56,7 @@ it.each([
   },
 )
 
-it("the bytes signed for a vote end with that vote's value digest and header hash, whichever votes were encoded before", () => {
+it('the bytes signed for an ACCEPT end with its own value digest and header hash, even after other ACCEPTs were encoded', () => {
   for (const pair of ['ab', 'ab', 'ba', 'ca', 'bb', 'dc', 'ab']) {
     const [digest, header] = [...pair].map(digestOf)
     const statement = statementBytes(context.networkId, { ...ACCEPT, view: 0, digest, header })

@@ -16,7 +16,7 @@ function stepsUnder(page, heading) {
   return stepsIn(page).filter(({ line }) => headingAbove(line) === `## ${heading}`)
 }
 
-it('operators can advance the chain to the distant height of a governance version switch, cancel a switch, and replace a lost admin', async () => {
+it('operators can add blocks to reach a distant governance version switch, cancel a switch, and replace a lost admin key', async () => {
   const run = (command) => terminal.run(withPorts(command))
 
   // The function hides the program of this checkout. The shell must know the process of a replica, so that it can stop it.

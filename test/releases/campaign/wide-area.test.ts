@@ -41,12 +41,15 @@ describe.each([
     allOld = await runMixed(settings, [0, 1, 2, 3])
   })
 
-  it.each(MIXES)('is at most 5 % slower than a pure 0.7.0 network if only replicas $old run 0.7.0', async ({ old }) => {
-    const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
-    expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
-    expect(tps).toBeGreaterThanOrEqual(0.95 * allOld.tps)
-    expect(leaderChanges).toBe(0)
-  })
+  it.each(MIXES)(
+    'is at most 5 % slower with 0.7.0 on replicas $old than with 0.7.0 on all replicas',
+    async ({ old }) => {
+      const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
+      expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
+      expect(tps).toBeGreaterThanOrEqual(0.95 * allOld.tps)
+      expect(leaderChanges).toBe(0)
+    },
+  )
 })
 
 describe('replicas with saturated uplinks', () => {
@@ -58,7 +61,7 @@ describe('replicas with saturated uplinks', () => {
   })
 
   it.each(MIXES)(
-    'reach at least the throughput of a pure 0.7.0 network if only replicas $old run 0.7.0',
+    'reach at least the same throughput with 0.7.0 on replicas $old as with 0.7.0 on all replicas',
     async ({ old }) => {
       expect((await runMixed(settings, old)).tps).toBeGreaterThanOrEqual(allOld.tps)
     },

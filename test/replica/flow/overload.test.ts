@@ -32,7 +32,7 @@ it.each([
   ['queue', { address: '192.0.2.1' }],
   ['do not queue', {}],
 ])(
-  "L9: a burst above the link's capacity causes no expiry or leader change, for callers that %s",
+  "L9: a burst above the link's capacity causes neither expired transactions nor a leader change, for callers that %s",
   async (_, submitter) => {
     const { replica, submit, run } = await slowNetwork()
     const outcomes = submit(200, 8_000, submitter)

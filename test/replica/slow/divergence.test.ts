@@ -111,7 +111,7 @@ describe('an observer with faulty software', () => {
   })
   afterAll(() => network.close())
 
-  it('saves evidence that proves the quorum right', async () => {
+  it("saves evidence that shows that the quorum's block is correct", async () => {
     expect(await verify(saved)).toMatchObject({ valid: true, finding: 'quorum-right' })
   })
 

@@ -44,7 +44,7 @@ async function level(): Promise<number> {
 const votesAgain = (id = 3) => until(() => status(id).silent === undefined, `replica ${id} votes again`)
 
 describe('a replica that lost its disk', () => {
-  it('abstains until none of its earlier votes can matter, and then votes again, even in an idle network', async () => {
+  it('abstains for two windows of blocks, and then votes again, even in an idle network', async () => {
     await append(6)
     await network.stop(3)
     network.loseDisk(3)

@@ -115,7 +115,7 @@ describe('an observer', () => {
     await peer.transport.stop()
   })
 
-  it('O3: has the blocks that it fetches charged to the non-voter CPU budget, unlike a voter', async () => {
+  it('O3: is charged to the non-voter CPU budget for fetching blocks, while a voter is not', async () => {
     network = await observedNetwork()
     await network.stop(4)
     const paid = () => network.get(0).counters.get('non-voter-seconds')

@@ -96,7 +96,7 @@ describe('a data folder restored from an old copy', () => {
 describe('a replica with an up-to-date data folder', () => {
   beforeEach(() => start({}))
 
-  it('is never mistaken for a restored copy, after graceful shutdowns or when all replicas start together', async () => {
+  it('is not mistaken for a restored copy after a rolling restart, or after all replicas restart together', async () => {
     await append(2)
     for (const id of ALL) {
       await network.stop(id)

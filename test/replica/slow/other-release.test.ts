@@ -68,7 +68,7 @@ describe('when two of four replicas run a different release', () => {
   })
 
   it.each(['stop', 'crash'] as const)(
-    'the network resumes automatically once both are back on the correct release after a %s',
+    'the network resumes automatically once both replicas %s and restart on the correct release',
     async (how) => {
       await restart([2, 3], 'stop', otherRelease)
       await allVote()

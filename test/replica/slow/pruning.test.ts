@@ -65,7 +65,7 @@ describe('pruning', () => {
     expect(await steps(pruning, 1)).toBe(41)
   })
 
-  it('resets the lower height limit for backfill that an earlier `ledger prune` set', async () => {
+  it('clears the minimum backfill height left by an earlier `ledger prune`', async () => {
     const pruning = await pruningOf(1, () => 1, 3)
     await ledger.setFloor(2)
     await steps(pruning, 1)

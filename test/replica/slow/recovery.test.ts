@@ -275,7 +275,7 @@ describe('T3: a recovery', () => {
     await until(() => status(3).silent === undefined, 'it votes when none of its votes can matter')
   })
 
-  it('stays in effect if a peer sends a conflicting recovery, which only increments a counter', async () => {
+  it('stays in effect if a peer sends a conflicting recovery, and the replica counts the conflict and keeps running', async () => {
     await loseTwo()
     const link = await agree()
     const other = await agree()

@@ -365,7 +365,7 @@ describe('a snapshot transfer', () => {
     if (retains) await expectSame(network, database)
   })
 
-  it('never adopts a modified part, whichever byte was changed', async () => {
+  it('does not adopt a manifest, chunk or block in which a random byte was changed', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.nat(4_000),
@@ -428,7 +428,7 @@ describe('a snapshot transfer', () => {
     await expectSame(fetch, database)
   })
 
-  it('adopts a complete snapshot after a restart, without fetching any part again', async () => {
+  it('adopts a fully downloaded snapshot after a restart, without fetching any chunk again', async () => {
     const database = memoryDatabase()
     const fetch = await fetching([honest], database)
     fetch.ends = true

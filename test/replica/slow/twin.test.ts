@@ -13,7 +13,7 @@ describe('duplicate process detection', () => {
     return watch
   }
 
-  it('reports a replica whose statuses keep alternating between two process ids', () => {
+  it('reports a replica whose statuses keep alternating between two instance ids', () => {
     expect(watched([5, 6, 5, 6]).twins(4_000)).toEqual([])
     const twins = watched([5, 6, 5, 6, 5]).twins(5_000)
     expect(new Set(twins.map(({ instance }) => instance))).toEqual(new Set([5, 6]))
@@ -31,7 +31,7 @@ describe('duplicate process detection', () => {
     expect(watched([0, 0, 0]).twins(3_000)).toEqual([])
   })
 
-  it('stops reporting a duplicate a minute after the process ids last alternated', () => {
+  it('stops reporting a duplicate a minute after the instance ids last alternated', () => {
     expect(watched([5, 6, 5, 6, 5]).twins(70_000)).toEqual([])
   })
 
@@ -68,7 +68,7 @@ describe('two processes with the same replica key', () => {
   const status = (id: number) => network.get(id).replica.status()
   const health = async (id: number) => await fetch(`${network.get(id).url}/v1/health`)
 
-  it('both abstain, and are reported by their peers, until the replica is restarted as a single process', async () => {
+  it('both abstain and are reported by their peers, and the replica votes again once it is restarted as a single process', async () => {
     const before = await network.append(0, 'before')
     const twin = await network.startTwin(3)
     await until(() => status(3).silent === 'twin', 'the first one is silent')

@@ -23,7 +23,7 @@ describe('a simulation run', () => {
     expect(other.result.hash).not.toBe(first.result.hash)
   })
 
-  it('reports no violation under generated faults, and has transactions acknowledged', async () => {
+  it('acknowledges transactions and reports no violation under generated faults', async () => {
     const results = []
     for (let seed = 1; seed <= shortOrLong(3, 5); seed++)
       results.push((await runSeed(seed, HOURS, makePlan(seed, HOURS))).result)

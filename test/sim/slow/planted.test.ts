@@ -75,7 +75,7 @@ describe("a planted bug's patch", () => {
     ['export const f = (a) => a', 'export const f = (a) => { return 0; return a }', 'return 0'],
     ['const e = 1, f = 5', 'const e = 1, f = 0', '0'],
   ])(
-    "replaces a constant's value or prepends code to a function if it has no `find` pattern: %s",
+    "without a `find` pattern replaces a constant's value or prepends code to a function: %s",
     (code, planted, replace) => {
       expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
     },

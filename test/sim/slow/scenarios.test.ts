@@ -12,7 +12,7 @@ async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-it("every scenario is assigned to a seed without `--dense`, and each seed's plan uses its assigned scenario", () => {
+it("without `--dense`, every scenario has a seed assigned, and in both modes a seed's plan uses its assigned scenario", () => {
   expect(Object.values(SCENARIO_SEEDS.plain).sort()).toEqual([...SCENARIOS].sort())
   for (const dense of [false, true]) {
     const scenarios = SCENARIO_SEEDS[dense ? 'dense' : 'plain']

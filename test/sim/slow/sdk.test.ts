@@ -19,7 +19,7 @@ describe('with faulty replicas, the SDK', () => {
   )
 
   if (isLong)
-    it('is exposed to every fault and reaches every outcome across the seeds', () => {
+    it('encounters lagging, stopped and silent replicas, a lost quorum, wrong clocks and pruned blocks, and reaches every outcome across the seeds', () => {
       const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
       const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
       const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']

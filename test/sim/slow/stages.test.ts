@@ -100,7 +100,7 @@ async function run(seed: number, pki: string): Promise<World> {
 
 describe.each(['2.0.0', '2.1.0'])('the contract pki %s with unreliable worker threads', (pki) => {
   it.each(Array.from({ length: shortOrLong(2, 12) }, (_, i) => i + 1))(
-    'computes the same blocks as without workers, even if a key rotates after a worker has read it: seed %i',
+    "computes the same blocks as without workers, even if an instrument's key is rotated after a worker has read the old key: seed %i",
     async (seed) => {
       const { violations, machines, counts } = await run(seed, pki)
       expect(violations).toEqual([])

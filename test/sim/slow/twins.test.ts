@@ -49,7 +49,7 @@ describe('the Twins search', () => {
     expect(new Set(seeds.map((seed) => JSON.stringify(twinsScenario(seed, 2)))).size).toBe(seeds.length)
   })
 
-  it('can be restricted to exactly the scenarios whose two partitions do not overlap', () => {
+  it('can be restricted to the scenarios in which no machine is on both sides of a partition', () => {
     const disjoint = enumerateTwins(2).filter((seed) => !twinsScenario(seed, 2).rounds.flat().includes('both'))
     expect(enumerateTwins(2, true)).toEqual(disjoint)
     expect(countTwins(2, true)).toBe(disjoint.length)

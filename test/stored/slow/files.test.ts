@@ -29,7 +29,7 @@ describe.each(OPENED)('the files of %s', (release) => {
   const genesis = parseGenesis(textOf(at('network/genesis.json')))
   const receipts = readdirSync(at('receipts'))
 
-  it('include a genesis file for which `etalon genesis` prints the same output as in that release', async () => {
+  it('include a genesis file for which `etalon genesis` still prints the values that the release printed', async () => {
     const { exit, json } = await etalon(at, 'genesis /network/genesis.json')
     expect(exit).toBe(0)
     expect(json).toMatchObject(jsonOf(at('printed/genesis.json')))
@@ -42,7 +42,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(json).toMatchObject({ ...jsonOf(at(`printed/receipt-${name}`)), valid: true, reformatted: false })
   })
 
-  it('include receipts of all seven contracts, in both views', () => {
+  it('include receipts with events from seven contracts, and a receipt from view 1 that re-encodes to the same text', () => {
     const events = receipts.flatMap((name) => jsonOf(at(`receipts/${name}`)).events as readonly { name: string }[])
     expect(new Set(events.map(({ name }) => name.split('/')[0])).size).toBe(7)
     const light = new LightClient(genesis)
@@ -94,7 +94,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect((await etalon(at, 'log verify-export /files/log-export.json G')).exit).toBe(0)
   })
 
-  it('include an encrypted envelope that can still be decrypted, and yields the same disclosure of a field as in that release', async () => {
+  it('include an encrypted envelope that can still be decrypted, and from which `privacy disclose` writes the same disclosure as that release', async () => {
     const secret = String(jsonOf(at('files/recipient.key.json')).secretKey)
     const { fields } = openEnvelope(
       toHex(new LightClient(genesis).networkId),

@@ -27,7 +27,7 @@ describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap in its b
     expect((await etalon(at, `ledger verify ${CONFIG} --replay`)).json).toMatchObject(WHOLE)
   })
 
-  it('passes `ledger verify --replay` after that release has filled the gap', async () => {
+  it('passes `ledger verify --replay` in a copy whose gap was filled by that release', async () => {
     const at = copy(release)
     rmSync(at(DATA), { recursive: true })
     cpSync(at('gap/filled'), at(DATA), { recursive: true })

@@ -25,7 +25,7 @@ function startObserver(at: Place, folder: string) {
 const OPENED = releasesSince('5a07349').filter((release) => isLong || release !== '5a07349')
 
 describe.each(OPENED)('the observers of %s', (release) => {
-  it("wrote ledgers and a forwarded transaction's receipt that all still verify", async () => {
+  it('wrote ledgers that still verify, and forwarded a transaction whose receipt still verifies', async () => {
     const at = copy(release)
     for (const name of ['observer', 'late']) {
       const { exit, json } = await etalon(at, `ledger verify --config /observed/network/${name}/config.json`)

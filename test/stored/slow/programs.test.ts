@@ -58,7 +58,7 @@ describe.each(releasesSince('7b6623d'))('WebAssembly profile 1, as recorded by %
 })
 
 it.each(releasesSince('7b6623d'))(
-  'the recalibrated instrument of %s keeps its calibration log, its calibration values and its used counters',
+  'the recalibrated instrument of %s keeps its calibration log and values, and still rejects a counter that was already used',
   async (release) => {
     const at = copy(release)
     for (const name of ORGANIZATIONS)

@@ -64,7 +64,7 @@ describe.each(['parquet', 'csv'] as const)('a %s export with incomplete tables',
     expect(contents()).toEqual(before)
   })
 
-  it('is backfilled even if each run is killed after one file', async () => {
+  it('is backfilled even if seven runs in a row are killed after writing one file', async () => {
     const out = copy('upgrades/tables')(format)
     const { write } = Parts.prototype
     const spy = vi.spyOn(Parts.prototype, 'write')

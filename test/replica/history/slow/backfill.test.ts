@@ -56,7 +56,7 @@ async function withGap() {
 }
 
 describe('rules H1 and H2: a full replica with a gap', () => {
-  it('keeps its blocks, reports the gap, and fills it once a full voter is back', async () => {
+  it('keeps its blocks, reports the gap, and fills it once a voter that has all blocks is back', async () => {
     const tip = await withGap()
     const gap = { from: tip + 1, to: ledger(3).oldest() - 1 }
     expect(history(3)).toMatchObject({ full: true, gaps: [gap], holders: [], needed: 2 })

@@ -188,7 +188,7 @@ describe("rule H4: an import of blocks above the ledger's tip", () => {
   })
 })
 
-it('rule H2: a peer cannot make backfill skip a height by sending a whole copy of a block between the parts of that block', () => {
+it("rule H2: backfill does not skip a height if a peer interrupts a block's parts with a complete copy of that block", () => {
   const context = contextIn(source)
   const descent = new BlockDescent(context, new Ingress(context, modules()), 3, undefined)
   const { record, receipts } = source.whole(3) ?? expect.fail()
