@@ -74,7 +74,7 @@ describe('etalon', () => {
     expect([missing.exit, missing.stderr]).toEqual([1, expect.stringContaining('error config/unreadable')])
   })
 
-  it('suggests the config file if given its folder, and says to copy the genesis file if it is missing', async () => {
+  it('suggests the config file if `start` is given a folder, and says to copy the genesis file if `doctor` cannot find it', async () => {
     const founder = ['--id', 'nmi', '--name', 'Institute', '--roles', 'nmi', '--replica-id', '0']
     await inProcess('init', 'organization', ...founder, '--address', '/ip4/127.0.0.1/tcp/4001', '--out', at('nmi'))
     const config = at('nmi', 'config.json')

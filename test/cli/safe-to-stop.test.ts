@@ -108,7 +108,7 @@ it('the safe-to-stop check lets an observer stop at once, but not together with 
 })
 
 it.each([{ unheard: ids(7) }, { finalized: 1e9 }, { regency: 1e9 }, { view: 9 }])(
-  'a peer that falsely reports %j cannot make a safe stop look unsafe',
+  'with seven voters, one peer that falsely reports %j cannot make a safe stop look unsafe',
   (lie) => {
     expect(judged(rowOf(7, { 3: lie })).outcome).toBe('safe')
   },

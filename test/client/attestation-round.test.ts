@@ -72,7 +72,7 @@ describe('an independent voter', () => {
 })
 
 describe('an attestation round', () => {
-  it('waits for as long as a slow program runs, without sending the raw data to additional voters', async () => {
+  it('keeps waiting if the program is slow on every chosen voter, and sends the raw data to no other voter', async () => {
     expect(await collect([300, 550, 1, 1], [0, 1])).toEqual({ signed: [0, 1], saw: [0, 1], failed: [], seconds: 550 })
     expect(await collect([500], [0])).toMatchObject({ signed: [0], seconds: 500 })
   })

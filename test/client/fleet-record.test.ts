@@ -205,7 +205,7 @@ describe('a fleet record proof', () => {
     expect(() => read(unsigned)).toThrow('org2 neither registered nor operates m-2')
   })
 
-  it('is not valid if the key was revoked, even if the record is dated before the revocation', async () => {
+  it('is not valid if the key counts as revoked at the time of anchoring, even if the record is dated earlier', async () => {
     const [early] = await anchored([entryOf(stolen, 1)])
     const { timeMs } = read(early).anchored
     await maker.submit('pki', 'revoke', { instrument: stolen.id, reason: 'stolen', invalidSinceMs: timeMs })

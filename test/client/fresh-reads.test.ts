@@ -122,7 +122,7 @@ describe('fresh reads', () => {
     await expect(read(now.height + 1)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })
 
-  it('fail with too few voters, and succeed once the voters are back', async () => {
+  it('fail while two of four voters are down, and succeed once one of them is back', async () => {
     const addresses = [live(0), live(1), down, down]
     const client = stand.clientOf(network, addresses)
     await expect(member(client, 'late')).rejects.toMatchObject({

@@ -109,7 +109,7 @@ describe('after the view has grown to five replicas,', () => {
   })
 
   describe.each(Object.entries(READS))('%s', (_, read) => {
-    it('needs four responses', async () => {
+    it("fails with three responses at the previous view's last block, and succeeds with four current ones", async () => {
       const three = [0, 1, 2].map((id) => lagging(endOfSecond, id, live(id)))
       await expect(read(clientOf(...three), 'third')).rejects.toMatchObject(NO_QUORUM)
       expect(await read(clientOf(...[0, 1, 2, 4].map(live)), 'third')).toMatchObject({ name: 'third' })

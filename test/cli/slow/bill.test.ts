@@ -204,7 +204,7 @@ describe('the verification report for a series', () => {
     expect(bars.join(' ')).toBe('Mar 2026,297.6 Apr 2026,288 May 2026,297.6 Jun 2026,288')
   })
 
-  it('escapes text from the file, and mentions a meter exchange in its verdict', async () => {
+  it('escapes text from the file, and says that the energy covers only the time before the meter was exchanged', async () => {
     const meter = household(3).event('exchanged', START_MS + DAY_MS, { successor: '<b>\u202e' })
     const page = await pageOf(firstDays(meter, 3))
     expect(page).toContain('replaced by &#60;b&#62;\ufffd on')

@@ -110,7 +110,7 @@ describe('etalon code build', () => {
   })
 })
 
-it('a built file keeps its hash if line endings or encoding change, and is rejected after other edits', async () => {
+it('a built file keeps its hash if its line endings, encoding or final blank lines change, but is rejected if it is truncated or spaces are added to its lines', async () => {
   const { hash } = lastJson(await build('plain.ts', probe('')))
   const text = readFileSync(at('built.js'), 'utf8')
   const read = (content: string | Uint8Array): string => readBuiltFile(write('copy.js', content), 'contract').hash

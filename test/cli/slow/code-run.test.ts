@@ -107,7 +107,7 @@ describe('etalon code run with a program', () => {
     })
   })
 
-  it('shows a backtrace, and warns about the stack layout', async () => {
+  it('shows a backtrace after a trap, and suggests --stack-first if the stack lies above the data', async () => {
     const layout = '(global (mut i32) (i32.const 4096)) (data (i32.const 1024) "a")'
     const { stderr } = await runModule(assemble(commandText('unreachable', layout), { hasNames: true }), '1')
     expect(stderr).toMatch(/warning: .*--stack-first.*at start \(function 6\).*measure\/program-failed/s)

@@ -37,7 +37,7 @@ describe('an export', () => {
     },
   )
 
-  it('leaves a valid file with the blocks written so far if the disk fills up', async () => {
+  it('leaves a valid file with the blocks written so far if it reaches the file size limit', async () => {
     const { stderr } = await withFileLimit(15, 'export', '--out', at('cut'), ...GENESIS, ...(await replica(1)))
     const { valid, to } = lastJson(await inProcess('export', 'verify', at('cut'), ...GENESIS, '--json'))
     expect([valid, stderr]).toEqual([true, expect.stringContaining(`has the blocks 1 to ${to};`)])

@@ -351,7 +351,7 @@ describe("a club's survey", () => {
     expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
-  it('is not triggered by a member column in an ordinary statement, and refuses to combine a pool file with other files', async () => {
+  it('does not mistake an ordinary statement with a Member column for a pool file, and refuses to combine a pool file with other files', async () => {
     expect(lastJson(await run(members(6), { ...CARD, ...UNSATURATED_LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')

@@ -374,10 +374,13 @@ describe('a file that cannot be surveyed', () => {
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], 'invalid --product "water"'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], 'invalid --from "2026-13"'],
     [`${HEADER.trim()},CNPJ\na,2026-01-01,x,Diesel,31,500,1.23457E+13`, [], 'line 2: a spreadsheet has rounded'],
-  ])('is rejected with a message that states the cause (case %#)', async (content, options, cause) => {
-    const { exit, stderr } = await inProcess('fuel', 'survey', file(content), ...options)
-    expect([exit, stderr]).toEqual([2, expect.stringContaining(cause)])
-  })
+  ])(
+    'is rejected with a message that states what is wrong with the file or the options (case %#)',
+    async (content, options, cause) => {
+      const { exit, stderr } = await inProcess('fuel', 'survey', file(content), ...options)
+      expect([exit, stderr]).toEqual([2, expect.stringContaining(cause)])
+    },
+  )
 
   it.each([
     [3, 'is larger than 2 GiB'],

@@ -87,7 +87,7 @@ describe('etalon keys replica', () => {
     expect(() => statSync(at('never.json'))).toThrow('ENOENT')
   })
 
-  it('reports operating system errors', async () => {
+  it("reports the operating system's error if the output folder does not exist", async () => {
     const refused = await inProcess('keys', 'replica', '--out', at('no-folder', 'keys.json'))
     expect(refused.exit).toBe(1)
     expect(refused.stderr).toContain('error system/refused: ENOENT')
@@ -168,7 +168,7 @@ describe('etalon keys show', () => {
 })
 
 describe('etalon keys token', () => {
-  it('prints a token and its config entry', async () => {
+  it('prints a token with its name and hash as JSON', async () => {
     const made = lastJson(await inProcess('keys', 'token', '--name', 'billing', '--json'))
     expect(made).toEqual({ name: 'billing', token: expect.any(String), tokenHash: tokenHash(String(made.token)) })
   })

@@ -557,7 +557,7 @@ describe('for meters that are already installed, etalon meter', () => {
     expect((await meter('readings', 'edl')).stdout).toContain('NOT DECIDED')
   })
 
-  it('anchors the new record in an XML container of signed records, and skips the one that is already anchored', async () => {
+  it('anchors the new record in an XML container, but exits with status 1 because the other record is already anchored', async () => {
     const [begin, end] = [stationRecord('T1', [BEGIN]), stationRecord('T2', [END])]
     const values = [end, begin, end].map((it) => `<value><signedData>${it}</signedData></value>`)
     writeFileSync(at('bill.xml'), `<values>${values.join('')}</values>`)

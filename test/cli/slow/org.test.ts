@@ -313,7 +313,7 @@ describe('etalon org', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
-  it('warns of a pending contract version switch that would stop the network, and can cancel the switch', async () => {
+  it('refuses to advance towards a contract switch that `etalon status` warns would stop the network, and can cancel the switch', async () => {
     const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)

@@ -64,7 +64,7 @@ describe('for encrypted sums, etalon privacy', () => {
     expect(opened.stderr).toContain('other.key.json is not the secret of the key sums, which cohort c-1 uses')
   })
 
-  it('rejects invalid names, values and keys', async () => {
+  it('rejects an unknown cohort or meter, an out-of-range value, and the wrong kind of key file', async () => {
     const meterKey = at('meter.pem')
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     writeFileSync(meterKey, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 })

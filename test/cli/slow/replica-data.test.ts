@@ -40,7 +40,7 @@ beforeEach(() => {
 })
 
 describe('etalon verify', () => {
-  it('shows the contents of the receipt', async () => {
+  it('accepts a valid receipt, and reports its status and its signer', async () => {
     const valid = await inProcess('verify', at('receipt.json'), '--genesis', genesis, '--json')
     expect(valid.exit).toBe(0)
     expect(lastJson(valid)).toMatchObject({ valid: true, status: 'done', signers: [{ replica: 0 }] })
