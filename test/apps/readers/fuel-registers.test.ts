@@ -17,7 +17,7 @@ async function read(...lines: string[]) {
 }
 
 describe('a register of stations', () => {
-  it("is read in Italy's layout, even with unmatched quotation marks and pipe characters in names", async () => {
+  it("is read in Italy's layout, even with an unmatched quotation mark, but a name with a pipe character is accepted only if a web address follows the pipe", async () => {
     expect(
       await read(
         'Estrazione del 2026-08-21',
@@ -53,7 +53,7 @@ describe('a register of stations', () => {
     expect(rows).toEqual(['0e18d0d3-ed38|Tank, Rast "Nord"|Ringweg 7a|Musterstadt||'])
   })
 
-  it('derives missing ids from addresses, and keeps the ids stable when stations are renamed or reordered', async () => {
+  it('derives missing ids from addresses, and keeps the ids stable if the rows are reordered or the only station at an address is renamed', async () => {
     const header = 'Provincia;Municipio;Dirección;Rótulo'
     const lines = ['LEÓN;Villa;CALLE UNA, 1;SOL', 'LEÓN;Villa;CALLE DOS, 2;LUNA', 'LEÓN;Villa;CALLE DOS, 2;MAR']
     const idsOf = async (...some: string[]) => (await read(header, ...some)).rows.map((it) => it.split('|')[0])

@@ -22,7 +22,7 @@ it("the log reader lists a public key that a station announces, and adds the met
   expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })
 
-it('the log reader accepts the key sent with an OCPP 2.0.1 signed value, unless the signature is bad', () => {
+it('the log reader accepts the key sent with an OCPP 2.0.1 signed value only if that key verifies the signature', () => {
   const event = (publicKey: string) =>
     line('TransactionEvent', { signedMeterData: btoa(recordOf(key, 'M1')), publicKey })
   expect(rowsOf(event(key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])

@@ -34,7 +34,7 @@ it.each(BEHAVIOURS)(
   },
 )
 
-it('a benchmark run kills and restarts replicas, and creates and heals partitions, on schedule', async () => {
+it('a benchmark run kills and restarts a replica, creates and heals a partition, and marks these events on the timeline', async () => {
   const faults = ['kill:2@1s', 'restart:2@3s', 'partition:0+1@25s-29s'].flatMap((fault) => ['--fault', fault])
   const [row] = await bench(...faults, '--rate', '50', '--for', '50s', '--keep')
   expect(row).toMatchObject({ divergent: '0', catchUpMs: expect.stringMatching(/^\d+$/) })

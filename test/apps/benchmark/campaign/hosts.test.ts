@@ -39,7 +39,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     return launch(inside(...ETALON, 'bench', 'run', '--out', join(folder, out), ...ssh, ...args), folder)
   }
 
-  it('distributes replicas and load generators over the hosts, adds link latency, and collects the results', async () => {
+  it('splits the replicas between two hosts, generates the load on a third, adds link latency, and collects the results', async () => {
     const hosts = ['--hosts', 'node1,node2=192.0.2.2', '--load-hosts', 'node3']
     const { ended } = bench('placed', ...hosts, '--rate', '30', '--delay', '30', ...SHORT)
     await eventually(() => replicasIn(on()) === 4, 'four replicas')
@@ -75,7 +75,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     expect(leftBehind()).toEqual([])
   })
 
-  it("reports a machine's missing prerequisites", async () => {
+  it('fails and names the host if the etalon command is not found there', async () => {
     const { exit, stderr } = await bench('lacking', '--hosts', 'node1', '--remote-etalon', 'no-etalon').ended
     expect(exit).toBe(1)
     expect(stderr).toMatch(/cluster\/host-failed: node1: .*no-etalon: not found/)

@@ -339,7 +339,7 @@ describe('the input folder watcher', () => {
     expect(await anchored()).toBe(3)
   })
 
-  it('keeps a file that is too large, and reports why it was not read', async () => {
+  it('moves a file that is too large to done/, and reports why it was not read', async () => {
     const path = world.newFolder()
     mkdirSync(path)
     writeFileSync(join(path, 'large'), Buffer.alloc(DELIVERY_BYTES_MAX + 1))

@@ -237,7 +237,7 @@ describe('a series from a gateway', () => {
 })
 
 describe("a gateway's archive", () => {
-  it('gets a closing automatically at the configured interval, which the health report and the metrics show', async () => {
+  it('gets closings automatically if an interval is configured, and a closing then appears in the health report and the metrics', async () => {
     const gateway = await start({ closeEveryMs: 200 })
     const closed = () => gateway.log.filter(({ message }) => message === 'closed the archive')
     await eventually(() => closed().length >= 2, 'two closings')

@@ -96,7 +96,7 @@ describe('the MQTT broker session', () => {
 })
 
 describe('a PUBACK', () => {
-  it('is not sent after a reconnect, when its packet id may refer to a different message', async () => {
+  it('is not sent for a message that arrived before a reconnect, because its packet id may now refer to a different message', async () => {
     const broker = await Broker.start()
     const gateway = await start(broker)
     await gateway.healthy()

@@ -311,7 +311,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
   })
 
-  it('resumes after a gateway failure without checking a bill twice, and refuses to resume with a different table of bills', async () => {
+  it('resumes after the gateway was unreachable, does not check the bills again once it has finished, and refuses to resume with a different table of bills', async () => {
     const { gateway, meter } = await fleet()
     const table = `meter,from,to,billed\n${`${meter.instrument},2025-01-01,2025-01-01,24\n`.repeat(3)}`
     const failed = await run({ url: 'http://127.0.0.1:1' }, table)

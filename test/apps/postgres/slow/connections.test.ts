@@ -186,7 +186,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     },
   )
 
-  it('are opened on demand, up to the pool size', async () => {
+  it('are limited to the pool size, and are reused by queued tasks', async () => {
     const pool = poolOf(undefined, 2)
     let lent = 0
     const task = async (client: pg.Client) => {

@@ -127,7 +127,7 @@ describe('merged cells', () => {
     ['a heading', 'A1:B1', ['March;', 'time;kWh'], 'March;\ntime;kWh\n'],
     ['a title above values', 'B1:C1', ['time;energy;', 'noon;5;W'], 'time;energy;\nnoon;5;W\n'],
     ['a title above titles', 'B1:C1', [';energy;', 'time;in;out'], ';energy;energy\ntime;in;out\n'],
-  ])('are interpreted as a person would read them: %s', async (_, merged, rows, text) => {
+  ])('yield the expected table text if they contain %s', async (_, merged, rows, text) => {
     expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
   })
 

@@ -114,7 +114,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
     expect(damaged).not.toContain('valid')
   })
 
-  it('are accepted by etalon unless they are modified', () => {
+  it('are accepted by etalon, but are rejected if a file, hash or signature is changed', () => {
     expect(
       decodeRecord(named('tree 7 rehashed and renewed').record).map((it) => `${it.hash} ${it.stamps.length}`),
     ).toEqual(['sha256 3', 'sha512 2'])

@@ -257,7 +257,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(4), failures(), metric('height')]).toEqual([[[0]], { network: 'timestamp/forked' }, 4])
   })
 
-  it('does not mistake a missed recovery for a fork', async () => {
+  it('does not report a fork if it reads from a replica that has missed a recovery', async () => {
     network.recover(2)
     await pass(0, 4)
     network = new SyntheticNetwork()

@@ -91,7 +91,7 @@ describe('an evidence file from a network', () => {
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
 
-  it('can be verified with --proof if it is a record from a batch, but not if it is a receipt or a state proof', async () => {
+  it('can be verified with --proof if it is a record from a batch, but not if it is a logbook receipt or a state proof', async () => {
     const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
     expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
     expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
@@ -102,7 +102,7 @@ describe('an evidence file from a network', () => {
     await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt requires the genesis option')
   })
 
-  it('may be a ledger folder or a data folder, but --page is rejected for a data folder', async () => {
+  it('may be a ledger folder, and --page is rejected if it is a data folder', async () => {
     cpSync('test/fixtures/1e5742b/network/nmi/data', at('data'), { recursive: true })
     const genesis = ['--genesis', 'test/fixtures/1e5742b/network/genesis.json']
     const outcome = await inProcess('verify', at('data', 'ledger'), ...genesis, '--json')
@@ -132,7 +132,7 @@ describe('signed records', () => {
     expect(await verdictOf(file, { publicKey: key.key })).toBe(`${result} records`)
   })
 
-  it('fail verification with a different key or without a key', async () => {
+  it('fail verification with a different key, or if no key is given or embedded', async () => {
     expect(await verdictOf(record, { publicKey: testKey('p256', 942).key })).toBe('invalid records')
     expect(await verdictOf(record)).toBe('invalid records')
     expect(await verdictOf(record, { publicKey: 'no key' })).toBe('keys/invalid')
