@@ -53,7 +53,7 @@ it("the build runs again after an edit that preserves the file's size and modifi
   expect(builds()).toBe(true)
 })
 
-it('the build runs again if a source file was edited during the previous build', () => {
+it('the build runs again if a source file was added during the previous build', () => {
   rmSync(at('output'))
   builds(() => writeFileSync(at('src/b.ts'), ''))
   expect(builds()).toBe(true)

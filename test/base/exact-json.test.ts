@@ -38,7 +38,7 @@ describe('parseExactJson', () => {
     )
   })
 
-  it('treats the shortest decimal form of randomly generated finite doubles as exact', () => {
+  it('relies on isExactNumber, which accepts the shortest decimal form of random finite doubles', () => {
     fc.assert(fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (it) => isExactNumber(String(it))))
   })
 })

@@ -92,7 +92,7 @@ describe('etalon restore', () => {
     rmSync(node.path('data'), { recursive: true })
   })
 
-  it('refuses a damaged backup, and one with additional files', async () => {
+  it('refuses a backup with an extra or a missing file', async () => {
     writeFileSync(at('copy', 'ledger', 'more'), '')
     expect(lastJson(await restore('copy'))).toMatchObject({ error: { code: 'backup/damaged' } })
     rmSync(at('copy', 'ledger', 'more'))

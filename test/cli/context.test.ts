@@ -16,7 +16,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.unstubAllEnvs())
 
-it('a CLI context sets the default network and key, which options and environment variables can override', async () => {
+it('a CLI context sets the default network and key, but options and ETALON_URL take precedence', async () => {
   const key = at('network', 'nmi', 'admin.key.json')
   const add = ['context', 'add', 'trial', '--url', `${URL}/`, '--genesis', genesis, '--key', key]
   expect((await inProcess(...add)).exit).toBe(0)

@@ -103,7 +103,7 @@ describe('the certificate XML parser', () => {
   const bomb = `<!DOCTYPE a [<!ENTITY b "${'x'.repeat(100)}">${Array.from({ length: 9 }, (_, i) => `<!ENTITY b${i} "&b;&b;&b;&b;&b;&b;&b;&b;&b;&b;">`).join('')}]><a>&b8;</a>`
 
   it.each<[string, string, string]>([
-    ['entities that expand to billions of characters', bomb, 'dcc/document-type'],
+    ['entities that reference another entity', bomb, 'dcc/document-type'],
     [
       'an external entity',
       '<?xml version="1.0"?><!DOCTYPE a [<!ENTITY b SYSTEM "file:///etc/passwd">]><a>&b;</a>',

@@ -66,7 +66,7 @@ const all = (verdict: string) => [verdict, verdict, verdict]
 const WRONG = all('genesis/wrong-admin-key')
 
 describe('the admin key in a genesis', () => {
-  it("is confirmed as the founder's own, even after admin.key.json was replaced or the admin's files were deleted", async () => {
+  it("is confirmed as the founder's own, and is still accepted after admin.key.json was replaced or the admin's files were deleted", async () => {
     await found('right')
     const shown = await inProcess('genesis', at('right', 'genesis.json'), '--json')
     expect(lastJson(shown).adminKey).toMatchObject({ organization: 'right', verdict: 'same' })

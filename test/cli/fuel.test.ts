@@ -96,7 +96,7 @@ describe('etalon fuel', () => {
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('keys/invalid')])
   })
 
-  it('rejects --limit 101 for a ranking as too high', async () => {
+  it('rejects --limit 101 for a ranking', async () => {
     const { exit, stderr } = await inProcess('fuel', 'ranking', 'sp', '--limit', '101', ...NETWORK)
     expect([exit, stderr]).toEqual([2, expect.stringContaining('invalid --limit "101"')])
   })

@@ -19,7 +19,7 @@ afterAll(() => files?.close())
 const command = (...args: readonly string[]) =>
   inProcess('ledger', 'prune', '--config', files.path('config.json'), ...args)
 
-it('pruning keeps the blocks in the dedup window, which other replicas may need', async () => {
+it('pruning removes nothing from a ledger of eight recent blocks, even with --keep 2, and rejects --keep 0', async () => {
   const kept = await command('--keep', '2', '--json')
   expect([kept.exit, lastJson(kept)]).toMatchObject([0, { removed: 0, oldest: 1 }])
   expect((await command('--keep', '2')).stdout).toBe('no blocks can be removed\n')

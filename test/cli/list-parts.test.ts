@@ -210,7 +210,7 @@ describe('the instrument registry lookup for meter lists', () => {
     expect(answers).toHaveLength(2)
   })
 
-  it('lets a bulk command count a row as already done, not as refused, if its transaction was executed but the response was lost', async () => {
+  it('lets a bulk command count a row as already done, not as refused, if its instrument was suspended between the lookup and the transaction that should suspend it', async () => {
     chain.enliven('twice', testKey('ed25519', 2))
     const { sender } = scripted(() => {
       chain.suspend('twice')

@@ -81,7 +81,7 @@ it('etalon meter correct-endorsement backdates the endorsements of a list of met
   expect(await anchor(reading(1, 1))).toMatchObject({ exit: 0, stderr: '' })
 })
 
-it('etalon meter warns before a user id is written to the ledger, without printing the id', async () => {
+it('etalon meter anchor warns if a record has a user id, without printing the id', async () => {
   const { exit, stderr } = await anchor(reading(1, 2, { IS: true, IT: 'ISO14443', ID: '1F2D3A4F' }))
   expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: the record has a user id/)])
   expect(stderr).not.toContain('1F2D3A4F')
@@ -131,7 +131,7 @@ it("a record with an unsigned counter that a meter's former operator anchored is
   expect(await json('maker', 'meter', 'import', list, ...IMPORT)).toMatchObject({ already: 3, refused: 0 })
 })
 
-it('the etalon meter commands that take --list also accept a single instrument id', async () => {
+it('etalon meter set-verification, correct-serial, correct-endorsement, transfer and exchange accept a single instrument id instead of --list', async () => {
   for (const [organization, args, result] of [
     ['nmi', ['set-verification', 'm-2', '--until', '2099-01-01T00:00:00Z'], { untilMs: Date.UTC(2099, 0) }],
     ['nmi', ['correct-serial', 'm-2', '--serial', 'S-02', '--reason', 'zero lost'], { previousSerial: 'S-2' }],

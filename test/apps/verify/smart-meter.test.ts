@@ -83,7 +83,7 @@ describe('the reader of smart meter exports', () => {
     ['capture_time', { time: LAST.time.slice(0, -1), value: `Z${LAST.value}` }],
     ['capture_time', { status: '', time: `0${LAST.time}` }],
   ])(
-    'rejects a reading whose signature is still valid after characters were moved between its fields: %s %j',
+    'rejects a reading with an invalid %s, which could result from moving characters between signed fields: %j',
     async (field, moved) => {
       await expect(check(xmlOf(DAY.with(END, { ...LAST, ...moved })))).rejects.toThrow(`cannot have the ${field}`)
     },

@@ -62,7 +62,7 @@ describe('one Byzantine member', () => {
       records.map((record) => ({ ...record, body: new Uint8Array(record.body).fill(1, -64) })),
     ))
 
-  it('cannot get correct leaders skipped by telling one replica after another that it has lost its disk (T2)', async () => {
+  it('cannot cause more than one leader change by reporting its own disk as lost to one replica after another (T2)', async () => {
     const attack = await new ScriptedAttack(3).start()
     while (attack.status(0).finalized < 2) expect(await attack.serves()).toBe(true)
     await attack.run(10_000)

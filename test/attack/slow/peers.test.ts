@@ -407,7 +407,7 @@ describe('batches', () => {
     expect(network.get(0).ledger.locate(foreign.id)).toBeUndefined()
   })
 
-  it('that are empty, too large or contain invalid transactions are rejected', async () => {
+  it('are rejected if they are empty, have too many transactions, or contain a malformed transaction', async () => {
     const { bytes } = await good('x')
     attacker.sendBatch(attacker.batch([]).bytes, 0)
     attacker.sendBatch(attacker.batch(Array.from({ length: LIMITS.batchTransactionsMax + 1 }, () => bytes)).bytes, 0)
@@ -536,7 +536,7 @@ describe('fetch requests', () => {
     expect((await answered(batches)).batches.map(({ length }) => length)).toEqual([0])
   })
 
-  it('are required for a response to be accepted: unsolicited batches, values and blocks are rejected or ignored', async () => {
+  it('cannot be answered with malformed batches or an unrequested value, and a response with old or out-of-sequence blocks does not extend the ledger', async () => {
     await network.append(0, 'one')
     attacker.fetch({ fromHeight: 1, toHeight: 1 }, 0)
     await until(() => attacker.replies().length > 0, 'a true block')

@@ -32,7 +32,7 @@ function changed(name: string, change: string): Checkout {
   return { name, root: join(folder, name) }
 }
 
-it('the steady-state benchmark replays a recorded load on two builds, and reports their CPU cost, memory use and cost ratio', async () => {
+it('the steady-state benchmark compares a build with itself on a recorded load, and reports CPU cost, memory use and a cost ratio', async () => {
   const { ratio, builds } = await measure(own)
   for (const figure of [ratio.median, ...builds.flatMap(({ v, rssMiB }) => [v, rssMiB])])
     expect(figure).toBeGreaterThan(0)

@@ -12,7 +12,7 @@ import { TRAITS, worldOf } from '../series/world.js'
 const worlds = Array.from({ length: shortOrLong(30, 300) }, (_, seed) => ({ seed, ...worldOf(new Random(seed)) }))
 
 describe('an honest operator', () => {
-  it('can prove a day of 96 readings even if the previous month was erased', async () => {
+  it('can prove a day of quarter-hourly readings even if the previous month was erased', async () => {
     const erased = Array.from({ length: 28 * 96 }, (_, at) => ({
       timeMs: START_MS - (1 + at) * (DAY_MS / 96),
       key: 1,
