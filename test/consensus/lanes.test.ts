@@ -103,8 +103,9 @@ describe('L3: round-robin scheduling', () => {
   it('makes the leader propose one batch from each lane in turn', () => {
     const leader = new OneReplica(1, { bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const served: string[] = []
-    for (let number = 1; number <= 2; number++)
-      for (const lane of [0, 1, 2, 3]) served.push(...named(leader.giveBatch(number, lane)).flat())
+    // Lane 0 arrives first, and then each other lane in full, so arrival order differs from the expected order.
+    for (const lane of [0, 1, 2, 3])
+      for (const number of [1, 2]) served.push(...named(leader.giveBatch(number, lane)).flat())
     for (let height = 1; height <= 8; height++) {
       served.push(...named(leader.wait(100)).flat())
       const name = [...new Set(served)][height - 1] ?? expect.fail(`no proposal ${height}`)

@@ -160,8 +160,8 @@ describe('R2: leader change requests', () => {
   it('make a replica skip ahead only to a regency that f + 1 peers have requested or exceeded', () => {
     const one = new OneReplica(SELF)
     expect(isJoined(one.stop(0, 9), 9)).toBe(false)
-    expect(isJoined(one.stop(3, 7), 7)).toBe(true)
-    expect(wishing().core.status().regency).toBe(1)
+    const effects = one.stop(3, 7)
+    expect([7, 9].map((regency) => isJoined(effects, regency))).toEqual([true, false])
   })
 
   it('also count for lower regencies, so requests for regencies 2, 3 and 4 install regency 2', () => {

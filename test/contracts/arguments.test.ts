@@ -67,7 +67,7 @@ describe('parseArguments', () => {
           if ('value' in parsed) expect(parsed.value).toEqual(JSON.parse(text))
         },
       ),
-      { numRuns: 1000 },
+      { numRuns: 1000, examples: [['{"__proto__":{"a":1}}'], ['{"constructor":{"prototype":{"a":1}}}']] },
     )
     expect(Object.keys(Object.prototype)).toEqual([])
   })

@@ -60,6 +60,13 @@ describe('canonical JSON', () => {
     )
   })
 
+  // Small and large objects are sorted by different code.
+  it.each([0, 100])('sorts keys by UTF-16 code units, not by code points (with %i other keys)', (others) => {
+    const fillers = Array.from({ length: others }, (_, i) => [`k${i}`, 0])
+    const object = Object.fromEntries([['\uFF21', 1], ['😀', 2], ...fillers])
+    expect(encodeCanonical(object)).toMatch(/"😀":2,"\uFF21":1}$/)
+  })
+
   class Point {
     readonly x = 1
   }

@@ -212,6 +212,16 @@ describe('energy-1', () => {
     })
   })
 
+  it('rounds half a cent up', () => {
+    // 30 kWh at the low rate cost exactly 6.645 EUR.
+    const input = { startMs: Date.UTC(2026, 10, 23, 4), intervalMinutes: 60, energyWattHour: [30_000] }
+    expect(run('energy-1', { energy: input }, { energy }).amounts).toContainEqual({
+      name: 'low',
+      amount: '6.65',
+      currency: 'EUR',
+    })
+  })
+
   it('accepts a month of 15-minute intervals, each with a very large energy value', () => {
     const energyWattHour = Array.from({ length: 2_980 }, () => 1_000_000_000)
     const computed = run(

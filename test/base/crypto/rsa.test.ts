@@ -31,18 +31,27 @@ describe('RSA signatures made by OpenSSL', () => {
     expect(verifyRsa({ curve: 'rsa', hash }, modulus, concatBytes(message, message), signature)).toBe(false)
   })
 
-  it('are rejected after a bit flip, with the wrong length, or with the modulus added to them', () => {
+  it('are rejected after a bit flip, or with the wrong length', () => {
     for (const at of [0, 100, 255]) {
       const changed = good.slice()
       changed[at] = (changed[at] ?? 0) ^ 1
       expect(verifyRsa(scheme, modulus, message, changed)).toBe(false)
       expect(verifyRsa(scheme, changed, message, good)).toBe(false)
     }
-    const larger = (BigInt(`0x${toHex(good)}`) + BigInt(`0x${toHex(modulus)}`)).toString(16)
-    const second = fromHex(larger.padStart(512, '0'))
-    if (second !== undefined) expect(verifyRsa(scheme, modulus, message, second)).toBe(false)
     for (const signature of [new Uint8Array(), good.subarray(1), concatBytes(Uint8Array.of(0), good), modulus]) {
       expect(verifyRsa(scheme, modulus, message, signature)).toBe(false)
+    }
+  })
+
+  it('are rejected with the modulus added to them', () => {
+    // Find a message whose sum is as long as a signature, so that the length check cannot reject it.
+    for (let attempt = 0; ; attempt++) {
+      const text = utf8(`reading ${attempt}`)
+      const signature = new Uint8Array(sign('sha256', text, privateKey))
+      const sum = (BigInt(`0x${toHex(signature)}`) + BigInt(`0x${toHex(modulus)}`)).toString(16)
+      if (sum.length > 2 * modulus.length) continue
+      expect([signature, fromHex(sum)].map((it) => verifyRsa(scheme, modulus, text, it))).toEqual([true, false])
+      return
     }
   })
 

@@ -21,9 +21,10 @@ describe('with faulty replicas, the SDK', () => {
   if (isLong)
     it('encounters lagging, stopped and silent replicas, a lost quorum, wrong clocks and pruned blocks, and reaches every outcome across the seeds', () => {
       const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
-      const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
+      const faults = ['lagging', 'no-quorum', 'down', 'silent', 'lagging-and-silent', 'wrong-clock']
+      const refusals = ['read/behind', 'block/pruned']
       const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']
-      expect([...faults, ...outcomes].filter((name) => !met.has(name))).toEqual([])
+      expect([...faults, ...refusals, ...outcomes].filter((name) => !met.has(name))).toEqual([])
     })
 
   it('behaves identically when a seed is run again', async () => {

@@ -146,11 +146,13 @@ describe('an erasure', () => {
     await gateway.close()
     expect(await world.verify(await gateway.proof(`/v1/records/${id}`))).toMatchObject({ valid: true })
     expect(await gateway.deliver(uncounted)).toEqual([{ outcome: 'duplicate', id }])
+    const beforeMs = Date.now()
     const erased = await gateway.json(
       `/v1/instruments/${meter.instrument}/records?from=0&to=2100-01-01T00:00:00Z`,
       'DELETE',
     )
     expect(erased).toMatchObject({ records: 2 })
+    expect(Date.parse(String(erased.to))).toBeGreaterThanOrEqual(beforeMs)
     expect(Date.parse(String(erased.to))).toBeLessThanOrEqual(Date.now())
     expect(await gateway.deliver(`${untimed}\n${uncounted}`)).toMatchObject([{ erased: true }, { erased: true }])
   })
