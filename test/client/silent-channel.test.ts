@@ -44,7 +44,7 @@ it('a channel skips an address that never connects, and drops a connection that 
   expect(vi.getTimerCount()).toBe(0)
 })
 
-it('a channel waits for the maximum response time before it reports a transaction as lost, if the replica still answers pings', async () => {
+it('a channel waits for the validity window plus the maximum response time before it reports a transaction as lost, if the replica still answers pings', async () => {
   const { onSubmitted } = await submitTo('http://pong')
   await vi.advanceTimersByTimeAsync(genesis.parameters.dedupWindowMs + CHANNEL_ANSWER_MS_MAX)
   expect(onSubmitted).not.toHaveBeenCalled()

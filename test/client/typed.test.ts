@@ -21,7 +21,7 @@ it('the argument type is `never` for a misspelled built-in method, and `unknown`
   expectTypeOf<MethodArgs<'of-your-own', 'method'>>().toBeUnknown()
 })
 
-it("a receipt contains the method's result, or null if the call was refused", () => {
+it("a receipt's result has the method's result type, or the type null if the call was refused", () => {
   const append = (client: EtalonClient) =>
     client.submit('logbook', 'append', { category: 'a', subject: 'b', payload: 'c' })
   type Outcome = Awaited<ReturnType<typeof append>>

@@ -31,7 +31,7 @@ it('the client refuses call arguments that contain NaN or Infinity, which JSON w
 })
 
 describe('a call without an explicit validity period', () => {
-  it('is valid for 45 s, long enough to resend it to other replicas', async () => {
+  it('is valid for 45 s in a network with a 60 s validity window', async () => {
     expect(await validForMs(60_000)).toBe(45_000)
   })
 

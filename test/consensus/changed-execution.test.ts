@@ -149,7 +149,7 @@ describe("D3: if a block's header changes across a graceful restart, a replica",
     expect(sent(one.prepare(2), 'accept')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it("joins a barred peer's leader change request at once while the replicas disagree on a header", () => {
+  it("that has not restarted joins a barred peer's leader change request at once while the replicas disagree on a header", () => {
     const one = new OneReplica(2)
     one.prepare(1)
     support(one, 2, NEW, 1)

@@ -39,7 +39,7 @@ describe("L4: the turn clock, which times the leader's next proposal,", () => {
     isAbout(one.waitFor('stop', 5_000), 200)
   })
 
-  it('does not run for the leader itself, nor while the window is full', () => {
+  it('does not expire on a leader that has proposed its only batch, and does not run while the window is full', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     expect(sent(leader.wait(finishMs - 100), 'stop')).toEqual([])
@@ -164,7 +164,7 @@ describe('L4: timeouts', () => {
     expect(waits).toEqual([16, 8, 4, 2])
   })
 
-  it('cannot be inflated by f members that report false round-trip times', () => {
+  it('use a round-trip estimate that one member of four cannot inflate with a false report', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 10, proposalMs: 0 })
     one.hear(0, { roundTripMs: 10 })

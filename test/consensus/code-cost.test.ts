@@ -34,7 +34,7 @@ describe('the cost of deployed code', () => {
     expect(batchesOf([...leader.accepts(1, first?.value), ...leader.wait(100)])).toEqual({ 2: 1 })
   })
 
-  it('suspends the proposal timeout while the leader must wait for costly blocks, and extends the finality timeout by 1 ms per cost unit (L4)', () => {
+  it('suspends the proposal timeout while the leader must wait for costly blocks, and extends the finality timeout by 1 ms per cost unit, up to the cost limit (L4)', () => {
     const waitedMs = (cost: number, hasMoreWork: boolean): number => {
       const one = new OneReplica(2, { bounds: { ...bounds, costMax: 400 } })
       one.take(testBatch(0, 1), 1, ofCode(cost))

@@ -64,7 +64,7 @@ describe('D1: the log', () => {
 })
 
 describe('D3: after a crash, a replica', () => {
-  it('does not vote or propose in the logged regency, and requests the next one', () => {
+  it('does not vote in the logged regency, and requests the next one', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)

@@ -73,7 +73,7 @@ describe('T2: to learn from which height and regency it may vote again after a d
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 0 })
   })
 
-  it('reuses the height and regency that it logged before a restart', () => {
+  it('logs both values, and reuses the logged height after a restart', () => {
     const one = told([1, 3, 1])
     expect(one.log).toEqual([{ kind: 'lost' }, { kind: 'lost', bounds: { view: 0, height: 0, regency: 3 } }])
     expect(one.core.durableRecords()).toContainEqual(one.log[1])
@@ -196,7 +196,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(memory.stops(memory.others, 3), 'stop-data')).toEqual([])
   })
 
-  it('assumes that it requested the next regency before the loss, and reports that in its status', () => {
+  it('reports in its status that it has requested the regency after the highest one that its peers have requested', () => {
     const one = told([1, 3, 1])
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })

@@ -16,7 +16,7 @@ describe('in the normal case, the network', () => {
     expect(cluster.nodes.every((node) => node.regencies === 1)).toBe(true)
   })
 
-  it('needs one disk sync and two rounds of votes per block', () => {
+  it('finalizes a block within three message delays and one disk sync, plus two more syncs for the first block of a regency', () => {
     const cluster = new Cluster(4, 1)
     cluster.delayMs = () => 10
     cluster.syncMs = () => 5

@@ -160,7 +160,7 @@ describe('R6: SYNC', () => {
     expect(sent(say(leader, 3), 'sync')[0]?.stopData.map(({ sender }) => sender)).toEqual([1, 2, 3])
   })
 
-  it('is resent unchanged to a replica whose STOPDATA arrives late', () => {
+  it('is resent with the same STOPDATA messages to a replica whose own STOPDATA arrives late', () => {
     const leader = gathering()
     say(leader, 0)
     const [sync] = sent(say(leader, 1), 'sync')

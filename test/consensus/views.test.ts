@@ -56,7 +56,7 @@ describe("V3: a view's first leader", () => {
     expect(sent(new OneReplica(1).wait(1_000), 'propose')).toEqual([])
   })
 
-  it('is replaced if it fails to propose the first block', () => {
+  it('makes a follower request a leader change if it fails to propose the first block', () => {
     expect(start(0).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })

@@ -71,7 +71,7 @@ describe('N2: the window', () => {
     expect(sent(one.propose(3), 'write')).toHaveLength(1)
   })
 
-  it('makes a replica buffer WRITEs for heights beyond it, and count them once it advances', () => {
+  it('makes a replica buffer WRITEs for heights beyond the window, and count them once the window advances', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 5; height++) one.prepare(height)
     expect(sent(one.stops([0, 1, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
@@ -294,14 +294,17 @@ describe("N1a: a proposal's batches", () => {
     expect(sent(proposed(4).effects, 'write')).toHaveLength(1)
   })
 
-  it.each([1, 3])('are neither kept nor fetched once they exceed the proposal size limits (regency %i)', (regency) => {
-    const { one, deliver, effects } = proposed(64, regency)
-    expect(held(one)).toBe(5)
-    expect(sent(effects, 'stop')).toHaveLength(regency === 1 ? 1 : 0)
-    expect(all(one.wait(1_000), 'fetch')).toEqual([])
-    deliver()
-    expect(held(one)).toBe(1)
-  })
+  it.each([1, 3])(
+    "are no longer fetched, or kept beyond their lane's buffer limit, once they exceed the proposal size limits (regency %i)",
+    (regency) => {
+      const { one, deliver, effects } = proposed(64, regency)
+      expect(held(one)).toBe(5)
+      expect(sent(effects, 'stop')).toHaveLength(regency === 1 ? 1 : 0)
+      expect(all(one.wait(1_000), 'fetch')).toEqual([])
+      deliver()
+      expect(held(one)).toBe(1)
+    },
+  )
 
   it.each<[string, (one: OneReplica, digest: string) => unknown]>([
     ['a lock', (one, digest) => one.learn(prepared(1, 1, digest))],

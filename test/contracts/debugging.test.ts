@@ -82,7 +82,7 @@ describe('when it runs a deployed contract, TestNetwork', () => {
     ])
   })
 
-  it("reports an exception's source lines, without changing the receipt", async () => {
+  it("reports an exception's source lines, but keeps them out of the receipt's detail", async () => {
     const { network, call } = start()
     const { fault, detail } = call('fail')
     expect(fault?.stack).toMatch(
@@ -126,7 +126,7 @@ describe('when it runs a deployed contract, TestNetwork', () => {
   })
 })
 
-it("TestNetwork prints a contract's logs, with control characters escaped, even if the code replaces the console", () => {
+it("TestNetwork prints a contract's logs, with ESC characters escaped, even if the code replaces the console", () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
   const body = `Object.assign(globalThis, { console: { log() {} } }); console.log('a\\x1b[2J\\nb'); return '["done",1]'`
   new TestNetwork([handWritten(body)]).submit('maker', 'probe', 'call', {})

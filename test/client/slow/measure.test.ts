@@ -79,7 +79,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-it('the client reports a missing calibration, and once the instrument is calibrated, prefers an attestation from a voter that belongs to neither its operator nor its manufacturer', async () => {
+it('the client reports a missing calibration, and once the instrument is calibrated, prefers an attestation from a voter that belongs to neither the operator nor the manufacturer of the instrument', async () => {
   await expect(operatorOf([0, 1, 2, 3]).measure()).rejects.toMatchObject({ code: 'measuring/not-calibrated' })
   await calibrate('maker', 2)
   const { measure, saw } = operatorOf([3, 2, 1, 0])

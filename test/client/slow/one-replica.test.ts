@@ -62,7 +62,7 @@ describe('the outcome of an expired transaction', () => {
     },
   )
 
-  it('stays unknown until a block after the expiry is proven, even if a replica claims that the transaction has expired', async () => {
+  it('stays unknown if a replica claims that the transaction has expired, but proves no block after the expiry', async () => {
     const refusing: Lie = (path, honest) => (path.includes('settle') ? refusal('transaction/expired') : honest())
     const client = clientOf({ urls: [urls[0]], fetch: firstLies(refusing) })
     await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -183,7 +183,7 @@ describe('the client', () => {
     expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })
   })
 
-  it('fails a quorum read with api/unauthorized if the reader is not authorized', async () => {
+  it('fails a quorum read with api/unauthorized if every replica responds with that code', async () => {
     const client = clientOf({ identity: undefined, fetch: async () => refusal('api/unauthorized', 401) })
     await expect(client.quorumState('a/b')).rejects.toMatchObject({ code: 'api/unauthorized' })
   })

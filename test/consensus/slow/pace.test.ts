@@ -193,7 +193,7 @@ describe('L4: if proposed batches arrive late, the leader', () => {
     ['the leader is the first to deliver the batch, although late', { from: 3, tries: 3 }],
     ["the copy from the batch's creator was merely slow", { from: 1, tries: 3 }],
     ['another peer delivers the batch before the leader responds', { from: 0, tries: 1 }],
-    ['batches are rarely late', { idleMs: 600 }],
+    ['every batch is late, but the network is idle most of the time', { idleMs: 600 }],
   ])('is not replaced when %s', (_, delivery) => {
     expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
   })

@@ -48,7 +48,7 @@ describe('L5: poorly distributed batches:', () => {
     expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   })
 
-  it("the leader forwards a penalized lane's batches, and proposes them once a quorum holds them", () => {
+  it("the leader forwards a penalized lane's batches, and proposes them once a quorum, not counting their author, holds them", () => {
     const one = withoutStanding()
     const effects = one.giveBatch(4, AUTHOR)
     expect(all(effects, 'send-batch')).toMatchObject([{ to: [0, 2], digest: digest(4) }])

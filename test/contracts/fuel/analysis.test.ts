@@ -81,7 +81,7 @@ describe("the fuel contract's analyse method", () => {
       })
   })
 
-  it('ranks dispensers for inspectors: suspects first, then by the probability of conformity', async () => {
+  it('ranks dispensers for inspectors, with an 8 % shortage first and a 3 % shortage second', async () => {
     const field = analysed({ d7: -83_382, d4: -30_459 })
     field.analyse()
     const answer = await field.ask('fuel.ranking', { region: 'sp', limit: 3 })
@@ -103,7 +103,7 @@ describe("the fuel contract's analyse method", () => {
     expect(await field.verdict('d7')).toMatchObject({ verdict: 'inconclusive', status: 'condemned', cusumMilli: 0 })
   })
 
-  it("resets a dispenser's cumulative sum (CUSUM) of shortfalls after an inspection", async () => {
+  it("lowers a dispenser's high cumulative sum (CUSUM) of shortfalls after an inspection and new readings without a shortage", async () => {
     const field = analysed({ d8: -105_361 })
     field.analyse()
     expect((await field.verdict('d8')).cusumMilli).toBeGreaterThan(12_000)

@@ -249,7 +249,7 @@ describe('the sequential test', () => {
     expect(cusumMilli(700, score, { ...score, score: 5_000_000 }, MPE)).toBe(700)
   })
 
-  it('has log-likelihood ratios that are additive over independent readings', () => {
+  it('doubles its log-likelihood ratio if the score and the information both double', () => {
     const one = scoreOf(estimate(-40_000, 50_000), MPE)
     const two = { score: 2 * one.score, information: 2 * one.information }
     expect(Math.abs(logRatioMilli(two, 47_000) - 2 * logRatioMilli(one, 47_000))).toBeLessThan(5)
@@ -278,7 +278,7 @@ describe('weights of readings', () => {
 })
 
 describe('selecting suspects:', () => {
-  it('e-BH selects the k largest e-values that satisfy e >= m / (rate * k) (Wang and Ramdas 2022)', () => {
+  it('e-BH selects the k largest e-values that satisfy e >= m / (rate * k), give or take one (Wang and Ramdas 2022)', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: -5_000, max: 15_000 }), { maxLength: 60 }), (logs) => {
         const sorted = [...logs].sort((a, b) => b - a)

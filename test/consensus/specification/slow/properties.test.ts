@@ -265,7 +265,7 @@ function counting(votes: readonly Cast[]): readonly Cast[] {
   )
 }
 
-describe('a vote table', () => {
+describe('the voting logic', () => {
   it("counts each replica's first vote in a regency, ignores duplicates, and reports conflicts", () => {
     fc.assert(
       fc.property(casts, (votes) => {
@@ -305,7 +305,7 @@ describe('a vote table', () => {
     expect(made).toBeGreaterThan(100)
   })
 
-  it('needs a quorum of distinct members, in ascending order, for a certificate to be valid', () => {
+  it('accepts a certificate only if it lists a quorum of distinct members in ascending order', () => {
     const good = prepared(1, 1)
     const indexes = fc.array(fc.nat(N + 1), { maxLength: N + 2 })
     fc.assert(

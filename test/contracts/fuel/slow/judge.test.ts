@@ -148,7 +148,7 @@ describe('colluding vehicles of one organization', () => {
     }
   })
 
-  it("have a capped weight in a dispenser's estimated error", () => {
+  it("cannot push an honest dispenser's estimated error to 2.5 %, even if 400 of them report a 5 % shortage", () => {
     const { findings } = judged([...rows, ...chorus(12, -51_293, 400)])
     expect(Math.abs(findings[12]?.errorPpm ?? 0)).toBeLessThan(25_000)
   })
@@ -177,7 +177,7 @@ describe('colluding vehicles of one organization', () => {
     expect(finding?.conformingPpm).toBeLessThan(100_000)
   })
 
-  it('cannot gain weight by submitting many readings from one vehicle', () => {
+  it('cannot incriminate an honest dispenser by submitting 300 readings from one vehicle', () => {
     const stuffed = Array.from({ length: 300 }, () => ({
       vehicle: 20_000,
       organization: 1,

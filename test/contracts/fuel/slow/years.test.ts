@@ -48,7 +48,7 @@ describe('an inspection', () => {
     })
   })
 
-  it('cannot be dated in the future or before the previous inspection', () => {
+  it('cannot be dated a day or more in the future, or before the previous inspection', () => {
     const chain = accused()
     const codes = ['2026-07-07', '2026-05-10', '2026-05-08', '2026-05-10'].map(
       (it) => inspect(chain, { dateMs: at(it) }).code,
