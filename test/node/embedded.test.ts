@@ -271,7 +271,7 @@ describe('a single-replica network', () => {
     expect(cluster.observers.map(({ peerId }) => peerId)).toEqual(after.map(({ peerId }) => peerId))
   })
 
-  it('explains that an older governance version does not support observers, and still starts without them', async () => {
+  it('refuses to start with observers under governance 2.4.0, but still starts without them', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const cluster = await LocalCluster.prepare({ folder, replicas: 1, parameters })

@@ -81,7 +81,7 @@ it('the default number of signature verification workers is capped by the memory
   expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 1, 2])
 })
 
-it('a node gives attestation programs at most half of the memory, unless the config grants more', () => {
+it('attestation processes split half of the memory, but each gets at least 128 and at most 512 MiB, unless the config sets another limit', () => {
   const limitOf = (memoryMiB: number, given = {}) => attestationOptions(given, memoryMiB * MIB).memoryBytesMax / MIB
   expect([256, 1_024, 2_048, 8_192].map((memoryMiB) => limitOf(memoryMiB))).toEqual([128, 256, 512, 512])
   expect([limitOf(2_048, { processes: 4 }), limitOf(1_024, { memoryBytesMax: 600 * MIB })]).toEqual([256, 600])

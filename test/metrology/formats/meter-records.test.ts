@@ -122,12 +122,12 @@ describe('signed records', () => {
     expect(read(pcdfRecord(strong, { TV: '0' })).readings[1]?.clock).toBe('unknown')
   })
 
-  it('may have control characters around them', () => {
+  it('in PCDF format may have control characters around them', () => {
     const text = `\u0002${pcdfRecord(strong)}\u0003\n`
     expect([meterFormatOf(text), ...verdicts(read(text), strong)]).toEqual(['pcdf', 'good', 'good'])
   })
 
-  it('are flagged if their format version is unknown', () => {
+  it('in Alfen format are flagged if their format version is unknown', () => {
     expect(read(alfenRecord(weak, { version: '4' })).isVersionKnown).toBe(false)
   })
 })

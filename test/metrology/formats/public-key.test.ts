@@ -196,7 +196,7 @@ describe('base58', () => {
     )
   })
 
-  it('matches the test vectors in the base58 draft (draft-msporny-base58-03, section 5)', () => {
+  it('matches two test vectors from the base58 draft (draft-msporny-base58-03, section 5)', () => {
     expect(toBase58(new TextEncoder().encode('Hello World!'))).toBe('2NEpo7TZRRrLZSi2U')
     expect(toBase58(fromHex('0000287fb4cd') as Uint8Array)).toBe('11233QC4')
   })

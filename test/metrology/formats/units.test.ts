@@ -131,7 +131,7 @@ describe('parseUnit', () => {
     ['-005', '\\ampere\\tothe{-5}'],
     ['0', '\\one'],
     ['-0', '\\one'],
-  ])("accepts the exponent %s, which occurs in PTB's examples", (text, canonical) => {
+  ])('accepts the unusual exponent %s, and normalizes the unit to %s', (text, canonical) => {
     expect(parseUnit(`\\ampere\\tothe{${text}}`)).toMatchObject({ canonical })
   })
 

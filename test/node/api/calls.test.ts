@@ -58,7 +58,7 @@ it('POST /v1/calls?wait=accepted returns 202 with the transaction id, and the re
   await expect.poll(read, { timeout: 200_000 }).toBe(200)
 })
 
-it('POST /v1/calls refuses calls that cannot be executed, whether the client waits or not', async () => {
+it('POST /v1/calls refuses invalid or expired calls, and refuses a missing token or an unknown contract even with wait=accepted', async () => {
   const call = (path: string, body: string, headers = AUTHORIZATION) => post(`${url}/v1/calls/${path}`, body, headers)
   for (const wait of ['', '?wait=accepted']) {
     await expectProblem(await post(`${url}/v1/calls/logbook/append${wait}`, entry('x')), 401, 'api/unauthorized')

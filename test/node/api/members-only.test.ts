@@ -171,7 +171,7 @@ it('with members-only reads, a client can still submit over HTTP or the WebSocke
   channel.close()
 })
 
-it('web pages from allowed origins may send credentials', async () => {
+it('web pages from allowed origins may send an Authorization header', async () => {
   const headers = {
     origin: 'https://a.example',
     'access-control-request-method': 'GET',

@@ -50,7 +50,7 @@ it.each([
   },
 )
 
-it('the error for an oversized JSON call states its size and the limit', async () => {
+it('the error for an oversized JSON call states the size of its arguments and the limit', async () => {
   const problem = await expectProblem(await call(JSON.stringify(entry(50_000))), 400, 'transaction/malformed')
   expect(problem.detail).toContain('the arguments have 50043 bytes, and the limit is 49152')
 })

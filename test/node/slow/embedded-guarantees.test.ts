@@ -106,7 +106,7 @@ describe('in a network of four with an observer', () => {
     { timeoutMs: '5s' },
     { timeoutMs: Number.NaN },
     { signal: {} },
-  ])('the option %j is refused', async (options) => {
+  ])('a query with the invalid option %j is refused', async (options) => {
     const message = expect.stringContaining(Object.keys(options)[0])
     const answer = network.nodes[0].contract(register).get({}, options)
     await expect(answer).rejects.toMatchObject({ code: 'client/bad-arguments', message })

@@ -64,7 +64,7 @@ describe('the status of an embedded node', () => {
     expect(releases).toHaveBeenCalledOnce()
   })
 
-  it('is available on node.replica, whose other properties and methods still work', () => {
+  it('does not break the other properties and methods of node.replica', () => {
     const onHalt = vi.fn()
     voter.replica.onHalt = onHalt
     expect(voter.replica.onHalt).toBe(onHalt)

@@ -109,7 +109,7 @@ function ofStranger() {
   return encodeCall(observer.node.context, identity, call)
 }
 
-it('an observer forwards single, batch, channel and embedded submissions, and responds from its own ledger', async () => {
+it('an observer forwards single, batch, channel and embedded submissions, and has finalized the block itself by the time a client has the receipt', async () => {
   const node = await observer.start(observer.voters)
   const client = observer.client()
   const { height } = await client.submit('logbook', 'append', entry)

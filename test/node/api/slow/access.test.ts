@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => network.close())
 
 describe('the rate limit', () => {
-  it('is counted per client, or per address for unauthenticated requests', async () => {
+  it('refuses excess unauthenticated requests with 429, but not a request with a token from the same address', async () => {
     const url = await network.serve(0, { requestsPerSecond: 1 })
     const get = (headers: Record<string, string> = {}) => fetch(`${url}/v1/genesis`, { headers })
     const responses = await Promise.all(Array.from({ length: 200 }, () => get()))
@@ -69,7 +69,7 @@ describe('behind a reverse proxy', () => {
     },
   )
 
-  it('events are not buffered, and web pages from allowed origins may read them', async () => {
+  it('the event stream tells the proxy not to buffer it, and web pages from allowed origins may read it', async () => {
     const origin = 'https://a.example'
     const url = await network.serve(0, { origins: [origin] })
     const { headers, body } = await fetch(`${url}/v1/events`, { headers: { origin } })

@@ -112,7 +112,7 @@ describe('the WebSocket channel', () => {
     await expect(wrong.channel()).rejects.toMatchObject({ code: 'client/unreachable' })
   })
 
-  it('closes after an invalid request: text, random bytes or a message above the limit', async () => {
+  it('closes after an invalid request: text, malformed bytes or a message above the limit', async () => {
     for (const [message, code] of [
       ['text', 1007],
       [Uint8Array.of(255, 255, 255), 1007],

@@ -108,7 +108,7 @@ describe('reads with minHeight', () => {
 })
 
 describe('a quorum read', () => {
-  it('returns the newest response from a quorum, even if another replica is unreachable', async () => {
+  it('gets responses from at least three of four replicas, even if one replica is unreachable', async () => {
     await enrol(clientOf(urls))
     const { height, value, replicas } = await clientOf(urls).quorumState(LATE)
     expect(value).toMatchObject({ name: 'late' })

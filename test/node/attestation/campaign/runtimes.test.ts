@@ -82,7 +82,7 @@ describe.each(Object.entries(TIERS))('%s runs of generated floating-point progra
   })
 })
 
-it('without a WebAssembly profile, a program gives different results before and after JIT optimization', () => {
+it("without a WebAssembly profile, V8's baseline and optimizing compilers give different results for at least one generated program", () => {
   expect(inNode(process.execPath, TIERS.cold)).not.toEqual(inNode(process.execPath, TIERS.warm))
 })
 

@@ -103,9 +103,12 @@ describe('the approval of a measuring program', () => {
     ['R', 'measure/vector-differs'],
     ['!no', 'measuring/bad-input'],
     ['T', 'measure/program-failed'],
-  ])('cannot be requested with the faulty test vector %s', async (vector, code) => {
-    expect(await failure('maker', ...proposal('1.0.0', at('heat.wasm'), vector))).toMatchObject({ code })
-  })
+  ])(
+    'cannot be requested if the program is nondeterministic on its test vector, rejects it or traps (vector %s)',
+    async (vector, code) => {
+      expect(await failure('maker', ...proposal('1.0.0', at('heat.wasm'), vector))).toMatchObject({ code })
+    },
+  )
 
   it('cannot be requested without a test vector and sources, or for a native executable', async () => {
     const bare = ['measure', 'propose', 'heat', '1.0.0', '{}', '--certificate', 'X', '--code', at('heat.wasm')]

@@ -229,13 +229,13 @@ describe("a program's result", () => {
     )({ ...INPUT, rawData: utf8('{}') }),
   ]
 
-  it('can have up to 256 values if the program has a WebAssembly profile, and up to 32 otherwise', () => {
+  it('can have up to 256 values if the program has a WebAssembly profile, but is malformed with 33 values otherwise', () => {
     for (const it of outcomes(resultOf(256), 1)) expect(it).toMatchObject({ result: resultOf(256) })
     for (const it of [...outcomes(resultOf(257), 1), ...outcomes(resultOf(33))])
       expect(it).toMatchObject({ failed: expect.stringContaining('malformed') })
   })
 
-  it('must fit into a transaction', () => {
+  it('must not exceed 32768 bytes', () => {
     for (const it of outcomes(resultOf(256, 'x'.repeat(100)), 1))
       expect(it).toMatchObject({ failed: 'its result has more than 32768 bytes' })
   })

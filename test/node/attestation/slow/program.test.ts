@@ -79,7 +79,7 @@ describe('a measuring program in JavaScript', () => {
     })
   })
 
-  it('gets more sandbox fuel than a contract call in a block does', () => {
+  it('gets enough sandbox fuel for a loop with a million iterations', () => {
     const file = fileOf(`for (let n = 1e6; n > 0; n--); return '["problem","finished"]'`)
     expect(loadProgram('js', utf8(file))(inputOf('{}'))).toEqual({ rejected: 'finished' })
   })
