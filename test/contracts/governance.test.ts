@@ -62,7 +62,7 @@ describe('a proposal', () => {
     expect(vote(chain, 'ptb', 0, false).value).toMatchObject({ status: 'rejected' })
   })
 
-  it('expires, and its candidate replicas are then removed', async () => {
+  it('accepts no votes once it has expired, and its candidate replicas are gone after the next proposal', async () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }], 'maker', 2_000)
     chain.block()
@@ -201,7 +201,7 @@ describe('V4: a key rotation', () => {
 })
 
 describe('consensus keys', () => {
-  it('cannot be announced by a replica that does not hold them, so it cannot void a proposal by claiming the proposed key', () => {
+  it('cannot be announced by a replica that does not hold them, so no replica can void a proposal by claiming the proposed key', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }

@@ -127,7 +127,7 @@ describe('an authority', () => {
     expect(outcomeOf(bench.calibrateMeter({ gainPpm: 20 }, 'body'))).toMatch(OWN)
   })
 
-  it("cannot use calibration values that it set itself by having another organization record its instrument's results", () => {
+  it("cannot have another organization record its instrument's results with calibration values that the authority set itself", () => {
     const bench = calibrated()
     bench.calibrateMeter({ gainPpm: 20 }, 'body')
     bench.transfer('body')

@@ -49,7 +49,7 @@ describe('the verification period', () => {
   })
 
   it.each(['setVerification', 'correctSerial', 'correctEndorsement'])(
-    "and an instrument's details cannot be changed by the operator through %s",
+    "and an instrument's details cannot be changed by a utility through %s",
     (method) => {
       expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
     },

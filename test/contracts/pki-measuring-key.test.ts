@@ -34,7 +34,7 @@ it('measuringKey returns `undefined` for an instrument without a measuring key',
   expect(measuringKey(viewOf(chain.state, 'pki'), 'meter', chain.timeMs)).toBeUndefined()
 })
 
-it("the methods that verify an instrument's signature declare SIGNATURE_COST, because some curves are slow", () => {
+it('the only methods that cost exactly SIGNATURE_COST are six pki methods, fuel.declare and privacy.contribute', () => {
   const costly = BUILT_IN_CONTRACTS.flatMap(({ name, methods }) =>
     Object.entries(methods).flatMap(([method, { cost }]) => (cost === SIGNATURE_COST ? `${name}.${method}` : [])),
   )

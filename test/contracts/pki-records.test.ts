@@ -32,8 +32,8 @@ const timed = (chain: MeterChain, counter: number, timeMs: number, clock = 'sync
   })
 }
 
-describe('an etalon-2 record', () => {
-  it('has a time and a clock state that are covered by its signature and checked for findings', () => {
+describe("a record in one of etalon's own formats", () => {
+  it('has a time and a clock state that are covered by its signature and checked for findings (etalon-2)', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -55,7 +55,7 @@ describe('an etalon-2 record', () => {
     })
   })
 
-  it('can contain a quantity with its uncertainty, as a JSON object with value and unit', () => {
+  it('can contain a quantity with its uncertainty, as a JSON object with value and unit (etalon-1)', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const anchor = (counter: number, quantity: object) => {
@@ -79,7 +79,7 @@ describe('an etalon-2 record', () => {
     })
   })
 
-  it("is checked against the key's status at the signed time, so a retired key's earlier records are still accepted", () => {
+  it("is checked against the key's status at the signed time, so a retired key's earlier records are still accepted (etalon-2)", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs
@@ -89,7 +89,7 @@ describe('an etalon-2 record', () => {
     expect(timed(chain, 2, at - 10_000).code).toBe('pki/not-endorsed')
   })
 
-  it("is checked against the key's status at the block time if the instrument's clock was not set", () => {
+  it("is checked against the key's status at the block time if the instrument's clock was not set (etalon-2)", () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const { value } = timed(chain, 1, 60_000, 'unknown')
@@ -98,7 +98,7 @@ describe('an etalon-2 record', () => {
     expect(timed(chain, 2, 60_000, 'unknown').code).toBe('pki/suspended')
   })
 
-  it('is refused for a revoked key even if dated before the revocation, since a thief could backdate it', () => {
+  it('is refused for a revoked key even if dated before the revocation, since a thief could backdate it (etalon-2)', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs

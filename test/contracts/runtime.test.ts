@@ -195,7 +195,7 @@ describe('a method call', () => {
     expect(run(chain).receipt.status).toBe('done')
   })
 
-  it('stops the replica if the state cannot be read, even if the handler catches the error', () => {
+  it('makes block execution throw StateUnreadable if the state cannot be read, even if the handler catches the error', () => {
     for (const swallow of [false, true]) {
       const chain = trial((ctx) => {
         try {
@@ -216,13 +216,16 @@ describe('a method call', () => {
     }
   })
 
-  it.each([Uint8Array.of(0xff), utf8('{')])('stops the replica when a state value is damaged', (value) => {
-    const chain = trial((ctx) => ctx.state.get('a') ?? null)
-    chain.state.entries.set('trial/a', value)
-    const sent = transaction('trial.run', { from: 'grid', client: 'c' })
-    expect(() => chain.runtime.execute({ height: 1, timeMs: 1 }, [sent], chain.state)).toThrow(StateUnreadable)
-    expect(chain.faults).toEqual([])
-  })
+  it.each([Uint8Array.of(0xff), utf8('{')])(
+    'makes block execution throw StateUnreadable if a state value is damaged',
+    (value) => {
+      const chain = trial((ctx) => ctx.state.get('a') ?? null)
+      chain.state.entries.set('trial/a', value)
+      const sent = transaction('trial.run', { from: 'grid', client: 'c' })
+      expect(() => chain.runtime.execute({ height: 1, timeMs: 1 }, [sent], chain.state)).toThrow(StateUnreadable)
+      expect(chain.faults).toEqual([])
+    },
+  )
 
   it('cannot change its arguments', () => {
     const chain = trial(() => null, {

@@ -146,7 +146,7 @@ describe('the sandbox host', () => {
   })
 })
 
-it('the program cache stays within its size limit, and affects neither results nor fuel use', () => {
+it('the program cache evicts the least recently used program when it is full, and affects neither results nor fuel use', () => {
   const loaded: string[] = []
   const codeOf = (n: number) => ({
     hash: `${n}`,

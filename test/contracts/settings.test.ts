@@ -92,7 +92,7 @@ describe("a contract's settings", () => {
     expect(chain.send('dial.say', { from: 'grid', client: 'c' }).value).toEqual(before)
   })
 
-  it('are part of the hash of the contract set', () => {
+  it('have defaults that are part of the contract set hash', () => {
     const hash = (contract: Contract) =>
       createRuntime({ contracts: [contract], suite: nativeSuite, genesis: genesisOf() }).contractSetHash
     expect(hash({ ...dial, settings: { ...settings, defaults: { limit: 4 } } })).not.toBe(hash(dial))

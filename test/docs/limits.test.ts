@@ -24,7 +24,7 @@ const uncommented = (source: string): string[] =>
   [...source.matchAll(BOUND)].flatMap(([, above = '', name = '']) => (above.endsWith('*/') ? [] : name))
 
 describe('a limit constant in the source', () => {
-  it('has a doc comment', () => {
+  it('has a doc comment, unless it is in the simulator or in sealed or generated code', () => {
     const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
     const missing = files
       .filter((file) => file.endsWith('.ts') && !EXEMPT.test(file))

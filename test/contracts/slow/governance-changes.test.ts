@@ -146,7 +146,7 @@ describe('organizations', () => {
 })
 
 describe('new contract settings', () => {
-  it('apply from the next transaction on', async () => {
+  it('apply from the first call after the deciding vote', async () => {
     const chain = start(OLD)
     const before = say(chain).value
     expect(before).toMatchObject({ limit: 3 })

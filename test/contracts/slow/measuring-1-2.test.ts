@@ -17,7 +17,7 @@ const MIB = 1024 * 1024
 const OTHER = hashOf('other')
 
 describe('the signed statements for attestations and raw data', () => {
-  it('match docs/reference/proofs.md', () => {
+  it('match fixed examples of the formats in docs/reference/proofs.md', () => {
     const about = { network: 'n', system: 's', inputHash: 'i' }
     expect(inputHashStatement({ ...about, instrument: 'm', counter: 5 })).toBe(
       'etalon measuring raw data 2\nn\nm\ns\n5\ni',

@@ -231,7 +231,7 @@ describe('pki 2.1.0', () => {
     expect(next(333_000, [40, 41], 332_000, 3)).toEqual(['counter-not-new'])
   })
 
-  it("lets a meter's local time go back by up to an hour for daylight saving, but reports a larger step", () => {
+  it("lets a meter's local time go back by 50 minutes, which daylight saving can explain, but reports a step of more than an hour", () => {
     const chain = chainWith(weak)
     const at = (pagination: number, seconds: number) =>
       findings(anchor(chain, 'sml', edl40Sml(weak, { pagination, seconds: LOCAL_2026 + seconds })))

@@ -545,20 +545,23 @@ test.skipIf(!isInstalled)('the privacy page lets the browser verify a sum', asyn
   await close(page)
 })
 
-test.skipIf(!isInstalled)('a restarted demo resumes without repeating transactions', async () => {
-  await lastScene()
-  await demo.stop()
-  demo = startDemo()
-  await eventually(() => demo.lastReceipt !== undefined, 'a reading')
-  expect(demo.lastReceipt?.result).toMatchObject({ previous: expect.any(Number) })
-  expect((await keys('pki/instruments/')).map((id) => id.replace(/-\w{6}-/, '-'))).toEqual([
-    ...['house-1', 'house-2', 'house-3', 'house-4', 'house-5', 'house-6'],
-    ...['meter-1', 'meter-2', 'meter-3', 'meter-4'],
-  ])
-  expect(await keys('fuel/regions/')).toEqual(['north', 'south'])
-  expect(await keys('governance/proposals/')).toHaveLength(3)
-  expect(demoProblems).toEqual([])
-})
+test.skipIf(!isInstalled)(
+  'a restarted demo sends new readings, and creates no duplicate instruments, regions or proposals',
+  async () => {
+    await lastScene()
+    await demo.stop()
+    demo = startDemo()
+    await eventually(() => demo.lastReceipt !== undefined, 'a reading')
+    expect(demo.lastReceipt?.result).toMatchObject({ previous: expect.any(Number) })
+    expect((await keys('pki/instruments/')).map((id) => id.replace(/-\w{6}-/, '-'))).toEqual([
+      ...['house-1', 'house-2', 'house-3', 'house-4', 'house-5', 'house-6'],
+      ...['meter-1', 'meter-2', 'meter-3', 'meter-4'],
+    ])
+    expect(await keys('fuel/regions/')).toEqual(['north', 'south'])
+    expect(await keys('governance/proposals/')).toHaveLength(3)
+    expect(demoProblems).toEqual([])
+  },
+)
 
 test.skipIf(!isInstalled)(
   "an instrument's page charts the readings for a period, and describes findings in plain language",

@@ -204,7 +204,7 @@ test.skipIf(!isInstalled)('a standalone page verifies the batch record that is e
 })
 
 test.skipIf(!isInstalled)(
-  'the verification page states that the counter was not checked for a record from a fleet batch',
+  'a standalone page states that the counter was not checked for a record from a fleet batch',
   async () => {
     await openAlone(files.fleet)
     await says(/^Valid: this is a record of meter-7.*did not check its counter/)
@@ -216,7 +216,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the verification page rejects a record from a fleet batch if it was modified or its key is revoked',
+  'a standalone page rejects a record from a fleet batch if it was modified or its key is revoked',
   async () => {
     await openAlone(files.fleet.replace('12.5', '92.5'))
     await says(/^The record is not proven: the record is not in the batch/)
@@ -269,13 +269,16 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('the verification page shows when a record from a batch was measured', async () => {
-  const measured = page.locator('dt:text-is("Measured") + dd')
-  await openAlone(files.record)
-  expect(await measured.textContent()).toBe('no signed time')
-  await openAlone(files.timed)
-  expect(await measured.locator('time').getAttribute('datetime')).toBe(new Date(MEASURED_MS).toISOString())
-})
+test.skipIf(!isInstalled)(
+  'a standalone page shows when a record from a batch was measured, or that it has no signed time',
+  async () => {
+    const measured = page.locator('dt:text-is("Measured") + dd')
+    await openAlone(files.record)
+    expect(await measured.textContent()).toBe('no signed time')
+    await openAlone(files.timed)
+    expect(await measured.locator('time').getAttribute('datetime')).toBe(new Date(MEASURED_MS).toISOString())
+  },
+)
 
 test.skipIf(!isInstalled)(
   'the verification page checks several files at once, using the newest instrument proof among them',
@@ -322,7 +325,7 @@ test.skipIf(!isInstalled)(
   },
 )
 
-test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it', async () => {
+test.skipIf(!isInstalled)("a screenshot of a receipt's print view is enough to verify it", async () => {
   await page.goto(`${processes.url(0)}/#/transaction/${reading}`)
   await page.emulateMedia({ media: 'print' })
   for (const name of ['Proof', page.url()]) await page.getByRole('img', { name }).waitFor()
@@ -408,7 +411,7 @@ test.skipIf(!isInstalled)('the scanner reads a printed receipt, and then turns t
 })
 
 test.skipIf(!isInstalled)(
-  'the scanner shows the text of a QR code that is not a receipt, until the user closes the camera',
+  'the scanner shows the text of a QR code that is not a receipt, turns the camera off on request, and reports blocked camera access',
   async () => {
     await withCamera(/^http/, async (seeing) => {
       const opened = await openCamera(seeing, ALONE)

@@ -73,7 +73,7 @@ function mount({ one, container }: ReturnType<typeof render>, root: string) {
   return { config: readConfig(join(root, container.args[1] ?? '')), folderOf }
 }
 
-it("the chart's version matches the release", () => {
+it("the chart's appVersion matches the release", () => {
   expect(readFileSync(join(CHART, 'Chart.yaml'), 'utf8')).toContain(`\nappVersion: ${RELEASE}\n`)
 })
 

@@ -119,13 +119,13 @@ async function difference({ command, expected, line }: Step): Promise<string | u
 }
 
 it.each(steps.filter(({ command }) => !STOPPED.test(command)))(
-  'the example on line $line prints the documented output: $command',
+  'the example on line $line prints the documented output, apart from numbers, times, ids and signers: $command',
   async (step) => {
     expect(await difference(step)).toBeUndefined()
   },
 )
 
-it('the examples that need a stopped replica print the documented output', async () => {
+it('the examples that need a stopped replica print the documented output, apart from numbers, times, ids and signers', async () => {
   await cluster.stop()
   const differences: (string | undefined)[] = []
   for (const step of steps.filter(({ command }) => STOPPED.test(command))) differences.push(await difference(step))

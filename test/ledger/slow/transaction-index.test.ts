@@ -291,7 +291,7 @@ describe('the transaction index', () => {
     expect(await problemsOf(model.database)).toEqual([])
   })
 
-  it('shrinks when blocks are pruned', async () => {
+  it('has fewer than 8 runs and 40 pages after 120 blocks, if old blocks are pruned continually', async () => {
     const model = await new Model().open()
     for (let run = 0; run < 40; run++) {
       await model.append([3, 3, 3])

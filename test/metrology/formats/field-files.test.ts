@@ -214,7 +214,7 @@ describe('recordFileText', () => {
     expect(recordFileText(bytes)).toBe(first)
   })
 
-  it('returns a binary file in hexadecimal', () => {
+  it('converts a binary SML file to text that is recognized as SML', () => {
     expect(formatOf(recordFileText(bytesOf(edl40Sml(weak))))).toBe('sml')
   })
 

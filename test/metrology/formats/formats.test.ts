@@ -47,7 +47,7 @@ describe('the OBIS code parser (IEC 62056-6-1)', () => {
     `1-0:1.8.0${' '.repeat(30)}`,
   ])('refuses %j', (text) => expect(parseObis(text)).toHaveProperty('problem'))
 
-  it('round-trips codes', () => {
+  it('round-trips codes, except those whose six groups all have two digits', () => {
     const group = fc.nat(255)
     const open = fc.option(group, { nil: null })
     fc.assert(

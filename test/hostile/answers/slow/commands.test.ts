@@ -67,7 +67,7 @@ it('`etalon status` tolerates a voter that claims the newest block and returns m
   expect(stderr).toContain('archives are not shown')
 })
 
-it("a replica's malformed status does not block a proposal to remove that replica", async () => {
+it("the fault tolerance warning for removing a replica is printed even if that replica's status is malformed", async () => {
   lieInStatus('{}')
   const say = vi.fn()
   await sayTolerance(network.client(...urls), [{ kind: 'remove', replica: 3 }], urls, say)

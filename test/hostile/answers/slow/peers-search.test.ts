@@ -140,7 +140,7 @@ describe('V5: an address hint', () => {
     expect(sim.search.whereabouts().addresses).toContain(at(2))
   })
 
-  it('survives a flood of false hints, even from the peer that first reported it', () => {
+  it('that two peers reported survives a flood of false hints from the first of them', () => {
     for (const id of [0, 1]) sim.book.note({ peerId: keyOf(2), address: at(2), source: keyOf(id) })
     for (const address of many(10)) sim.book.note({ peerId: keyOf(2), address, source: keyOf(0) })
     expect(sim.hintsOf(2)).toHaveLength(3)
