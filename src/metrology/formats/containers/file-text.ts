@@ -1,5 +1,5 @@
 import { fromUtf8, toHex } from '../../../base/bytes.js'
-import { encodingOf, type FileEncoding, withoutMark } from '../../../base/file-text.js'
+import { encodingOf, type FileEncoding, fromWindows1252, withoutMark } from '../../../base/file-text.js'
 
 /**
  * Decodes a record file or key file from UTF-8, UTF-16 (with or without a byte order mark) or Windows-1252. A binary
@@ -9,7 +9,7 @@ export function recordFileText(bytes: Uint8Array): string {
   const encoding = unmarkedEncoding(bytes) ?? encodingOf(bytes)
   const strict = encoding === 'utf-8' ? fromUtf8(bytes) : undefined
   if (strict !== undefined) return strict.includes('\0') ? toHex(bytes) : withoutMark(strict)
-  const text = new TextDecoder(encoding === 'utf-8' ? 'windows-1252' : encoding).decode(bytes)
+  const text = encoding === 'utf-8' ? fromWindows1252(bytes) : new TextDecoder(encoding).decode(bytes)
   return BINARY.test(text) ? toHex(bytes) : text
 }
 
