@@ -100,10 +100,11 @@ describe('readCertificate', () => {
 
 /** Untrusted XML. The cases follow OWASP's list of attacks on parsers. */
 describe('the certificate XML parser', () => {
-  const bomb = `<!DOCTYPE a [<!ENTITY b "${'x'.repeat(100)}">${Array.from({ length: 9 }, (_, i) => `<!ENTITY b${i} "&b;&b;&b;&b;&b;&b;&b;&b;&b;&b;">`).join('')}]><a>&b8;</a>`
+  const entities = Array.from({ length: 9 }, (_, i) => `<!ENTITY b${i + 1} "${`&b${i};`.repeat(10)}">`)
+  const bomb = `<!DOCTYPE a [<!ENTITY b0 "${'x'.repeat(100)}">${entities.join('')}]><a>&b9;</a>`
 
   it.each<[string, string, string]>([
-    ['entities that reference another entity', bomb, 'dcc/document-type'],
+    ['entities that expand to billions of characters', bomb, 'dcc/document-type'],
     [
       'an external entity',
       '<?xml version="1.0"?><!DOCTYPE a [<!ENTITY b SYSTEM "file:///etc/passwd">]><a>&b;</a>',

@@ -26,6 +26,15 @@ it('pruning removes nothing from a ledger of eight recent blocks, even with --ke
   expect((await command('--keep', '0')).exit).toBe(2)
 })
 
+it('pruning keeps the blocks within the deduplication window', async () => {
+  const config = readConfig(files.path('config.json'))
+  const { genesisDocument: genesis } = config
+  const ledger = await openConfiguredLedger(config)
+  const oldest = await prune(ledger, { ...genesis, parameters: { ...genesis.parameters, window: 1 } }, 4)
+  await ledger.close()
+  expect(oldest).toBe(1)
+})
+
 it('pruning removes all but the requested number of newest blocks, and leaves a valid ledger', async () => {
   const config = readConfig(files.path('config.json'))
   const { genesisDocument: genesis } = config

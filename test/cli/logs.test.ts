@@ -50,7 +50,7 @@ it('etalon logs --follow prints lines that are appended to the file', async () =
   vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   const { run } = await import('../../src/cli/program.js')
   await run(['logs', at('growing'), '--follow']).catch(() => undefined)
-  expect(written).toHaveLength(2)
+  expect(written).toEqual([`${READABLE}\n`, expect.stringContaining('clock differs')])
 })
 
 it('etalon logs escapes line breaks and control characters, so that each entry stays on one line', async () => {
