@@ -43,7 +43,7 @@ describe('the startup check for lost votes', () => {
     expect(countStart(readConfig(node.path('config.json')), keys)).toBeGreaterThan(1_000_000)
   })
 
-  it('V5: reports lost votes but allows startup if the network has grown beyond one replica', async () => {
+  it('V5: reports lost votes but allows startup if the config shows that the network has other replicas', async () => {
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
     node.configure({ peers: { 0: node.config().listen } })

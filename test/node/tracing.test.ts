@@ -63,7 +63,7 @@ it("tracing records all replicas' work on a transaction in one trace, at the con
   for (const id of ofShare(false)) expect(spansOf(id)).toEqual([])
 })
 
-it('a failing trace exporter does not stop the replica', async () => {
+it('a span processor that throws does not stop the replica', async () => {
   isFailing = true
   while (!warnings.includes('a trace could not be written')) await network.append(0, 'while the exporter fails')
   isFailing = false

@@ -54,7 +54,7 @@ describe("a replica's admission queue", () => {
     expect(admission.capacity).toBeCloseTo(8_000, -2)
   })
 
-  it('accepts a burst after an idle period, even on a slow machine', () => {
+  it('holds 1,024 transactions at startup, and also at only ten transactions per second', () => {
     expect(lengthMax()).toBe(1_024)
     work(10)
     expect(lengthMax()).toBe(1_024)

@@ -60,7 +60,7 @@ it('the daily budget does not double-count blocks or skipped transactions that a
   expect(budget.status(NOON)?.bytes).toEqual({ a: 600 })
 })
 
-it("the daily budget exempts votes, key changes, revocations, expiry proofs and the replica's own calls, but not uploads", () => {
+it("the daily budget exempts votes, key changes, revocations, expired transactions and the replica's own calls, but not uploads", () => {
   const { accepts } = budgetOf(1_000)
   const exempt = ['governance.propose', 'governance.vote', 'identity.rotate', 'identity.retire', 'pki.revoke']
   const others = ['governance.upload', 'measuring.upload', 'measuring.uploadFile', 'governance.ready', 'own.vote']

@@ -137,7 +137,7 @@ describe('on a chain produced by four replicas', () => {
     expect(check.votesNeeded({ ...signed, message: { ...message, header: digest } })).toBeUndefined()
   })
 
-  it('the body check detects a changed value, changed transactions and changed receipts', () => {
+  it('the body check detects an empty body, a wrong transaction root, a wrong receipt root and an extra receipt', () => {
     expect(check.check({ ...record, body: new Uint8Array() }, receipts, parent)).toContain('a value other than')
     expect(check.check(altered({ transactionRoot: 'ff' }), receipts, parent)).toContain('transaction root')
     expect(check.check(altered({ receiptRoot: 'ff' }), receipts, parent)).toContain('receipt root')

@@ -194,7 +194,7 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
-  it('is banned if it keeps sending frames while the receiver has paused reading (P4)', async () => {
+  it('is charged with a violation if it keeps sending on a new connection while the receiver has paused reading (P4)', async () => {
     const [a, b] = await honestPair()
     const host = await hostilePeer(a, b)
     a.stall('transfer')
@@ -242,7 +242,7 @@ describe('a hostile peer', () => {
     },
   )
 
-  it('that sends random bytes is charged with a violation, and honest peers are unaffected', async () => {
+  it('that sends garbage with an oversized length prefix is charged with a violation, and honest peers are unaffected', async () => {
     const [a, b] = await honestPair()
     const hostile = await hostilePeer(a, b)
     const stream = await (await dial(hostile, a)).newStream(PROTOCOLS.batch)

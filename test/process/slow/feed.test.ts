@@ -251,14 +251,14 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await postgres.query('SELECT max(height) FROM blocks', 'limited')).toEqual([[10]])
   })
 
-  it('fails if a recovery has abandoned blocks that the feed already copied, but not if the replica merely lags', async () => {
+  it('fails if the newest block has a lower height but a later time than the last copied block, as after a recovery, but not if the replica merely lags', async () => {
     await run('recovered', chainOf(10))
     await run('recovered', chainOf(8))
     const tip = async () => ({ block: { height: 8, time: '2100-01-01T00:00:00.000Z' } })
     await expect(run('recovered', { ...chainOf(8), tip })).rejects.toMatchObject({ code: 'feed/left-behind' })
   })
 
-  it.skipIf(!hasPgBouncer)('works behind PgBouncer, and exits if PgBouncer refuses the connection', async () => {
+  it.skipIf(!hasPgBouncer)('works behind PgBouncer, and fails if PgBouncer refuses the connection', async () => {
     const pooler = await PgBouncer.start(postgres)
     onTestFinished(() => pooler.remove())
     await run('pooled', chainOf(20), { url: pooler.url() })

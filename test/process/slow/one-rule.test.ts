@@ -128,7 +128,7 @@ describe('etalon meter readings', () => {
     expect((await run('local-new')).stdout).toContain(' 2026-03-01T10:00:00.000 local time, zone not signed ')
   })
 
-  it('filters by signed time with --signed-from and --signed-to, and by anchoring time with --from and --to', async () => {
+  it('filters by signed time with --signed-from and --signed-to, and by anchoring time with --to', async () => {
     const february = ['--signed-from', '2026-02-11', '--signed-to', '2026-02-28']
     expect(await counters('stolen', ...february)).toEqual(['batch', 4, 2])
     expect(await counters('stolen', ...february, '--limit', '2')).toEqual(['batch', 4])

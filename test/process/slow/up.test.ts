@@ -108,7 +108,7 @@ test('`etalon up` stops gracefully on a Ctrl-C to its process group, and resumes
   expect(new LightClient(genesis, nativeSuite).readReceipt(receipt)).toHaveProperty('proven')
 })
 
-test("the README's example runs as written against `etalon up`", async () => {
+test('examples/submit.mjs gets a final receipt from the network that `etalon up` runs', async () => {
   const root = fileURLToPath(new URL('../../..', import.meta.url))
   let example: ReturnType<typeof spawnSync> | undefined
   await up('200s', (text, pid) => {
@@ -141,7 +141,7 @@ test("`etalon up` runs a gateway, and saves a complete series of a household's r
   }
 })
 
-test('the commands in the README and the tour print the documented output in the `etalon up` folder', async () => {
+test('the commands in the README (except `fuel survey`) and the tour print the documented output in the `etalon up` folder', async () => {
   const session = join(folder, 'session.json')
   rmSync(session, { force: true })
   let isSent = false
@@ -169,7 +169,7 @@ test('the commands in the README and the tour print the documented output in the
   })
 })
 
-test('`etalon up --for` exits on its own after the given duration', async () => {
+test('`etalon up --for` exits on its own with status 0', async () => {
   expect(await up('1s')).toMatchObject({ code: 0, result: { replicas: 4, divergent: 0 } })
 })
 

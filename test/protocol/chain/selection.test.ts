@@ -50,7 +50,7 @@ describe('N1: transaction selection for a block', () => {
     ])
   })
 
-  it("stops at the first transaction that would exceed the block's cost limit", () => {
+  it("skips the remaining transactions once the block's cost limit is reached", () => {
     const all = ['a', 'b', 'c', 'd'].map((id) => transaction(id))
     expect(select(all, 5, { b: 4, c: 2 })).toEqual([
       ['a', 'b'],

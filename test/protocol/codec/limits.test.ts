@@ -209,7 +209,7 @@ describe('padding with unknown or repeated fields', () => {
     expect(padded(bytes).filter((one) => decodeValue(sha256, one) !== undefined)).toEqual([])
   })
 
-  it('is not retained in memory after a padded frame is decoded', () => {
+  it('cannot stay in memory, because a decoded batch, value, header or certificate does not retain the buffer that it came from', () => {
     const inLarge = (bytes: Uint8Array) => concatBytes(bytes, new Uint8Array(1_000_000)).subarray(0, bytes.length)
     const body = encodeBatchBody(0, { incarnation: 1, number: 1 }, [encodedTransaction('vouched')])
     const carried = decodeBatch(CONTEXT, inLarge(encodeBatch(body, 0, new Uint8Array(64))))

@@ -67,7 +67,7 @@ describe('T2: a voter that is restored with its original key file abstains', () 
   })
 })
 
-it('V4: a new replica whose key has been used before reports why it cannot join, and the network continues', async () => {
+it('V4: a new replica whose key has been used before warns that it cannot join, and the network continues', async () => {
   await seed(await foundersLedger())
   const warnings: string[] = []
   await network.start(NEW, { firstStart: false, warn: (_, text) => void warnings.push(text) })

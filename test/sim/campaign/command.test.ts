@@ -5,7 +5,7 @@ import { run } from '../../../src/sim/program.js'
 const sim = (...args: readonly string[]) =>
   spawnSync(process.execPath, ['dist/src/sim/main.js', ...args], { encoding: 'utf8' })
 
-it('the simulator runs seeds in workers, and prints one JSON object at the end', () => {
+it('the simulator runs two seeds, and prints a single JSON object with --json', () => {
   const { status, stdout } = sim('--seeds', '2', '--hours', '0.01', '--json')
   expect(status).toBe(0)
   const lines = stdout.trimEnd().split('\n')

@@ -37,7 +37,7 @@ it('some generated plans deploy contract code', () => {
   expect(plans.filter((plan) => plan.deploysCode).length).toBeGreaterThan(2)
 })
 
-it('code is deployed, called, replaced and queried without a violation, despite rollbacks and crashes', async () => {
+it('code is deployed, called and queried without a violation, despite rollbacks and a power failure', async () => {
   const ambush = (at: number, target: number): Fault => {
     return { kind: 'ambush', at, until: at + 9_000, targets: [target], parameters: { accept: 0, holdMs: 100 } }
   }

@@ -58,7 +58,7 @@ it('replicas that shut down gracefully on full disks still write the clean-shutd
   expect(last).toEqual(['mark', 'mark', 'mark', 'mark'])
 })
 
-it('a leader stops gracefully even if its disk becomes full while it resigns', async () => {
+it('no violation occurs if the disks become full just before all replicas, including the leader, shut down gracefully', async () => {
   expect((await stoppedAfterFull(5_999).run(ENDS_MS / 2)).violations).toEqual([])
 })
 
