@@ -28,7 +28,7 @@ it("ledger space is charged to the caller, but duplicates and forgeries are char
   expect(Object.fromEntries(ownBytes(executed))).toEqual({ victim: 100 + 20 + 300 + (7 + 2) })
 })
 
-it('the runtime reports state growth per transaction that adds up to the actual growth, and omits it if the caller cannot be identified', () => {
+it('the runtime reports state growth per transaction that adds up to the actual growth, and omits it for a retired caller or invalid arguments', () => {
   const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS }))
   const size = () =>
     [...chain.state.entries].reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + value.length, 0)
