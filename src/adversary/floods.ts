@@ -22,7 +22,10 @@ const RETRY_MS = 50
 const LARGE_ARGS_BYTES = 940
 /** Number of batches per lane that a replica buffers before any proposal refers to them. */
 const LANE_BATCHES = 64
-/** The incarnation number of the flood's batches. It is higher than any that the replica's real lane uses. */
+/**
+ * The incarnation number of the flood's batches. It is higher than any that the replica's real lane uses, unless the
+ * replica has lost its start counter and derived a new one from the clock.
+ */
 const INCARNATION = 2 ** 40
 
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i)

@@ -243,7 +243,7 @@ export class Agent {
     this.#links.partition(groups)
   }
 
-  /** Returns the logs of all replicas and observers, indexed by replica number. */
+  /** Returns the logs of this machine's replicas and observers, indexed by replica number. */
   logs(): Record<number, string> {
     return Object.fromEntries([...this.#processes].map(([id, replica]) => [id, replica.log()]))
   }

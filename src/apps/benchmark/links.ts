@@ -49,7 +49,7 @@ export class Links {
     return Object.fromEntries(endpoints.map((endpoint, to) => [to, [multiaddrOf(endpoint)]]))
   }
 
-  /** Cuts each group off from all other replicas, and mends every other link. */
+  /** Cuts each group off from all other replicas, and restores the remaining links. */
   partition(groups: readonly (readonly number[])[]): void {
     for (const { from, to, relay } of this.#cuttable) {
       if (groups.some((group) => group.includes(from) !== group.includes(to))) relay.cut()

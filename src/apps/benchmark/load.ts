@@ -315,7 +315,7 @@ export class Load {
       if (!isDone(submitted) && !isBusy(submitted)) this.#workload.failed?.(pending.client, submitted)
       if (submitted.kind === 'lost') tryAgain()
       else if (isBusy(submitted) && pending.isOfClosedLoop) {
-        // Only a closed loop retries. In an open loop, retries would raise the offered rate.
+        // Only a closed loop retries when a replica is busy. In an open loop, that would raise the offered rate.
         this.#measurement?.count('retries', performance.now())
         this.#later(retryMsOf(submitted), () => this.#submit(pending, next, 0))
       } else this.#settle(pending, submitted, sentMs)

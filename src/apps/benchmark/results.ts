@@ -101,11 +101,11 @@ export interface Figures {
   readonly faultyCorePercent?: number
   readonly tpsAfter10s?: number | null
   /**
-   * The longest time that any replica took to vote again after a restart or partition, or `null` if one never did.
-   * Present only if a replica rejoined.
+   * The longest time that any replica took to vote again after a restart or partition. `null` if one had not done so
+   * when the measurement ended or another fault hit it. Present only if a replica restarted or a partition healed.
    */
   readonly catchUpMs?: number | null
-  /** Present only if the workload has queries. */
+  /** Present only if a query that was due during the measurement succeeded or failed. */
   readonly queriesPerSecond?: number
   readonly queryP50Ms?: number | null
   readonly queryP99Ms?: number | null

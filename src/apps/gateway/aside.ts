@@ -7,7 +7,7 @@ import type { Change, Store } from './store/store.js'
 
 /**
  * The set-aside list holds deliveries that cannot be anchored. Each stays there, with its reason, until it is retried,
- * discarded or deleted by `--keep`.
+ * discarded, erased, or deleted by `--keep`.
  */
 
 /** Number of set-aside entries read at once. It is small because each entry can be as large as a whole delivery. */

@@ -61,8 +61,8 @@ export interface BatchOptions {
 
 /**
  * Anchors pages of records with `pki.anchorRecords`, one batch at a time. A batch's content is stored before it is
- * sent, and never changes. The contract never anchors the same root twice, so after any failure the gateway can simply
- * resubmit the batch.
+ * sent, and never changes. The contract never anchors the same root twice for one organization, so after any failure
+ * the gateway can simply resubmit the batch.
  */
 export class Batches {
   readonly #options: BatchOptions

@@ -54,7 +54,7 @@ export async function newestFinal(store: ArchiveStore): Promise<Closing | undefi
   return newest?.final === undefined ? await store.closing(closed - 1) : newest
 }
 
-/** Makes all changes to an archive, one at a time: closings, erasures and holds. Records keep arriving meanwhile. */
+/** Builds an archive's closings and applies erasures and holds, one at a time. Records keep arriving meanwhile. */
 export class Archiver {
   readonly #options: ArchiverOptions
   readonly #store: ArchiveStore

@@ -30,8 +30,9 @@ const hasCode = (error: unknown, code: string): boolean => error instanceof Etal
 
 /**
  * Keeps the directory, the gateway's copy of the instruments on the ledger, up to date. It lists all instruments at
- * first, and again if it falls far behind or the network goes through a recovery. Otherwise it rereads only the
- * instruments named in each block's proven events, so the cost does not depend on the size of the fleet.
+ * first, and again if the blocks it needs are pruned or the network goes through a recovery. With a data folder, it
+ * also does so if it falls far behind. Otherwise it rereads only the instruments named in each block's proven events,
+ * so the cost does not depend on the size of the fleet.
  */
 export class Follower {
   readonly #store: Store

@@ -38,8 +38,8 @@ type Modules = LeaderModules & { readonly spillFolder: string }
 
 /**
  * One of the gateways that share a database. It writes heartbeats, removes members that have stopped writing, and
- * becomes the leader if there is none. It never compares clocks between machines. Wrongly taking the leader for dead
- * causes only a delay, because `Term` fences off the old leader.
+ * becomes the leader if there is none. It detects silent members without comparing clocks between machines. Wrongly
+ * declaring the leader dead causes only a delay, because `Term` fences off the old leader.
  */
 export class Member implements Leadership {
   readonly #options: MemberOptions

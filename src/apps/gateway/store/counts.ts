@@ -24,7 +24,7 @@ export interface ForwardedRequest {
 
 /** The state shared by the gateways that use one database. It stays empty in a data folder. */
 export interface Sharing {
-  /** A version number that increases with every commit. */
+  /** A version number that increases with every write by a gateway to the shared database. */
   version: number
   /**
    * Maps each gateway to the version of its last commit. A crashed gateway stays listed until another one removes it.
@@ -89,7 +89,10 @@ export interface Counts {
   /** The set-aside entries numbered below this value have been given a timestamp (an `AsideDate`). */
   datedAside: number
   instruments: number
-  /** The directory is up to date at least as of this height. `null` until it is first filled. */
+  /**
+   * The directory is up to date at least as of this height. `null` until it is first filled, and while it is being
+   * refilled after a network recovery.
+   */
   height: Height | null
   /** Progress of a full listing of the instruments, or `null` if none is in progress. */
   filling: { readonly height: Height; readonly after?: string } | null

@@ -26,7 +26,7 @@ const relationsOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
 /** The rows of an archive in PostgreSQL, which any number of gateways share. */
 export class PostgresEngine implements Engine {
   readonly member = randomBytes(6).toString('hex')
-  /** Never resolves, because a PostgreSQL failure is never treated as permanent. */
+  /** Never resolves, because a running gateway retries after any PostgreSQL failure. */
   readonly failed = new Promise<EtalonError>(() => undefined)
   counts = initialCounts()
   epoch = ''

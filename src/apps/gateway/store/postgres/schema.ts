@@ -5,7 +5,7 @@ import { KEYS } from '../keys.js'
 
 /** The tables of an archive in PostgreSQL. docs/how-to/share-an-archive.md describes them. */
 
-/** The first half of every advisory lock key. The value is arbitrary. */
+/** The first half of the key of every advisory lock that a gateway takes. The value is arbitrary. */
 export const LOCK_CLASS = 0x65746177
 
 /**
