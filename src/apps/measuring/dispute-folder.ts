@@ -9,8 +9,8 @@ import { readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
 import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.js'
 
 /**
- * The data that is needed to settle a dispute, in addition to the receipt. It is saved as plain files, so that any WASI
- * runtime can recompute the result.
+ * The data that is needed to settle a dispute, in addition to the receipt. It is saved as plain files, so that the
+ * result of a WASI program can be recomputed with any WASI runtime.
  */
 export interface DisputeFiles {
   readonly rawData: Uint8Array

@@ -40,8 +40,8 @@ function stationIn(plain: string): string | undefined {
 
 export function* entriesOf(file: string): Generator<LogEntry> {
   const log = file.replaceAll(/\r+\n?/g, '\n')
-  // Remember connectors by message id and by transaction id, because only a transaction's first message names its
-  // connector. In OCPP 1.6, the transaction id only arrives in the response to that message.
+  // Remember connectors by message id and by transaction id, because a transaction's later messages may not name its
+  // connector. In OCPP 1.6, the transaction id first appears in the response to `StartTransaction`.
   const [byMessage, byTransaction] = [new Map<string, string>(), new Map<string, string>()]
   let line = 1
   for (let start = 0; start < log.length; ) {

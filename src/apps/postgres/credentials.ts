@@ -53,7 +53,7 @@ export function passwordOf({ parameters, database, user }: Settings, { name, por
 /** Returns which check of the server's certificate these settings skip, or `undefined` if it is fully verified. */
 function uncheckedOf({ parameters, sslMode }: Settings): 'certificate' | 'name' | undefined {
   if (sslMode === 'no-verify') return 'certificate'
-  // Anyone can get a certificate from a public CA, so with the system's roots the host name is always checked.
+  // Anyone can get a certificate from a public CA, so with the system's roots the host name is checked too.
   if (sslMode === 'verify-full' || parameters.sslrootcert === 'system') return undefined
   if ((parameters.sslrootcert ?? atHome('.postgresql/root.crt')) !== undefined) return 'name'
   return sslMode === 'verify-ca' ? undefined : 'certificate'

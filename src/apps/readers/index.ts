@@ -1,6 +1,6 @@
 /**
- * Readers for field data: interval data, meter lists and tank level logs. They run in Node, and return a number only if
- * the file or an option makes its meaning unambiguous.
+ * Readers for field data: interval data, meter lists and tank level logs. They run in Node. If a file is ambiguous,
+ * they report an error, or state their assumption in a note.
  * @example
  * import { readIntervals, tableTextOf } from 'etalon/readers'
  *

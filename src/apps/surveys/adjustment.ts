@@ -10,8 +10,8 @@ import { regress, type Sample, type VehicleFit } from './regression.js'
 import { type Estimate, sumOf } from './statistics.js'
 
 /**
- * Corrects for the effects of a refuel's size, starting level and date. These effects are fitted only by comparing one
- * vehicle's refuels at the same station, so a constant shortage cannot be mistaken for sensor error.
+ * Corrects for the effects of a refuel's size, starting level and date. These effects are fitted only from differences
+ * between refuels of the same vehicle at the same station, so a constant shortage cannot be mistaken for sensor error.
  */
 
 export interface Correction extends Estimate {

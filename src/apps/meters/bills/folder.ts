@@ -38,7 +38,7 @@ export class BillFolder {
   readonly #path: string
   readonly #table: BillTable
   readonly #progress: Progress
-  /** File descriptors of the two result tables: all results, and mismatches only. */
+  /** File descriptors of the two result tables: all rows, and the rows whose result is not `matches`. */
   readonly #descriptors: readonly number[]
 
   /**

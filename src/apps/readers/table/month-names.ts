@@ -1,7 +1,10 @@
 import { groupBy } from '../../../base/group-by.js'
 import { badTable, quoted } from './records.js'
 
-/** Translates month names as phone apps write them, in all languages that Node supports. */
+/**
+ * Translates month names as phone apps write them, in the locales with a two-letter code that Node supports, and in
+ * `VARIANTS`.
+ */
 
 const ENGLISH = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ')
 const NAMED_DATE = /^(\d\d?)\.?[-/ ](.{0,9}\p{L}.{0,19}?)[-/ ](\d{4}|\d\d)$/u

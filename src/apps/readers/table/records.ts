@@ -79,8 +79,8 @@ const nameOf = (path: string | 0): string => (path === 0 ? 'standard input' : pa
 const CELL_BREAK = '\u2028'
 
 /**
- * Extracts the table from a workbook, ZIP archive or PDF document. Any other file is returned unchanged, unless it has
- * a type that is known to be unsupported, such as an image or a RAR archive.
+ * Extracts the table from a workbook, ZIP archive or PDF document. Any other file is returned unchanged, unless `part`
+ * is given or the file's type is known to be unsupported, such as an image or a RAR archive.
  * @throws EtalonError `cli/bad-table`
  */
 export async function unwrapTable(

@@ -38,8 +38,8 @@ export interface Rise<T> {
 /** A speed reading applies only to levels that were sampled within this time of it. */
 const SPEED_AGE_MS_MAX = 60_000
 /**
- * An unsteady rise counts as a refuel only if it is still visible when the median levels over this much time before and
- * after it are compared.
+ * An unsteady rise counts as a refuel only if it is still visible when the median levels before and after it are
+ * compared. Each median covers at most this much time.
  */
 const LASTING_MS = 30 * 60_000
 const NO_CELLS: readonly string[] = []

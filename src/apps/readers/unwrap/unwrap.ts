@@ -50,7 +50,8 @@ export function wrapperFormatOf(bytes: Uint8Array): 'zip' | 'pdf' | 'ole' | unde
 }
 
 /**
- * Returns the selected part of a wrapper. Any other file is returned unchanged.
+ * Returns the selected part of a wrapper. Any other file is returned unchanged, unless it is in a legacy Office format
+ * or `options.part` is given.
  * @throws EtalonError with `options.code`
  */
 export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<Unwrapped> {

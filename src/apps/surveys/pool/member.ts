@@ -96,8 +96,8 @@ async function readFiles(paths: readonly string[], options: FuelLogOptions) {
 }
 
 /**
- * Reads one member's folder. Unreadable files are skipped and listed in `problems`, so that one member's files cannot
- * make the whole pool fail.
+ * Reads one member's folder. Unreadable files are skipped and listed in `problems`, so that they do not make the whole
+ * pool fail.
  */
 export async function readMember(folder: string, options: Omit<FuelLogOptions, 'months'>): Promise<Member> {
   const problems: EtalonError[] = []

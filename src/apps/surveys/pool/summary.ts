@@ -54,7 +54,7 @@ const PICTURE_NAME = /\.(?:jpe?g|png|hei[cf]|webp|gif|pdf)$/i
 /** Dropping a row for these reasons loses no information. */
 const NO_LOSS = /^(?:repeats another row|repeated header)$/
 
-/** Lists everything in a member's files that a reader dropped or did not understand. */
+/** Lists what the readers dropped or did not understand in a member's files, except pictures and repeated rows. */
 function lossesOf({ refuels, files, ignored, problems }: PooledMember): string[] {
   const losses = problems.map(({ message }) => `what was left out (${message})`)
   const unread = refuels.length === 0 ? [] : ignored.filter((it) => !PICTURE_NAME.test(it))

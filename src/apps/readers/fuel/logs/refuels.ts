@@ -128,7 +128,8 @@ function merged(tracks: readonly Track[], kind: Kind): Point[] {
   // are probably not connected.
   const least = kind === 'speed' ? STATIONARY_KMH : 1
   const isUsable = (it: LogChannel): boolean => it.kind === kind && it.values.some((value) => value >= least)
-  // Use the same channel in all files, because a vehicle may have two odometers that show different values.
+  // Except for the level, use the same channel in all files, because a vehicle may have two odometers that show
+  // different values.
   const [name] = tracks.flatMap(({ channels }) => channels.filter(isUsable).map((it) => it.name)).sort()
   const points = tracks
     .flatMap(({ log, level, channels }) => {
