@@ -18,7 +18,7 @@ export class EtalonError extends Error {
   readonly code: string
   /** What to do about the error. */
   readonly remedy: string
-  /** Set by the client if fewer than f + 1 replicas reported this refusal. They could all be faulty or behind. */
+  /** Set by the client if fewer than f + 1 voters reported this refusal. They could all be faulty or behind. */
   declare readonly unconfirmed?: boolean
 
   /** @param message what happened, with the relevant values */

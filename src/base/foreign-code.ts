@@ -31,8 +31,8 @@ export function runForeign<T>(code: () => T, watcher: Watcher = UNWATCHED): T {
 }
 
 /**
- * Installs the promise hooks. They slow down every promise in the process, so they stay installed only while a
- * contract's code is running or awaiting.
+ * Installs the promise hooks. They slow down every promise in the process, so they are removed once the contract's code
+ * has returned and all its promises have settled.
  */
 function startHooks(): void {
   if (stopHooks !== undefined) return

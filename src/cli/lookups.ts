@@ -4,7 +4,7 @@ import { inForeground, names } from '../net/names.js'
 import { LOOKUP_MS_MAX } from '../net/system-lookup.js'
 
 /**
- * Makes every socket in this process resolve names as the SDK does, including the sockets that libraries open to
+ * Makes every TCP socket in this process resolve names as the SDK does, including the sockets that libraries open to
  * databases, brokers and time-stamping authorities. Only the CLI may patch `dns.lookup` like this, because the library
  * does not own its process.
  */

@@ -121,7 +121,7 @@ function knownError(error: unknown): EtalonError | undefined {
 
 /**
  * Returns the exit status for an error:
- * - 2 for a usage error, which includes a missing input file or an existing output file
+ * - 2 for a usage error, which includes a missing input file (except a key or token file) or an existing output file
  * - 3 if it is unknown whether a transaction was executed
  * - 4 if the disk cannot be read, so that a supervisor does not restart the process
  * - 1 otherwise

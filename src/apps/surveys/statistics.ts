@@ -9,7 +9,7 @@ export interface Estimate {
 
 /**
  * Converts a value to parts per million, with its magnitude capped at `RESULT_PPM_MAX`. It is rounded to 0.01 %, so
- * that floating-point noise cannot change a report.
+ * that floating-point noise is very unlikely to change a report.
  */
 export const toPpm = (value: number): number =>
   Math.max(-RESULT_PPM_MAX, Math.min(RESULT_PPM_MAX, Math.round(value * 1e4) * 100)) + 0

@@ -22,7 +22,8 @@ import type { NamedBytes, TrustStore } from './x509/trust.js'
 
 /**
  * Detects the type of an evidence file and verifies it offline. Rely on the file only if `valid` is true. Throws if the
- * file cannot be read or its proof fails, because there is then no content to report.
+ * file cannot be read or its proof fails, because there is then no content to report. A block export is an exception: a
+ * block that fails makes `valid` false, with the reason in `problem`.
  *
  * `valid` says nothing about a bill: see `complete`, `bill` and `chargeDetails`. For a ZIP archive or a PDF document,
  * it covers only one part: see `wrappers`.

@@ -26,8 +26,8 @@ export const signerFailed = new Promise<EtalonError>((resolve) => {
 
 /**
  * Returns a signer that runs a shell command, passing it the statement on standard input and reading the signature from
- * standard output. Commands run one at a time, and never after a failure, because a device locks after a few wrong
- * PINs.
+ * standard output. The same command never runs twice at once, or again after a failure, because a device locks after a
+ * few wrong PINs.
  */
 export function externalSigner(command: string, keyType: KeyType, publicKey: string): ClientSigner {
   const key = fromHex(publicKey) as Uint8Array

@@ -18,7 +18,8 @@ import { replaceFile } from '../../platform/replace-file.js'
 
 /**
  * Keeps each transaction on disk from before it is sent until its outcome is known. A repeated command resumes the same
- * transaction, so that it cannot be executed twice even if the first run was interrupted.
+ * transaction, so that it cannot be executed twice even if the first run was interrupted. If the file cannot be
+ * written, the transaction is still sent, without this protection.
  */
 
 /** Identifies a command, to recognize a repeat: network, submitter, contract, method and arguments. */

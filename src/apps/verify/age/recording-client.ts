@@ -2,8 +2,8 @@ import { LightClient } from '../../../client/light-client.js'
 import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../../protocol/types/index.js'
 
 /**
- * A light client that records the headers it accepts. Every proof goes through `headerProblem`, so these are exactly
- * the headers that a verdict depends on.
+ * A light client that records the headers it accepts. Every proof that a block is final goes through `headerProblem`,
+ * so these are the blocks that a verdict depends on. The headers in view links are not recorded.
  */
 export class RecordingClient extends LightClient {
   readonly headers = new Map<Digest, Height>()

@@ -20,7 +20,7 @@ export interface SmartMeterVerdict {
    * Whether at least one reading was checked, and all checked readings were signed by one key. If a key or a proof is
    * given, the signing key must match it, and the proof must show that the key was entitled. How much a valid verdict
    * proves depends on where the key came from (see `key`). Several keys are accepted only if the proof attests all of
-   * them for the same instrument.
+   * them for the same instrument, and a given key must then match one of them.
    */
   readonly valid: boolean
   /** Why the file is not valid. */

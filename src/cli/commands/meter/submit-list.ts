@@ -24,7 +24,8 @@ const PROGRESS_MS = { terminal: 200, plain: 10_000 } as const
 
 /**
  * Submits a list, and prints the result. The list is read twice: first to find duplicates, then to send the rows.
- * @throws CheckFailed unless every row succeeds. Any other error is thrown before the first transaction is sent.
+ * @throws CheckFailed unless every row succeeds. An error while the rows are being sent stops the run, and is printed
+ * instead of thrown.
  */
 export async function submitList(
   path: string,
