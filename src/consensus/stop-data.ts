@@ -86,8 +86,9 @@ export function wantedLocks(state: CoreState): readonly Lock[] {
 }
 
 function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
-  // A lock at or below the durable height needs no data. The SYNC always includes the leader's own STOPDATA, so the
-  // SYNC's base is at least that high.
+  // A lock at or below the durable height needs no data, because that height is final. If the ledger has grown since
+  // the leader sent its own STOPDATA, the SYNC may still bind the height. Peers then learn that it is final from the
+  // leader's certificate (rule R9), and can fetch the block.
   if (height <= state.heights.durable) return true
   const instance: Instance | undefined = state.instances.get(height)
   return isHeld(state, instance?.values.get(digest))
@@ -95,7 +96,8 @@ function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
 
 /**
  * Sends the SYNC once n - f STOPDATA are ready, including the leader's own. A STOPDATA is ready when the leader holds
- * the data for all its locks, which guarantees that the leader can serve every value that the SYNC binds (rule R5).
+ * the data for all its locks above the durable height. So for every height that the SYNC binds, the leader can serve
+ * either the value or the final block (rule R5).
  */
 export function trySync(state: CoreState, out: Effect[]): void {
   const { options, quorum } = state

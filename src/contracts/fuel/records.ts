@@ -179,7 +179,10 @@ export type DispenserFinding = {
    * thousandths.
    */
   readonly eValueMilli: number
-  /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
+  /**
+   * Posterior probability that the dispenser conforms, given the data for all tested dispensers in the region. For a
+   * dispenser that was not tested, it is the prior probability.
+   */
   readonly conformingPpm: number
   readonly cusumMilli: number
   /**

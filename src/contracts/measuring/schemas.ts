@@ -126,7 +126,7 @@ export const Parameters = object({
   brake: Type.Optional(BrakeParametersSchema),
   energy: Type.Optional(EnergyParametersSchema),
 })
-/** Raw data of an algorithm. Exactly one property is present. */
+/** Raw data of an algorithm, which rejects it unless exactly one property is present. */
 export type InputsOf = Static<typeof Inputs>
-/** Parameters of an algorithm. Exactly one property is present. */
+/** Parameters of an algorithm, which rejects them unless exactly one property is present. */
 export type ParametersOf = Static<typeof Parameters>

@@ -8,7 +8,7 @@ import { settings } from './settings.js'
 
 /**
  * Private sums, whose individual readings are never published, and documents that only selected recipients can read.
- * The ledger holds only ciphertexts and commitments. The private keys stay with the clients.
+ * Readings and documents reach the ledger only as ciphertexts and commitments. The private keys stay with the clients.
  */
 export const privacy = {
   name: 'privacy',

@@ -3,7 +3,7 @@ import { expNegativePpm, lnRatioPpm, mulDiv } from './integers.js'
 import type { Estimate } from './level.js'
 
 /**
- * The two-groups model (Efron 2008) over all of a region's dispensers. Conforming dispensers scatter around zero error,
+ * The two-groups model (Efron 2008) over a region's tested dispensers. Conforming dispensers scatter around zero error,
  * fraudulent ones around a grid of shortages, and the share of each kind is estimated from the data. The model yields
  * each dispenser's local false discovery rate, which is the probability that it conforms. That is a posterior
  * probability, so it stays valid under the model however often the analysis is repeated.

@@ -91,7 +91,8 @@ export function retireMembers(ctx: MethodContext, organization: string, names: r
 
 /**
  * Installs the new admin if no old key remains, and returns whether it did. The organization's record counts its
- * admins, but a method cannot list its other members, so more than f replicas must confirm that they found none.
+ * admins, but a method cannot list its other members. So more than f of the organizations that operate a voter must
+ * confirm that their replicas found no active member.
  */
 export function completeTakeover(ctx: MethodContext, takeover: Takeover, voters: ReadonlySet<string>): boolean {
   const { organization, admin, proposal, confirmations } = takeover

@@ -44,8 +44,8 @@ export function trackVersion(ctx: Pick<MethodContext, 'state' | 'height'>, recor
 
 /**
  * Returns a problem if a version ignores one of the system's device values while another version in force applies it.
- * If no version in force declares the parameter any more, its value may be ignored, because the authorities have
- * approved only versions without it.
+ * Only the versions in `correctingVersions` are considered. If no version in force declares the parameter any more, its
+ * value may be ignored, because the authorities then allow only versions without it.
  */
 export function ignoredValueProblem(
   state: StateView,

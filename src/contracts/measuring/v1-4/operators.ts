@@ -26,8 +26,8 @@ export function formerOperatorProblem(pki: StateView, system: SystemRecord): str
   const instrument = instrumentOf(pki, system)
   if (instrument === undefined || [system.operator, system.organization].includes(instrument.operator)) return undefined
   const isFormer = (organization: string): boolean => operatesSince(instrument, organization, 0)
-  // A system that the manufacturer registered does not count as a former operator's. The manufacturer is the first
-  // operator by default, but may register systems for its customers at any time.
+  // A system is not blocked merely because the manufacturer registered it. The manufacturer is the first operator by
+  // default, but may register systems for its customers at any time.
   const isFormersDelegate = system.organization !== instrument.organization && isFormer(system.organization)
   if (!isFormer(system.operator) && !isFormersDelegate) return undefined
   return `${instrument.instrument} was transferred to ${instrument.operator}, which needs a system of its own`
