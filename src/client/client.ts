@@ -269,7 +269,10 @@ export class EtalonClient {
     return receipt
   }
 
-  /** A height that includes all of this client's transactions, except any that a known recovery abandoned. */
+  /**
+   * The height of the newest receipt for this client's own calls, not counting those sent through a channel. If a known
+   * recovery abandoned that block, it is the recovery's base height instead.
+   */
   get #ownHeight(): Height {
     const { view, height } = this.#newestOwn
     return Math.min(height, this.light.recoveries.find((recovery) => recovery.view > view)?.height ?? height)

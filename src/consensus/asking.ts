@@ -6,9 +6,10 @@ import { type CoreState, others } from './state/index.js'
 /**
  * Detects votes that this replica signed but that are missing from its log.
  *
- * On every startup and in every new view, a replica asks its peers for the newest ACCEPT and STOPDATA that it signed
- * (rule T1). Both are synced to the log before they are sent. So if a peer returns one that the log lacks, either the
- * log is a stale copy or another process is using the same key (rule T5).
+ * At startup and in each new view, a voter asks its peers for the newest ACCEPT and STOPDATA that it signed (rule T1).
+ * Both are synced to the log before they are sent. So if a peer returns one that the log lacks, either the log is a
+ * stale copy or another process is using the same key (rule T5). A voter does not ask if its key is unused, if it is
+ * the only member, or while it waits for the bounds on the votes of a lost disk.
  *
  * The signature is proof enough, whichever peer returns the message. WRITE and STOP messages are not checked.
  */

@@ -60,8 +60,8 @@ function resendRegencyProof(
 
 /**
  * Requests blocks from peers when this replica cannot catch up through votes. The effect is repeated until the replica
- * has caught up, and lists every possible source. The runtime splits the range among them, and skips blocks already in
- * flight.
+ * has caught up, and lists the peers to fetch from (see `peersWith`). The runtime splits the range among them, and
+ * skips blocks already in flight.
  */
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const { durable, executedFinal, final } = state.heights

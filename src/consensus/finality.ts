@@ -101,7 +101,7 @@ export function noteWritten(state: CoreState, certificate: FinalityCertificate, 
 }
 
 /**
- * Returns whether `height` has been final for at least `afterMs`. A vote that arrives that late is taken for a
+ * Returns whether `height` has been final for at least `afterMs`. A vote that arrives that late is treated as a
  * retransmission.
  */
 export function isLongFinal(state: CoreState, height: Height, afterMs: number): boolean {

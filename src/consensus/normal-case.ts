@@ -54,7 +54,7 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
   }
   instance.noteNews(state.time.nowMs)
   relay(state, signed, out)
-  // Only a proposal for the next height resets the turn clock. One that skips a height makes no progress.
+  // A proposal resets the turn clock only if it is for the next height. One that skips a height makes no progress.
   if (regency === state.regency.number && height === nextUnproposed(state)) state.watch.endTurn()
   instance.noteProposal(regency, { digest: value.digest, carried: signed.bytes, timely })
   instance.hold(value)

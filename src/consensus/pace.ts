@@ -64,8 +64,8 @@ export function isLate(state: CoreState): boolean {
 
 /**
  * Penalizes a leader that withholds a batch it has proposed. Missing batches are requested from the leader first. If a
- * peer that was asked later delivers the batch sooner, the whole wait counts as the leader's lateness. A copy from the
- * author proves nothing, because the original broadcast may simply have been slow.
+ * peer that was asked later delivers the batch sooner, the wait counts as the leader's lateness, within the limits of
+ * `countWait`. A copy from the author proves nothing, because the original broadcast may simply have been slow.
  */
 export function judgeDelivery(state: CoreState, { digest, lane }: Batch, from: ReplicaId): void {
   const { fetches, options, quorum, time, watch } = state

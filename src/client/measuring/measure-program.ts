@@ -53,7 +53,7 @@ export interface MeasureOptions {
 /** The outcome of {@link EtalonClient.measure}. */
 export interface AttestedMeasurement {
   readonly receipt: VerifiedReceipt<MethodResult<'measuring', 'measureAttested'>>
-  /** Store this with the raw data. The result cannot be recomputed without it. */
+  /** Store this with the raw data. Without it, the raw data cannot be matched to the hash on the ledger. */
   readonly salt: Uint8Array
   /**
    * Voters that signed a different result. This suggests that they or the attesters are faulty, or that the program is

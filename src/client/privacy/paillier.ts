@@ -12,8 +12,8 @@ import {
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 
 /**
- * The client side of the `privacy` contract (docs/explanation/contracts/privacy.md): every computation by meters and
- * key owners that involves randomness or secrets.
+ * The client side of the `privacy` contract (docs/explanation/contracts/privacy.md): meters encrypt readings, and key
+ * owners register their keys and decrypt sums. Keys are generated in src/base/crypto/native-paillier.ts.
  */
 
 /**

@@ -9,7 +9,10 @@ import { sumOf } from './values.js'
 
 /** Selects the charges for a bill's line item by meter, outlet, card and time, but never by the billed amount. */
 
-/** A bill may show just the end of a serial number or outlet id, provided that it has at least this many characters. */
+/**
+ * A bill may show just the end of a serial number or outlet id, provided that it shows at least this many letters or
+ * digits.
+ */
 const NAME_END_LENGTH_MIN = 6
 /**
  * The tolerance for matching a bill's session times with the signed times. The bill uses the charging station's clock

@@ -64,7 +64,10 @@ export interface ChannelTiming {
   readonly timeoutMs: number
 }
 
-/** A correct replica responds to every transaction within the maximum validity period plus this margin, in ms. */
+/**
+ * How long the channel waits for a response beyond the maximum validity period, in ms. It then closes. A correct
+ * replica gives up on a transaction about twice `clockDriftMsMax` after its expiry, which is 10 s by default.
+ */
 export const CHANNEL_ANSWER_MS_MAX = 30_000
 
 interface Pending {
