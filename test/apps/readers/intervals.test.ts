@@ -101,6 +101,22 @@ describe('interval data', () => {
   })
 
   it.each([
+    ['once', 'All times in UTC', '00:00'],
+    ['twice', 'All times in UTC\nTime zone,UTC', '00:00'],
+    ['twice, in different spellings', 'All times in UTC\nTime zone,GMT+00:00', '00:00'],
+    ['twice, by its name', 'All times in America/Recife\nTime zone,America/Recife', '03:00'],
+  ])('takes its time zone from a file that states it %s', (_, remarks, start) => {
+    const { energy, notes } = intervalsOf(`${remarks}\n\n${plain}`, BERLIN)
+    expect(energy.startMs).toBe(Date.parse(`2026-03-13T${start}Z`))
+    expect(notes).toContainEqual(expect.stringContaining('the time zone is taken from the file'))
+  })
+
+  it('takes its time zone from the options if the file states a winter and a summer offset', () => {
+    const remarks = 'Winter times in UTC+2\nSummer times in UTC+3'
+    expect(outcome(`${remarks}\n\n${plain}`, BERLIN)).toBe('2026-03-12T23:00 15 250,1005,70')
+  })
+
+  it.each([
     ['2026-03-29T00:00 60 9,8,7', hourly('Beginn;Wh', '29.03.2026', '01', '03', '04')],
     ['2026-03-28T23:00 60 9,8,7', hourly('Ende;Wh', '29.03.2026', '01', '02', '04')],
     ['2026-10-24T23:00 60 9,8,7,6', hourly('Beginn;Wh', '25.10.2026', '01', '02', '02', '03')],

@@ -1,7 +1,7 @@
 import { possibleNumbers } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
-import { type Zone, zoneNamed } from '../table/zones.js'
+import { offsetIn, type Zone, zoneNamed } from '../table/zones.js'
 import { type Annotation, cited } from './annotations.js'
 import { DIRECTION_NAMES } from './channel.js'
 import type { ParsedOptions } from './options.js'
@@ -186,12 +186,13 @@ export function statedClock(
     ({ label, text }) => says(LABELS.zone, label) || (says(WORDS_ABOUT_TIMES, text) && !/\d{4}/.test(text)),
   )
   const zones = about.flatMap((it) => {
-    const zone = zoneNamed(ZONE.exec(it.text)?.[0] ?? '')
-    return zone === undefined ? [] : [{ it, zone }]
+    const name = ZONE.exec(it.text)?.[0] ?? ''
+    const zone = zoneNamed(name)
+    return zone === undefined ? [] : [{ it, zone, identity: offsetIn(name) ?? name }]
   })
-  // Use a zone only if the file states exactly one. Several offsets, such as summer and winter time, do not identify a
-  // zone.
-  const [only] = zones.length === 1 ? zones : []
+  // Use a zone only if every mention names the same one. Several offsets, such as summer and winter time, do not
+  // identify a zone.
+  const [only] = new Set(zones.map(({ identity }) => identity)).size === 1 ? zones : []
   if (only !== undefined) notes.push(`the time zone is taken from the file: ${cited(only.it)}`)
   const words = plainTitle(about.map(({ text }) => text).join(' ')).replace(/\b(?:to|from|von|bis|ab)\b/g, '')
   return {
