@@ -50,11 +50,12 @@ describe('N1: transaction selection for a block', () => {
     ])
   })
 
-  it("skips the remaining transactions once the block's cost limit is reached", () => {
+  it("skips the first transaction that exceeds the block's cost limit and all later ones, even if they would fit", () => {
     const all = ['a', 'b', 'c', 'd'].map((id) => transaction(id))
-    expect(select(all, 5, { b: 4, c: 2 })).toEqual([
-      ['a', 'b'],
-      ['c: over-cost', 'd: over-cost'],
-    ])
+    for (const costMax of [5, 6])
+      expect(select(all, costMax, { b: 4, c: 2 })).toEqual([
+        ['a', 'b'],
+        ['c: over-cost', 'd: over-cost'],
+      ])
   })
 })
