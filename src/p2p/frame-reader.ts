@@ -18,8 +18,8 @@ export interface FrameReaderOptions {
 }
 
 /**
- * Reads one stream's frames and passes them to the handler, yielding to other streams after every `TURN_FRAMES_MAX`
- * frames.
+ * Reads one stream's frames and passes them to the handler, yielding to other streams after `TURN_FRAMES_MAX` frames
+ * in a row.
  *
  * Invariant: frames are delivered in order, one at a time. While the handler's promise is pending, the stream is
  * paused, so the sender can fill no more than its window.

@@ -15,7 +15,7 @@ import type { ProtocolIds } from './protocol-ids.js'
 export interface ConnectorModules {
   /** Opens a new connection to the peer. Rejects when none of its addresses answers, or when aborted. */
   readonly dial: (peer: ReplicaInfo, signal: AbortSignal) => Promise<Connection>
-  /** Returns an open connection that the peer dialled, if any. */
+  /** Returns an open connection that the peer dialled and has opened a traffic stream on, if any. */
   readonly inbound: (peer: ReplicaInfo) => Connection | undefined
   readonly protocols: ProtocolIds
   readonly limits: TransportLimits
@@ -129,7 +129,7 @@ export class PeerConnector {
     this.#wait.end()
   }
 
-  /** Closes the connection. Nothing is sent from now on. */
+  /** Closes the link and stops redialling. A connection that the peer dialled stays open. */
   stop(): void {
     this.#stopped = true
     this.#cut?.abort()

@@ -48,7 +48,7 @@ export interface ApiModules {
   readonly quotaOf?: (client: string) => number | undefined
   /** Returns the bytes that each organization has added to the ledger. */
   readonly added?: () => AddedBytes
-  /** Calls back for every block that this replica has written, with the times of its phases. */
+  /** Calls back with a block's phase times once it is written. Backfilled blocks and snapshots are not reported. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
   readonly whereabouts?: () => Whereabouts
 }

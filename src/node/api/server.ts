@@ -58,7 +58,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   app.addHook('preClose', async () => closeConnections())
   if (!proxies.isEmpty) boundForwarded(app, connectionsMax)
   boundBodies(app)
-  // Use a strict JSON parser that rejects duplicate keys, and numbers that a double cannot represent.
+  // Use a strict JSON parser that rejects duplicate keys, and numbers that would change if parsed as doubles.
   app.removeContentTypeParser('application/json')
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) => {
     try {

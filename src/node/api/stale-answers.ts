@@ -37,8 +37,8 @@ export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): voi
 }
 
 /**
- * Marks an error as stale if newer blocks could change it. The reason is also added to `detail`, which every client
- * displays.
+ * Marks an error as stale if the replica is behind or cut off, and newer blocks could change the error. The reason is
+ * also added to `detail`, which every client displays.
  */
 export function markStaleProblem(reply: FastifyReply, problem: Problem, { replica }: ApiModules): Problem {
   const stale = OF_MISSING_BLOCKS.has(problem.code) ? replica.status().stale : undefined

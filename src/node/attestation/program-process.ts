@@ -24,7 +24,7 @@ export interface ProgramLimits {
   readonly memoryBytesMax: number
 }
 
-/** A program, whose file is read only if the process has not compiled it yet. */
+/** A program to run. `file` is only called if the child process has not compiled the program yet. */
 export interface Program {
   readonly hash: Digest
   readonly kind: ProgramKind

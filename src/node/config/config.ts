@@ -128,8 +128,8 @@ export interface NodeConfigFile {
   /** How long pruning keeps blocks that a replica without `retainBlocks` still lacks, in ms. 0 disables the wait. */
   readonly pruneWaitMs?: number
   /**
-   * Snapshot interval in blocks. A snapshot is taken at every height that is a multiple of it, and only recent ones are
-   * kept.
+   * Snapshot interval in blocks. A snapshot is taken whenever the ledger reaches or passes a multiple of it, and only
+   * recent ones are kept.
    */
   readonly snapshotEveryBlocks?: number
   /** Minimum free space on the data folder's disk, in bytes. Below it, new transactions are refused. */
@@ -234,8 +234,8 @@ const ConfigSchema = Type.Object(
 )
 
 /**
- * The names of all config fields. The schema itself is not exported, because every program that imports the package
- * would then have to compile its types. @internal
+ * The names of the top-level config fields. The schema itself is not exported, because every program that imports the
+ * package would then have to compile its types. @internal
  */
 export const CONFIG_FIELDS: readonly string[] = Object.keys(ConfigSchema.properties)
 

@@ -16,7 +16,7 @@ export const FILE_BYTES_MAX = {
    * @limit bytes: `cli/unreadable`
    */
   record: 16 * MIB,
-  /** Node's maximum string length, about 512 MiB. Every export or batch that etalon can write fits. */
+  /** Node's maximum string length, about 512 MiB, because a text file is decoded into a single string. */
   text: constants.MAX_STRING_LENGTH,
   /**
    * Maximum size of a file that is only hashed. The limit for a text file, such as an export, is about 512 MiB.

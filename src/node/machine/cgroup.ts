@@ -50,7 +50,10 @@ export function usableCores(root = '/', cores = availableParallelism()): number 
   return Math.max(1, Math.min(cores, Math.floor(limit)))
 }
 
-/** Returns the lowest cgroup memory limit in bytes, or infinity if there is none. @param root the file system root */
+/**
+ * Returns the lowest cgroup memory limit in bytes. If there is none, returns infinity, or about 2^63 with cgroups v1.
+ * @param root the file system root
+ */
 export function cgroupMemoryBytes(root = '/'): number {
   const limits = foldersOf('memory', root).flatMap((folder) => [
     ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) => read(folder, name)),

@@ -31,8 +31,8 @@ interface Entry {
  * A line writer that never throws, and blocks only in `flush`.
  *
  * Normally, a line is written before `write` returns, so none is lost in a crash. If the reader is slow, lines are
- * buffered, and the oldest are dropped when the buffer is full. If the output is full or closed, all lines are dropped.
- * Once it recovers, a notice reports how many were lost.
+ * buffered, and the oldest are dropped when the buffer is full. If a write fails, for example on a full disk, all
+ * buffered lines are dropped. Once the output recovers, a notice reports how many were lost.
  */
 export class LineSink {
   readonly #writeSome: WriteSome

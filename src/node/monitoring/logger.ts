@@ -5,8 +5,8 @@ import { sinkOf } from './standard-streams.js'
 
 /**
  * Creates a logger that writes structured logs to standard error, leaving standard output for the command's own output.
- * It never throws, and does not wait for a slow reader, except for up to a second when the process exits. Lines that
- * cannot be written are dropped, and their count is logged later.
+ * Logging never throws, and does not wait for a slow reader, except for up to a second when the process exits. Lines
+ * that cannot be written are dropped, and their count is logged later.
  * @param level `debug`, `info`, `warn`, `error` or `silent`
  * @param fields values to include in every line
  * @example

@@ -59,7 +59,7 @@ export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
 
 /**
  * Counts a start, and marks the key file as started. Call it once the data folder is open.
- * @returns the start number, which always increases
+ * @returns the start number. It is higher than all earlier ones, unless the counters were restored from a backup.
  */
 export function countStart(config: NodeConfig, keys: ReplicaKeys): number {
   // Peers ignore requests with a lower start number than they have seen. If the count was lost, continue from the Unix

@@ -2,10 +2,10 @@ import type { CryptoSuite } from '../../base/crypto/index.js'
 import { isValidSignature } from '../../protocol/chain/index.js'
 import type { SignatureJob, SignatureVerifier } from '../../protocol/ports.js'
 
-/** Signatures verified per turn of the event loop. */
+/** Number of signatures after which a `verify` call yields to the event loop. */
 const SLICE = 16
 
-/** Verifies on the event loop, one slice at a time, so that votes never wait for a whole batch. */
+/** Verifies on the event loop. Large batches are split into slices, so that votes can be handled in between. */
 export function inlineVerifier(suite: CryptoSuite): SignatureVerifier {
   let turn: Promise<void> = Promise.resolve()
   async function run(jobs: readonly SignatureJob[]): Promise<boolean[]> {

@@ -75,7 +75,7 @@ export class MuxedStream extends AbstractStream {
     return this.#reader !== undefined && (this.readStatus === 'readable' || this.readStatus === 'paused')
   }
 
-  /** Writes a buffer, which must not be modified afterwards. Any part that exceeds the credit is copied and queued. */
+  /** Writes a buffer, which must not be modified afterwards. Any part that cannot be sent yet is queued. */
   write(bytes: Uint8Array): void {
     const isFree = this.writeStatus === 'writable' && !this.writableNeedsDrain && this.writeBufferLength === 0
     if (isFree && bytes.length <= this.#credit) this.#send(bytes)
