@@ -203,7 +203,10 @@ function verifierOf({ suite }: SimCrypto, process: SimProcess): SignatureVerifie
   }
 }
 
-/** Wraps a log to exaggerate its size, so that it is compacted every few blocks. */
+/**
+ * Wraps a log to scale the size that it reports, so that a compaction is triggered by `bytesMax` of growth instead of
+ * `WAL_BYTES_MAX`.
+ */
 function scaled(log: WriteAheadLog, bytesMax: number, onRewrite: () => void): WriteAheadLog {
   const scale = WAL_BYTES_MAX / bytesMax
   return {

@@ -5,8 +5,8 @@ import type { Scheduler, SimMs } from './scheduler.js'
 export const EPOCH_MS = 1_700_000_000_000
 
 /**
- * One run of a replica's process, from start to exit. All its callbacks pass through here, so that a dead process does
- * nothing, and a paused one receives everything late.
+ * One run of a replica's process, from start to exit. All its timers and deliveries pass through here, so that a dead
+ * process receives nothing, and a paused one receives everything late.
  */
 export class SimProcess {
   readonly #scheduler: Scheduler
@@ -39,7 +39,10 @@ export class SimProcess {
     return this.#paused
   }
 
-  /** Ends the process. None of its code runs afterwards. */
+  /**
+   * Ends the process. None of its timers or deliveries run afterwards. Code that is already running, or whose promise
+   * has resolved, still continues, so the simulated disk and transport check `dead`.
+   */
   kill(): void {
     this.#dead = true
     this.#backlog = []

@@ -8,8 +8,9 @@ const HAND_OVER_MS_MAX = 1_000
 const HAND_OVER_POLL_MS = 5
 
 /**
- * Stops all components, writes the final blocks, and closes the log and the ledger. A graceful shutdown ends the log
- * with the clean-shutdown record (rule D4).
+ * Stops all components, writes the final blocks, and closes the log and the ledger. It ends the log with the
+ * clean-shutdown record (rule D4), unless the replica has halted, may not vote, or is replacing its core, or a
+ * component failed to stop.
  */
 export async function stopParts(parts: ReplicaParts): Promise<void> {
   const {

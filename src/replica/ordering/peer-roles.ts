@@ -82,7 +82,10 @@ export class PeerRoles {
     return this.#own
   }
 
-  /** Returns whether a peer has read-only access, so that its messages cannot influence this replica. */
+  /**
+   * Returns whether a peer has read-only access. Such a peer may send only statuses, pongs and requests, and cannot
+   * influence consensus (rule O1).
+   */
   onlyReads(peer: ReplicaId): boolean {
     const info = this.#observers.get(peer) ?? this.#leaving.get(peer)?.info
     return info !== undefined && hasObserverId(info)

@@ -73,7 +73,7 @@ export class FollowingWatch {
   #logged: string | undefined
   #wasStale = false
 
-  /** Logs any change since the previous call. Called periodically. */
+  /** Logs any problem that is new since the previous call. Called periodically. */
   check(parts: FollowingParts & { readonly quorums: Pick<QuorumWatch, 'isStarting'> }): void {
     const text = followingText(parts)
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)

@@ -35,7 +35,9 @@ export function wholeOrHead(
   }
 }
 
-/** Returns as many receipts as fit, but at least one. The largest possible receipt has 13 MB. */
+/**
+ * Returns as many receipts as fit, but at least one. Even the largest possible receipt, about 13 MB, fits in a frame.
+ */
 export function receiptsPart(receipts: readonly Uint8Array[], bytesMax: number): Uint8Array {
   let bytes = 0
   const fitting = receipts.filter(({ length }, i) => {

@@ -58,9 +58,9 @@ export interface ReplyPacerModules extends Pick<ReplicaModules, 'counters' | 'lo
 }
 
 /**
- * Paces bulk replies so that they cannot fill the uplink, whatever the peers request (rule O3). Each large reply is
- * followed by a probe on the same stream. The probe is an ordinary ping, which every release echoes, and its pong shows
- * that the reply has arrived.
+ * Paces bulk replies so that the uplink has room for votes and batches, whatever the peers request (rule O3). Each
+ * large reply is followed by a probe on the same stream. The probe is an ordinary ping, which every release echoes, and
+ * its pong shows that the reply has arrived.
  *
  * Invariant: each peer is served one reply at a time, and none while its probe is unanswered or its pause is running.
  */

@@ -4,7 +4,8 @@ import { LIMITS } from '../../protocol/types/index.js'
 /** Time that a reply should occupy the link, on top of one round trip, in ms. Votes and batches may queue behind it. */
 const QUEUE_MS = 80
 /**
- * Cap on the round-trip time used for sizing, in ms, so that a peer cannot get larger replies by delaying its pongs.
+ * Cap on the round-trip time used for sizing, in ms. It limits how much a peer can enlarge its replies by delaying its
+ * pongs.
  */
 const BASE_MS_MAX = 300
 /** Size of a reply before any measurement, in bytes. */

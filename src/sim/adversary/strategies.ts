@@ -60,7 +60,7 @@ export const STRATEGIES = [
   'straddle-views',
   /** As leader, delays each proposal until just before it would count as late (rule L4). */
   'paced-leader',
-  /** Sends its batches only to the leader, and answers no fetch for them (rule L5). */
+  /** Sends its batches only to the leader, unless it is the leader itself. Answers no fetch (rule L5). */
   'lane-to-leader-alone',
   /**
    * Adds forged votes in another replica's name to each of its messages, and fetch requests to each status (rule P1).

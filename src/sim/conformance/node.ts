@@ -23,8 +23,9 @@ export interface NodeModules {
 export const quorumText = (members: readonly ReplicaId[]): string => ` ${members.join(' ')} `
 
 /**
- * The specification's variables for one process in one view. Their values are derived from the replica's inputs, log
- * records and messages, and never from the core's own bookkeeping.
+ * The specification's variables for one process in one view. Their values are derived from the replica's inputs,
+ * effects, log records and ledger tip. The only value read from the core's own state is the regency in which a new core
+ * starts.
  */
 export class SpecNode {
   readonly view: View

@@ -1,9 +1,9 @@
 import { Lang, parse, type SgNode } from '@ast-grep/napi'
 
 /**
- * An edit to the program, located by a declaration's name and a syntax pattern. It specifies no file and no literal
- * text, so it survives moved code, reformatting, new comments, and renaming of anything that the pattern matches with a
- * variable.
+ * An edit to the program, located by a declaration's name and a syntax pattern. It names no file, and matches syntax
+ * rather than text. It therefore survives moved code, reformatting, new comments, and renaming of anything that the
+ * pattern matches with a variable.
  */
 export interface Edit {
   /** The name of a top-level function, class or constant, or `Class.method`. */

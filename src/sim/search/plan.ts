@@ -389,7 +389,7 @@ function withScenario(
   const { n } = plan
   const byzantine = scenario === 'collusion' ? 2 : 1
   const rounds = plan.rounds.map((round) => ({ ...round, faults: besideAdversary(round.faults, n, byzantine) }))
-  // Replica 1 is the first leader of every view.
+  // Replica 1 is the first leader of the genesis view.
   const first = random.chance(0.5) ? 1 : random.below(n)
   const second = (first + 1 + (random.chance(0.7) ? 0 : random.below(n - 1))) % n
   switch (scenario) {

@@ -11,7 +11,7 @@ export interface SeedRun {
 export interface Transcript {
   /** Faults, starts, final blocks and violations. */
   readonly notable: readonly string[]
-  /** The last events, including every message. */
+  /** The last events, including the messages that were delivered. */
   readonly tail: readonly string[]
 }
 
