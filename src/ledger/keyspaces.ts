@@ -33,7 +33,7 @@ const PREFIXES = {
   // 'd' is retired. Up to format 2: height -> encoded decision certificate.
   /**
    * height -> encoded certificate of finality. If a height has none, the next certificate above it covers that height.
-   * The tip always has its own.
+   * The tip has its own, unless it is the genesis.
    */
   certificate: 'f',
   // 'x' is retired. Up to format 3: transaction id -> its height and index.
@@ -59,7 +59,7 @@ const PREFIXES = {
   fetched: 'p',
   /**
    * transaction id (32) -> its location in a block that was added below the tip (fill-index.ts). These keys sort last,
-   * so the compactions that new blocks cause never rewrite them.
+   * so the compactions that new blocks cause leave most of their tables alone.
    */
   fillIndex: 'z',
 } as const

@@ -51,8 +51,8 @@ export type Lookup = (
 
 /**
  * A cache of DNS lookups. Each name has at most one lookup in flight, and no name waits for another. Timeouts are
- * measured from the start of that lookup, so an unresponsive name delays only its first callers. Waiting does not keep
- * the process alive.
+ * measured from the start of that lookup, so a lookup that hangs delays only its early callers, and those of `current`.
+ * Waiting does not keep the process alive.
  */
 export class Names {
   readonly #entries = new Map<string, Entry>()

@@ -103,7 +103,10 @@ export function sorted(error: unknown): unknown {
   return new SandboxFailed(`the sandbox failed: ${String(error)}`, { cause: error })
 }
 
-/** Runs `work`, and classifies any error that it throws. @throws SandboxFault, SandboxFailed, or a refusal */
+/**
+ * Runs `work`, and classifies any error that it throws.
+ * @throws SandboxFault, SandboxFailed, StateUnreadable, or a refusal
+ */
 export function sandboxed<T>(work: () => T): T {
   try {
     return work()

@@ -33,7 +33,7 @@ export function putRow(batch: WriteBatch, key: Buffer, payload: Uint8Array): voi
  * Reads and writes the database rows of individual blocks. It caches nothing, and does not check that rows agree with
  * each other.
  *
- * Invariant: every read verifies the row's checksum. It returns `undefined` for a missing row, and throws
+ * Invariant: every read of a row's value verifies its checksum. It returns `undefined` for a missing row, and throws
  * `ledger/corrupt` for a damaged one.
  */
 export class BlockStore {

@@ -15,6 +15,7 @@ interface Pruning {
 /**
  * Deletes the bodies, receipts and index entries of old blocks. The extent is updated first, so after a crash every
  * block is either complete or marked as pruned. Headers and certificates are kept, for light clients and view links.
+ * One call deletes at most `DELETED_AT_ONCE` index pages, and leaves the rest to later calls.
  */
 export async function pruneBlocks(
   database: Database,

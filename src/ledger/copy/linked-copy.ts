@@ -27,8 +27,8 @@ export interface LinkedCopy {
  * Creates a temporary copy of a ledger that LevelDB can open without modifying the original. Opening a database
  * rewrites its folder, and deletes a log even if it was only partly readable.
  *
- * Table files are large, so they are linked rather than copied. The lock file is linked too, so the copy cannot be
- * opened while a replica is running.
+ * Table files are large, so they are linked rather than copied. The lock file is linked too if it is writable, so that
+ * the copy cannot be opened while a replica is running.
  * @throws EtalonError `ledger/unavailable`
  */
 export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
@@ -58,7 +58,10 @@ export async function openCopy(
   }
 }
 
-/** Returns whether another process has a ledger open. The check changes nothing in the ledger's folder. */
+/**
+ * Returns whether another process has a ledger open. Returns false if the lock file is not writable, because the lock
+ * cannot be tested then. The check changes nothing in the ledger's folder.
+ */
 export async function isLedgerOpen(ledger: string): Promise<boolean> {
   const path = mkdtempSync(join(tmpdir(), 'etalon-lock-'))
   try {

@@ -19,7 +19,7 @@ import { DAMAGE_NOTE, type Notes } from './notes.js'
  * @limit ranges: The highest ones are merged. Their intact blocks stay readable.
  */
 const MARKED_RANGES_MAX = 1_000
-/** Maximum number of findings queued for the log. Further damaged blocks are still marked, but not logged. */
+/** Once this many findings are queued for the log, further damaged blocks are still marked, but not logged. */
 const FINDINGS_MAX = 100
 
 /** Placeholder for a damaged table whose name LevelDB did not report. */

@@ -76,8 +76,8 @@ const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
  */
 const TABLE_BYTES_MAX = 2 * 1024 * 1024
 /**
- * Size of the content database's write buffer. Compaction does not rewrite that database's tables, so the buffer size
- * only determines how large each table is.
+ * Size of the content database's write buffer. Appending blocks does not make LevelDB rewrite that database's tables,
+ * so the buffer size determines how large each table is.
  */
 const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024
 /**

@@ -166,7 +166,10 @@ function storedPage(reader: RowReader, path: string): StatePage | undefined {
   return page
 }
 
-/** Encodes a journal row. Each entry is a header followed by an encoded page that contains only the changed slots. */
+/**
+ * Encodes a journal row. Each entry is a header followed by an encoded page that contains only the changed slots, or
+ * all slots if the page's previous version is not cached.
+ */
 function encodeRow(pages: readonly Entry[], before: (path: string) => StatePage | undefined): Buffer {
   const entries = pages.map(([path, page = StatePage.EMPTY]) => {
     const changed = before(path)?.differences(page) ?? ALL_SLOTS

@@ -26,7 +26,10 @@ const UNREAD = Symbol('unread')
 interface Overwritten {
   /** The old row of each key that the write changed, or `undefined` for a key that had no value. */
   readonly rows: Map<string, Buffer | undefined | typeof UNREAD>
-  /** A snapshot of the database from before the write. It stays open until all rows have been read. */
+  /**
+   * A snapshot of the database from before the write. It stays open until all rows have been read, or no query needs
+   * them.
+   */
   readonly before: RowReader
   bytes: number
 }

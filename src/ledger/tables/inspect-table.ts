@@ -64,7 +64,10 @@ async function readInto(file: FileHandle, bytes: Buffer, from: number, to: numbe
   }
 }
 
-/** Verifies the checksums of a table, which LevelDB writes but never checks. Returns `undefined` if they all match. */
+/**
+ * Verifies the checksums of a table, which LevelDB writes but by default does not check on reads. Returns `undefined`
+ * if they all match.
+ */
 export async function inspectTable(table: Buffer): Promise<TableDamage | undefined> {
   const footer = readFooter(table)
   if (footer === undefined)

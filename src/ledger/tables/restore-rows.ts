@@ -36,8 +36,8 @@ export async function restoreRows(
 }
 
 /**
- * Returns whether a content row's receipts match the block header. If the header is lost too, the row is kept, because
- * nothing reads it until the block is repaired.
+ * Returns whether a content row's receipts match the block header. If the header is lost too, the row is kept
+ * unverified, and repairing the block later overwrites it.
  */
 function fitsHeader(blocks: BlockStore, { key, value }: Entry): boolean {
   const receipts = decodeContent(openRow(key, value))?.receipts

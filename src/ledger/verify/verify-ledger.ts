@@ -239,7 +239,7 @@ class Verification {
     }
   }
 
-  /** Checks every row's checksum. @returns number of rows by key space */
+  /** Verifies the checksum of every row in the main database. @returns number of rows by key space */
   async #checksums(): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>()
     let done = 0

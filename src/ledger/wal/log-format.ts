@@ -9,7 +9,7 @@ import { newerRelease } from '../../base/file-formats.js'
  *
  * A group is written and synced together, and the next one is written only after that. When power fails during a group,
  * the disk may have kept any part of it, even the end without the beginning. So a gap followed only by records of its
- * own group is a torn write, while a record of a later group proves that synced data is lost.
+ * own group is treated as a torn write, while a record of a later group proves that synced data is lost.
  *
  * The checksum of a record starts from the file's random salt and covers length and distance. Without the salt, a
  * client could put what looks like a record into a transaction, and a torn write of it would be mistaken for damage in

@@ -7,7 +7,8 @@ const PIECE_BYTES = 1024 * 1024
 
 /**
  * Reserves disk space for the write-ahead log in a placeholder file (rule D5). If the disk fills up, the file is
- * deleted, so that the log can still be compacted or closed cleanly. It is recreated when there is room.
+ * deleted, so that the log can still be compacted or closed cleanly. It is recreated after a compaction or at startup,
+ * if there is room.
  *
  * Invariant: the reserve counts as held only if the file has its full size.
  */

@@ -34,8 +34,8 @@ const schema = {
 }
 
 /**
- * Registers the attestation route. The member signs the URL, which contains the replica's id and the body's hash, so
- * the signature cannot be reused for another replica or body.
+ * Registers the attestation route. A caller without a bearer token signs the URL, which contains the replica's id and
+ * the body's hash, so the signature cannot be reused for another replica or body.
  */
 export function attestationRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context } = modules

@@ -4,8 +4,8 @@ import type { ErrorCode } from '../../base/error-catalogue.js'
 import { problem } from './problems.js'
 
 /**
- * Maps Node's error codes to API errors, for requests that never reach a route. A code that is not listed means that
- * the request was not valid HTTP.
+ * Maps Node's error codes to API errors, for requests that never reach a route. A code that is not listed is reported
+ * as invalid HTTP.
  */
 const CODES: Readonly<Record<string, readonly [code: ErrorCode, detail: string]>> = {
   ERR_HTTP_REQUEST_TIMEOUT: ['api/request-timeout', 'the request did not arrive in time'],

@@ -16,9 +16,9 @@ export interface ContainedRecord {
 /** An item found in a container. It may be encoded, or be another container. */
 export interface Content extends ContainedRecord {
   /**
-   * How uncertain it is that the item is a record. Absent if the container labels it as one. A `guess` is dropped if it
-   * turns out not to be a record. A `likely` item that cannot be read counts as a damaged record if other records were
-   * found alongside it.
+   * How uncertain it is that the item is a record. Absent if the container labels it as one, or if its own syntax
+   * identifies it. A `guess` is dropped if it turns out not to be a record. A `likely` item that cannot be read counts
+   * as a damaged record if other records were found alongside it.
    */
   readonly doubt?: 'guess' | 'likely'
 }

@@ -65,7 +65,7 @@ const TRANSACTION_REGISTERS: readonly number[] = [0xb2, 0xb3, 0xc2, 0xc3]
 
 /**
  * Returns whether a register only counts up. That holds for electricity time integrals (IEC 62056-6-1, D = 8), except
- * net registers.
+ * net registers. Registers that reset for each transaction are included.
  */
 export function isAccumulating({ a, c, d }: Obis): boolean {
   return a === 1 && d === 8 && !NET_REGISTERS.includes(c)

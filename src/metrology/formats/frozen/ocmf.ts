@@ -13,8 +13,8 @@ import { derSeal, RECORD_LENGTH_MAX } from './records/record.js'
  * the curve and hash named in `SA`, with either low or high S. The format requires strict DER, but some manufacturers
  * write r || s, or integers with missing or extra leading zeros. Those are accepted and flagged.
  *
- * Parsing fails only if the record is too long, or if no signature with a supported algorithm can be extracted from it.
- * Anything else that cannot be interpreted becomes a note.
+ * Parsing fails only if the record is too long or does not have that form, or if no signature with a supported
+ * algorithm can be extracted from it. Anything else that cannot be interpreted becomes a note.
  */
 
 export interface Ocmf {

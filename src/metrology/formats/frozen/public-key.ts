@@ -10,7 +10,7 @@ import { isJsonObject, type JsonObject, parseJsonText } from './json-text.js'
 import { isProblem, type Problem } from './problem.js'
 
 /**
- * Parses instrument public keys in all the forms that manufacturers publish:
+ * Parses instrument public keys in these forms:
  * - a SubjectPublicKeyInfo (RFC 5280, RFC 5480, RFC 8410) as PEM, base64, base64url or hexadecimal, optionally with the
  *   OCPP prefix (`oca:base16:asn1:`)
  * - a JWK (RFC 7517, RFC 8037)

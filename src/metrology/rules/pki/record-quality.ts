@@ -68,7 +68,7 @@ export interface QualityContext {
 /** Returns whether a curve earns the finding `weak-curve`. Released contracts store it, so this must not change. */
 export const isWeakCurve = (curve: string): boolean => curve.startsWith('secp192')
 
-/** Returns the findings that do not depend on earlier records. They are the same in all contract versions. */
+/** Returns the findings whose rules are the same in all contract versions. None depends on earlier records. */
 export function ownFindings(record: SignedRecord, { serial, curve }: QualityContext) {
   const { timeMs, clock, readings, serials } = record
   return {
@@ -108,7 +108,7 @@ export function findingsOf(record: SignedRecord, context: QualityContext): reado
 
 /**
  * Returns whether a record's time is earlier than that of previous records. A trusted time is never compared with a
- * previous record's untrusted time, so a wrong clock cannot cast doubt on later records.
+ * previous record's untrusted time, so an untrusted clock cannot cast doubt on later records from a trusted one.
  */
 function isBeforeLast({ timeMs, clock }: SignedRecord, last: LastKnown | undefined): boolean {
   if (timeMs === undefined || clock === 'unknown' || last === undefined) return false

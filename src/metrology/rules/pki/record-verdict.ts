@@ -102,8 +102,8 @@ export function judgeKey(
   { number, usages }: InstrumentKey,
   { timeMs, anchoredMs, knownAtHeight = NOW_KNOWN }: Omit<RecordQuestion, 'number'>,
 ): LegalVerdict {
-  // Whoever holds a stolen key can claim any time, so a record counts only if it was anchored before the revocation's
-  // effective time.
+  // Whoever holds a stolen key can claim any time, so a record that was anchored at or after the revocation's effective
+  // time does not count, whatever time it states.
   const isLate = anchoredMs !== undefined && statusAt(record, number, anchoredMs, knownAtHeight) === 'revoked'
   const status = isLate
     ? 'revoked'

@@ -1,6 +1,6 @@
 /**
- * The statements that instruments sign, as UTF-8. Each field is on its own line, and only the last can contain a line
- * break, so the encoding is unambiguous.
+ * The statements that instruments sign, as UTF-8. Each field is on its own line. The encoding is unambiguous as long as
+ * only the last field contains a line break, which these functions do not check.
  */
 
 /**
