@@ -340,4 +340,6 @@ export interface Restored {
   readonly heads: readonly HeldLane[]
   /** This view's write-ahead log records, in order. */
   readonly records: readonly WalRecord[]
+  /** Whether an earlier core of this process learned that another process uses its key (rule T5). */
+  readonly hasTwin?: boolean
 }

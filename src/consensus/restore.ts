@@ -35,6 +35,8 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
   const instances = instancesOf(options, restored, mark)
   const begun = { height, regency, accepts: acceptsOf(instances) }
   const asks = options.ownVotes === 'ask' && options.votes && quorum.n > 1
+  const abstaining = new Abstaining(begun, barredIn, lostIn(options, records), asks)
+  if (restored.hasTwin === true) abstaining.noteTwin()
   return {
     options,
     quorum,
@@ -43,7 +45,7 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
     heights,
     regency: new CurrentRegency(regency, baseOf(options), mark),
     instances,
-    abstaining: new Abstaining(begun, barredIn, lostIn(options, records), asks),
+    abstaining,
     proposer: new Proposer(Math.max(height, mark?.proposed ?? 0) + 1),
     requests: new Requests(highestIn(records, 'stop')),
     pool: new BatchPool(options.laneBatchesMax),

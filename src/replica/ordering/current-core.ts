@@ -39,6 +39,7 @@ export type CoreChange = 'view' | 'snapshot' | 'recovery'
  * - No input reaches a core between `beginChange` and the end of `renew`.
  * - The view id never decreases, and a new view's log is durable before its core starts.
  * - A new core in the same view inherits the old core's logged votes.
+ * - Once a core abstains because of a twin, every later core of this process does too (rule T5).
  */
 export class CurrentCore {
   readonly #context: ReplicaContext
@@ -53,6 +54,7 @@ export class CurrentCore {
    * Whether this replica started as a new member with a ledger copied from elsewhere, and has not reported ready yet.
    */
   #isPresumedNew: boolean
+  #hasTwin = false
 
   /** @param log what the write-ahead log contained at startup */
   constructor(
@@ -190,6 +192,7 @@ export class CurrentCore {
     this.#signer = this.#signerOfView()
     const { id } = views.current.view
     assert(id >= before, 'a replica must not return to an earlier view')
+    this.#hasTwin ||= this.#core.status().silent === 'twin'
     const records = this.#carriedOver(before, id)
     if (this.#signer !== undefined) this.#isPresumedNew = false
     // An unused key has signed nothing, so there are no earlier votes to ask for.
@@ -219,8 +222,10 @@ export class CurrentCore {
     if (this.#isPresumedNew && this.#signer !== undefined) return [VOTES_LOST]
     const { silent: abstention } = this.#core.status()
     // A replica that lost its disk while it was not a voter has not yet determined which votes it may have lost, so it
-    // must abstain in the first view that it joins.
-    const isLost = abstention === 'lost' || (abstention === 'following' && records.some(({ kind }) => kind === 'lost'))
+    // must abstain in the first view that it joins. The reason `twin` hides whether a lost disk still matters, so
+    // assume that it does.
+    const mayHideLoss = abstention === 'following' || abstention === 'twin'
+    const isLost = abstention === 'lost' || (mayHideLoss && records.some(({ kind }) => kind === 'lost'))
     return isLost ? [VOTES_LOST] : []
   }
 
@@ -301,6 +306,6 @@ export class CurrentCore {
     const height: Height = ledger.tip().header.height
     const certificate = ledger.certificate(height)
     const heads = readHeads(ledger, this.#context.views.current.view)
-    return { height, heads, records, ...(certificate === undefined ? {} : { certificate }) }
+    return { height, heads, records, hasTwin: this.#hasTwin, ...(certificate === undefined ? {} : { certificate }) }
   }
 }

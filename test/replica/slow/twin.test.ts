@@ -1,7 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { CounterMap } from '../../../src/node/monitoring/counters.js'
 import { TwinWatch } from '../../../src/replica/ordering/twin-watch.js'
-import { silent, until } from '../../support/in-process.js'
+import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.js'
 import { RealNetwork } from '../../support/real-network.js'
 
 /** Two processes with one key (rule T5). */
@@ -50,6 +50,45 @@ describe('duplicate process detection', () => {
     watch.note(3, { instance: 3, twins: [] }, 0)
     expect(watch.reporters(members, 0)).toBe(1)
     expect(watch.reporters(members, 6_000)).toBe(0)
+  })
+})
+
+describe('T5: after a view change, a process that was reported as a duplicate', () => {
+  /** Makes the peers report replica 3 until it abstains, and then removes replica 4 from the view. */
+  async function reportThenChangeView(options = {}) {
+    const network = new InProcessNetwork(5, PATIENT, { window: 2 })
+    onTestFinished(() => network.close())
+    const { note } = TwinWatch.prototype
+    const reporting = vi.spyOn(TwinWatch.prototype, 'note').mockImplementation(function (from, status, nowMs) {
+      note.call(this, from, { ...status, twins: [{ replica: 3, instance: 7 }] }, nowMs)
+    })
+    onTestFinished(() => reporting.mockRestore())
+    await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id, id === 3 ? { ...options, instance: 7 } : {})))
+    await until(() => network.get(3).replica.status().silent === 'twin', 'replica 3 abstains')
+    reporting.mockRestore()
+    // Reports that linger would make the new core abstain again.
+    const reporters = vi.spyOn(TwinWatch.prototype, 'reporters').mockReturnValue(0)
+    onTestFinished(() => reporters.mockRestore())
+    await network.changeView([{ kind: 'remove', replica: 4 }], [0, 1, 2, 3, 4])
+    await until(() => network.get(3).replica.status().view === 1, 'replica 3 enters the next view')
+    await network.append(0, 'in the next view')
+    await network.written([0, 3])
+    return network
+  }
+
+  it('still abstains, and votes again only once it is restarted', async () => {
+    const network = await reportThenChangeView()
+    expect(network.get(3).replica.status().silent).toBe('twin')
+    await network.stop(3)
+    const { replica } = await network.start(3)
+    await until(() => replica.status().silent === undefined, 'replica 3 votes again')
+  })
+
+  it('remembers across a restart that it had also lost its disk', async () => {
+    const network = await reportThenChangeView({ abstains: true })
+    await network.stop(3)
+    const { replica } = await network.start(3)
+    expect(replica.status().silent).toBe('lost')
   })
 })
 
