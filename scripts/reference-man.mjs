@@ -20,7 +20,7 @@ export async function manPage() {
     ...[
       ['0', 'Success.'],
       ['1', 'A check failed, a contract refused the transaction, or an error occurred.'],
-      ['2', 'A usage error, a missing input file, or an existing output file.'],
+      ['2', 'A usage error, an existing output file, or a missing input file other than a key or token.'],
       ['3', 'The transaction outcome is unknown.'],
       ['4', 'A ledger file cannot be read from disk. Restarting will not help.'],
     ].flatMap(([status, text]) => item(status, text)),

@@ -22,9 +22,8 @@ export const EVENT_STREAMS_MAX = 256
  */
 export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
 /**
- * Maximum total size of the unread events buffered for all streams.
- *
- * The total is checked only when a stream exceeds its own limit, so many smaller backlogs can add up to more.
+ * Maximum total size of the unread events buffered for all streams. It is checked whenever a stream exceeds its own
+ * limit, so many smaller backlogs can add up to twice as much.
  * @limit bytes: The stream with the most unread bytes is closed.
  */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024

@@ -43,7 +43,8 @@ export function judgeLocalTime(
   if (localMs === undefined) return legal
   const firstMs = localMs - ZONES.east
   const lastMs = Math.max(firstMs, Math.min(localMs - ZONES.west, anchoredMs ?? Number.POSITIVE_INFINITY))
-  // The key's status can change only at these times, so it is enough to check them.
+  // Check the times at which the key's status can change. The list lacks an activation time that was corrected after
+  // `knownAtHeight` (`previousActiveMs`). Released contracts depend on that, so only a new version may add it.
   const changes = [...keys.history.map(({ sinceMs }) => sinceMs), key.validUntilMs ?? firstMs]
   const verdicts = [firstMs, ...changes.filter((timeMs) => timeMs > firstMs && timeMs <= lastMs)].map((timeMs) =>
     judgeKey(keys, key, { timeMs, anchoredMs, knownAtHeight: legal.knownAtHeight ?? undefined }),
