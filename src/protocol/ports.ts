@@ -1,6 +1,7 @@
 /**
- * The interfaces ("ports") through which a replica reaches the outside world. The core and the contracts are pure and
- * need none of them. ledger/, p2p/ and node/ contain the real adapters, and sim/ has simulated ones.
+ * The interfaces ("ports") through which a replica reaches the outside world. The core and the contracts are pure: they
+ * do no I/O, except that contracts read state through a `StateReader`. ledger/, p2p/ and node/ contain the real
+ * adapters, and sim/ has simulated ones.
  */
 import type { ChunkRoot, SnapshotManifest, StateChunk, WholeBlock } from './codec/snapshot.js'
 import type {

@@ -10,7 +10,7 @@ import { digestBytes } from './statements.js'
  * synchronous and cannot load it on demand. The same applies to src/client/format-2.ts, which verifies format-2
  * certificates, and to src/node/storage/format-2-genesis.ts, which computes block 0.
  *
- * Only the genesis decides which protocol applies. The network id is its hash, and every signature covers that id, so
+ * Only the genesis decides which protocol applies. The network id is its hash, and every certificate covers that id, so
  * no file of a later network can verify under these rules.
  */
 

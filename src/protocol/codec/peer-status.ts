@@ -33,7 +33,7 @@ export interface Status extends PeerStatus {
   readonly instance: number
   /** Processes that the sender has seen sharing one key. */
   readonly twins: readonly Twin[]
-  /** The sender's measured round-trip time to each peer. Unverified, and only for display. */
+  /** The sender's measured round-trip time to each peer. Unverified, and used only to inform operators. */
   readonly roundTrips: readonly RoundTrip[]
   /** Sent by a replica that is about to join, once it has caught up. */
   readonly ready?: SignedReady

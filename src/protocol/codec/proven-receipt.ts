@@ -129,8 +129,8 @@ export interface ReceiptFile {
 }
 
 /**
- * Parses a receipt file. Returns `undefined` unless its content matches what `formatProvenReceipt` writes. Only white
- * space and key order may differ, since editors can change those.
+ * Parses a receipt file. Returns `undefined` unless its content matches what `formatProvenReceipt` writes. Only the
+ * formatting may differ, such as white space, key order or a byte order mark, since editors can change those.
  */
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
   try {

@@ -12,7 +12,7 @@ export interface ReadyStatement {
 
 /**
  * Returns the text that a joining replica signs, as UTF-8, with its proposed consensus key (rule V4). The signature
- * ensures that a view never includes a key that nobody holds.
+ * proves that the replica holds the key before that key enters a view.
  */
 export function readyStatement({ replica, height, timeMs, header }: ReadyStatement): string {
   return `etalon governance ready 1\n${replica}\n${height}\n${timeMs}\n${header}`

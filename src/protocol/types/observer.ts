@@ -1,6 +1,6 @@
 import type { ReplicaId, ReplicaInfo } from './view.js'
 
-/** Lowest observer id. Voting replicas always get lower ids. */
+/** Lowest observer id. Voters' ids count up from those in the genesis, and are expected to stay below it. */
 const FIRST_OBSERVER_ID = 1_000_000_000
 
 /**

@@ -53,8 +53,8 @@ export async function importBlocks(
 }
 
 /**
- * Throws if the two ledgers differ at their highest common height, so that blocks from a fork are never used to fill a
- * gap.
+ * Throws if the two ledgers differ at their highest common height, so that blocks from a fork are not used to fill a
+ * gap. Does nothing if the source cannot supply that block, or the ledger does not know its hash.
  */
 function refuseFork(modules: ImportModules): void {
   const { ingress, ledger, source } = modules

@@ -141,8 +141,7 @@ export class PruneWait {
 }
 
 /**
- * Loads the persisted state. If it is missing or unreadable, pruning waits for every peer that has not sent a status
- * yet.
+ * Loads the persisted state. If it is missing or damaged, pruning waits for every peer that has not sent a status yet.
  */
 function readNotes(ledger: Ledger): Notes {
   try {

@@ -63,8 +63,8 @@ interface IncomingLane {
 }
 
 /**
- * Verifies the client signatures in peers' batches (rule P2). Lanes are served round-robin, so a batch waits for at
- * most one or two batches from each other lane, however much one author sends.
+ * Verifies the client signatures in peers' batches (rule P2). Lanes are served round-robin, and each lane has its
+ * own limit, so one author cannot starve the others however much it sends.
  *
  * Invariants:
  * - A batch is reported only after it has been verified, and only in the view in which it arrived.

@@ -5,8 +5,8 @@ import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types
 
 /**
  * Once a lane has this many transactions in decoded form, which takes more memory than the bytes, its further batches
- * are stored encoded and decoded again at execution (rule N1a). A correct author reaches this limit only at a lagging
- * replica.
+ * are stored encoded and decoded again at execution (rule N1a). A correct author reaches this limit only under very
+ * high load, or at a lagging replica.
  */
 const LANE_DECODED_MAX = 8_192
 /**

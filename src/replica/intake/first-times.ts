@@ -1,6 +1,6 @@
 import { type Height, LIMITS } from '../../protocol/types/index.js'
 
-/** Tracks the work that a correct peer needs only once. A peer is charged CPU time only for repeats (rule P3). */
+/** Tracks the work that a correct peer needs only once. A voter is charged only if it is repeated (rule P3). */
 
 /**
  * Maximum number of snapshot parts remembered per peer: enough for every chunk of one snapshot, plus the same number of

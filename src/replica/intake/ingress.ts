@@ -109,7 +109,8 @@ export class Ingress {
 
   /**
    * Verifies this replica's own earlier ACCEPT and STOPDATA, as returned by a peer (rule T1). Rejects the whole
-   * response if it contains anything else.
+   * response if it contains any other message. Certificates attached to a STOPDATA are not verified, and must not be
+   * used.
    */
   signedHere(envelopes: readonly Uint8Array[]): readonly Verified<Signed<Accept | StopData>>[] | undefined {
     const { self, views } = this.#context

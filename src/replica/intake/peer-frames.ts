@@ -303,8 +303,8 @@ export class PeerFrames {
   }
 
   /**
-   * Returns whether a peer votes in the newest proven view. Only those voters' claims count, because the ledger's older
-   * view may be too small to tolerate a liar (rule V5).
+   * Returns whether a peer votes in the newest proven view. Only those voters' clocks and reports of twins count,
+   * because the ledger's older view may be too small to tolerate a liar (rule V5).
    */
   #isNewestVoter(peer: ReplicaId): boolean {
     return this.#context.views.newest.replicas.some(({ id }) => id === peer)

@@ -112,8 +112,8 @@ export class Submissions {
   }
 
   /**
-   * Submits an encoded transaction. Reports the outcome exactly once: the final receipt, or a refusal. Bytes that were
-   * submitted before, here or elsewhere, get the first receipt.
+   * Submits an encoded transaction. Reports the outcome exactly once: the final receipt, or a refusal. A transaction
+   * that was executed within the deduplication window gets its original receipt, whichever replica submitted it.
    */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnEachOutcome): void {
     this.submitAll([bytes], submitter, onOutcome)

@@ -19,7 +19,8 @@ interface ClockWatchModules {
 
 /**
  * Estimates the offset between this replica's clock and its peers', so that transactions expire by network time rather
- * than by this machine's clock. It uses the median, so a minority of wrong clocks has no effect.
+ * than by this machine's clock. It uses the median, so a minority of wrong clocks cannot move the estimate outside the
+ * range of the correct ones.
  *
  * Invariant: the reported offset never exceeds what f + 1 peers' recent samples confirm.
  */

@@ -25,7 +25,7 @@ const isDone = (outcome: Outcome): boolean =>
 
 /**
  * Retires an organization's old member keys when a new admin, appointed by vote, is due to take over. Contracts cannot
- * list state keys, so each replica lists the members and submits them to `governance`, one page at a time.
+ * list state keys, so each voter lists the members and submits them to `governance`, one page at a time.
  *
  * Invariant: one takeover is processed at a time, and a page is submitted only after the previous one has succeeded.
  */

@@ -71,7 +71,7 @@ export class Pruning {
   /** Waits for any pruning step in progress, and then saves the peers' claims for the next run. */
   async stop(): Promise<void> {
     await this.#running
-    // Ignore a failed save. Stale peer claims only make the next run keep more blocks.
+    // Ignore a failed save. The next run then relies on a peer's older claim until that peer sends a status.
     await this.#modules.pruneWait.save(true).catch(() => undefined)
   }
 

@@ -52,9 +52,9 @@ interface Waiting {
  *
  * Invariants:
  * - An ACCEPT or STOPDATA is sent only after every earlier record is durable.
- * - This replica's other consensus messages wait for all earlier records except ACCEPT records, so a WRITE never waits
- *   for an ACCEPT's sync.
- * - At most one sync is in progress, and nothing is sent after one fails.
+ * - This replica's other consensus messages wait for all earlier records except ACCEPT records, so an ACCEPT record
+ *   alone never delays a WRITE.
+ * - At most one sync is in progress, apart from the one in `reset`, and nothing is sent after one fails.
  */
 export class EffectRunner {
   readonly #context: ReplicaContext
