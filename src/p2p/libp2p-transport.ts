@@ -181,8 +181,8 @@ class HostTransport implements Libp2pTransport {
   }
 
   /**
-   * Bans a peer, and closes all its connections. This replica still redials the peer, but refuses the peer's traffic
-   * streams and requests for view links on that connection.
+   * Bans a peer, and closes all its connections. This replica still redials the peer, but on the new connection it
+   * accepts neither traffic streams nor view link requests from the peer.
    */
   bar(peer: ReplicaId, forMs: number): void {
     this.#barredUntilMs.set(peer, performance.now() + forMs)

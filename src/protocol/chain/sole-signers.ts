@@ -19,8 +19,8 @@ const onlyOf = (names: readonly (string | undefined)[]): string | undefined =>
   new Set(names).size === 1 ? names[0] : undefined
 
 /**
- * Finds the steps of a proof that a single organization signed. The proof must already be verified, and include the
- * links for every view from 1 to its certificate's.
+ * Reports whether a proof's finality certificate, or any of its view links, was signed by only one organization. The
+ * proof must already be verified, and include every link from view 1 to the certificate's view.
  */
 export function soleSigners(
   genesis: Genesis,

@@ -13,7 +13,7 @@ const PROBE_MIN = 2 ** 52
  * Interval at which an unanswered probe is resent while a request is waiting, in ms. Frames can be lost on a reconnect.
  */
 const REPROBE_MS = 1_000
-/** How long after the last final block consensus is assumed to still need the uplink, in ms. */
+/** Consensus is assumed to need the uplink for this many ms after the last final block. */
 const ORDERING_MS = 5_000
 /** Maximum number of queued requests per peer. Further ones are dropped, and the peer retries them. */
 const WAITING_REQUESTS_MAX = 72

@@ -98,7 +98,7 @@ export class SnapshotLeases {
   #expire(current: Height, nowMs: TimeMs): void {
     for (const [peer, lease] of this.#leases) {
       const final = this.#finalOf(peer)
-      // From `current` on, the current snapshots keep the blocks that the peer needs.
+      // A peer that has reached the height `current` needs no lease, because the newer snapshots keep all later blocks.
       if (final >= current && final >= lease.height) this.#leases.delete(peer)
       else if (final > lease.final) this.renew(peer, lease.height)
       else if (nowMs - lease.renewedMs > LEASE_IDLE_MS_MAX) this.#leases.delete(peer)

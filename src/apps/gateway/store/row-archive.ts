@@ -216,9 +216,8 @@ export class RowArchive implements ArchiveStore {
       await store.update((change) => {
         change.counts.pagedDone = number
         for (const key of pages.map(KEYS.page)) {
-          // Keep the page if it holds a record that an earlier closing already covers: one that was first anchored
-          // individually, and then anchored again in a batch after a recovery. Such a record is in none of this
-          // closing's runs.
+          // After a recovery, a record that an earlier closing covers may be anchored again in a batch. This closing's
+          // runs do not include such a record, so keep its page.
           const mustStay = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
           if (mustStay !== true) change.delete(key)
         }

@@ -33,8 +33,8 @@ export interface DayFit {
   /** The charges that began or ended on the row's days, and that match its card, outlet and meter. */
   readonly touching: readonly SeriesCharge[]
   /**
-   * The charges in `touching` that fit at least one dating convention that is consistent with the table's rows. If no
-   * convention is consistent with them, this is all of `touching`.
+   * The charges in `touching` that match the row's date under some dating convention (a rule for which day a charge is
+   * billed on). Only conventions that agree with the table count. If none does, this is all of `touching`.
    */
   readonly fitting: readonly SeriesCharge[]
   /**

@@ -14,8 +14,9 @@ export interface WeightRules {
   /** How many of a vehicle's readings at one dispenser get full weight. */
   readonly votesPerVehicle: number
   /**
-   * Cap on one enrolling organization's share of the weight in a dispenser's estimate, in ppm. It is computed from the
-   * other organizations' uncapped weights, so a final share can be larger if several organizations are capped.
+   * Cap on one enrolling organization's share of the weight in a dispenser's estimate, in ppm. Each organization's
+   * weight limit is derived from the others' weights before capping, so its final share can exceed this if several
+   * organizations are capped.
    */
   readonly organizationSharePpm: number
 }

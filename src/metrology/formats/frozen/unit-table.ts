@@ -28,7 +28,7 @@ export interface UnitDefinition {
    */
   readonly factor?: Factor
   readonly prefixes: PrefixRule
-  /** A forbidden prefix, because the D-SI has a separate unit for the combination. */
+  /** A prefix that this unit must not take, because the D-SI has a separate name for the result, such as kilogram. */
   readonly notWith?: string
 }
 
