@@ -66,7 +66,7 @@ describe('T2: to learn from which height and regency it may vote again after a d
     expect(one.core.status().silentUntil).toBe(0)
   })
 
-  it('waits for new responses if the height and regency that it logged belong to another view', () => {
+  it('ignores the voting bounds that it logged in another view, and keeps abstaining', () => {
     const bounds = { view: 7, height: 0, regency: 1 }
     const one = lost({}, [{ kind: 'lost', bounds }])
     follow(one, 1, 2 * WINDOW + 2)

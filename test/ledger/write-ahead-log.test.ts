@@ -247,7 +247,7 @@ test('a crash leaves the old write-ahead log if a step of the rewrite failed, an
   }
 })
 
-test('the write-ahead log keeps the records that it syncs after reopening, even if an earlier rewrite failed to sync its rename', async () => {
+test('if a log rewrite fails to sync the folder, records that are synced after the log is reopened still survive a crash', async () => {
   const disk = await diskWith('old')
   const first = await open(disk)
   disk.failOn('syncFolderOf')

@@ -140,7 +140,7 @@ describe('T6: downloading blocks', () => {
     expect(test.asked).toHaveLength(1)
   })
 
-  it('downloads less than 30 % extra blocks, even if only every fourth block has a certificate', () => {
+  it('fetches under 30 % more blocks than it needs, even if only every fourth block has a certificate', () => {
     const sparse: Peer = { ...GOOD, certifiesEvery: 4 }
     const test = new Downloading([sparse, sparse, sparse], 400, 100_000)
     expect(test.run()).toBeLessThan(20_000)

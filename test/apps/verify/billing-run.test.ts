@@ -70,7 +70,7 @@ it.each([
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
 ])(
-  'a billing run checks each of the billed amounts %s and %s at its own precision and at the finest precision used in the list',
+  'a billing run accepts a rounded amount only if it also matches at the finest precision in the list: %s and %s give "%s"',
   async (first, second, expected) => {
     const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
     const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
