@@ -262,7 +262,7 @@ export interface FuelQueries {
     readonly withoutOnePpm: number | null
     /** Lower bound on the log of the e-value against the hypothesis "within the maximum permissible error", in thousandths. */
     readonly eValueMilli: number
-    /** Posterior probability that the dispenser conforms, given the data for all dispensers in the region. */
+    /** Posterior probability that the dispenser conforms, given the data for all tested dispensers in the region. For a dispenser that was not tested, it is the prior probability. */
     readonly conformingPpm: number
     readonly cusumMilli: number
     /** The estimate's `Score` fields at this analysis. The next analysis advances the CUSUM by the change in these values. */
