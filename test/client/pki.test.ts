@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fromHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/noble.js'
-import { batchOf, entitlementOf, instrumentStateKey, isInBatch } from '../../src/client/index.js'
+import { batchOf, entitlementOf, instrumentStateKey, isInBatch, leafStatement } from '../../src/client/index.js'
 import { readAnyRecord } from '../../src/metrology/rules/pki/any-record.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { judgeRecord } from '../../src/metrology/rules/pki/record-verdict.js'
@@ -81,6 +81,14 @@ describe('record batches', () => {
         },
       ),
     )
+  })
+
+  it('do not prove a record whose first line was moved into the signature', () => {
+    const { statement, path } = batchOf(sha256, 'meter', [record(1)])
+    const tree = { root: fromHex(statement.root) as Uint8Array, count: 1 }
+    const shortened = { ...record(1), signature: 'AA==\nreading', message: '1' }
+    expect(leafStatement(shortened)).toBe(leafStatement(record(1)))
+    expect(isInBatch(sha256, tree, shortened, 0, path(0))).toBe(false)
   })
 
   it('may contain records in formats that clients can parse but replicas cannot', () => {

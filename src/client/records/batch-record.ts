@@ -16,7 +16,7 @@ import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
 import { readStateFile } from '../reads/state-file.js'
 import { readCorrectedRecord } from './corrected-record.js'
-import { instrumentStateKey, isInBatch } from './pki.js'
+import { hasAmbiguousLeaf, instrumentStateKey, isInBatch } from './pki.js'
 
 /** One record from an anchored batch, with all the proofs needed to verify it offline. */
 export interface BatchRecordFile {
@@ -90,6 +90,7 @@ export function readBatchRecord(
   light.learnLinks([receipt, ownState, otherState])
   const { batch, root, anchored } = batchOfReceipt<AnchoredBatch>(light, receipt, 'pki/batch-anchored')
   const { count, instrument, key, firstCounter, lastCounter } = batch
+  if (hasAmbiguousLeaf(record)) throw notProven('the signature is not one line of text')
   if (!isInBatch(suite.sha256, { root, count }, record, index, siblingsOf(path))) {
     throw notProven('the record is not in the batch')
   }

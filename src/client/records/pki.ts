@@ -139,7 +139,8 @@ export function batchOf(
 }
 
 /**
- * Returns whether a record is at a given position of an anchored batch.
+ * Returns whether a record is at a given position of an anchored batch. Always returns `false` if the signature
+ * contains a line feed, because the leaf would then also match a record with a longer message.
  * @param index the record's zero-based position in the tree
  * @example
  * const isAnchored = isInBatch(sha256, { root, count }, record, 3, path)
@@ -151,8 +152,11 @@ export function isInBatch(
   index: number,
   path: readonly Uint8Array[],
 ): boolean {
-  return verifyInclusion(sha256, leafOf(sha256, record), index, count, path, root)
+  return !hasAmbiguousLeaf(record) && verifyInclusion(sha256, leafOf(sha256, record), index, count, path, root)
 }
+
+/** A leaf separates its fields with line feeds, so only the last field, the message, may contain one. */
+export const hasAmbiguousLeaf = ({ signature }: LeafRecord): boolean => signature?.includes('\n') === true
 
 const leafOf = (sha256: CryptoSuite['sha256'], record: LeafRecord): Uint8Array =>
   leafHash(sha256, utf8(leafStatement(record)))

@@ -22,6 +22,12 @@ const reversed = (list: unknown[]) => list.toReversed()
 const longer = (list: unknown[]) => [...list, list[0]]
 const flipped = (text: string) => text.slice(0, 8) + (text[8] === 'a' ? 'b' : 'a') + text.slice(9)
 
+/** Shortens a record's message without changing the bytes of its leaf. */
+function withMovedLine(record: { message: string; signature: string }) {
+  const [first, ...rest] = record.message.split('\n')
+  return { ...record, signature: `${record.signature}\n${first}`, message: rest.join('\n') }
+}
+
 /** Files of both releases, and of a new network. Each change makes its file `not-proven`, unless it states a verdict. */
 export async function fileVectors(): Promise<Files> {
   const files: Files = { networks: {}, bases: [], cases: [] }
@@ -145,6 +151,7 @@ export async function fileVectors(): Promise<Files> {
   )
   for (const { name, text, verdict } of made.files) {
     const cases = add('records', `record, ${name}`, text, verdict)
+    if (name === 'two lines in a batch') cases.with('first line moved into the signature', 'record', withMovedLine)
     if (name !== 'etalon-1' && name !== 'in a batch') continue
     const state = name === 'etalon-1' ? 'state' : 'instrument'
     cases

@@ -129,11 +129,12 @@ export async function recordFiles() {
       ['unsigned counter, anchored by a stranger', m, m.bare(), 'not-proven'],
     ])),
   ]
-  const records = [m.plain(3), m.plain(4), m.plain(7)]
+  const records = [m.plain(3, 'test run\n17.30 kWh'), m.plain(4), m.plain(7)]
   const batch = batchOf(sha256, 'm', records)
   const { file: receipt } = await done(maker, 'anchorBatch', { ...batch.statement, lastCounter: 6 })
   const instrument = await maker.stateFile(instrumentStateKey('m'))
   for (const [index, name, verdict] of [
+    [0, 'two lines in a batch', good],
     [1, 'in a batch', good],
     [2, 'counter outside its batch', 'not-proven'],
   ] as const) {

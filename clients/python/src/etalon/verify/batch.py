@@ -67,5 +67,7 @@ def fleet_leaf(instrument: str, key: int, record: Record) -> bytes:
 
 
 def _leaf(record: Record, *head: str | int) -> bytes:
+    # Line feeds separate the fields, so only the last field may contain one.
+    require("\n" not in (record.signature or ""), "the signature is not one line of text")
     lines = (*head, record.format, record.counter, record.time_ms, record.clock, record.signature, record.message)
     return utf8("\n".join("" if line is None else str(line) for line in lines))
