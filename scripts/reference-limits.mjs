@@ -1,4 +1,5 @@
-// Generates docs/reference/limits.md from the constants whose doc comment has a tag `@limit UNIT: what happens beyond it`.
+// Generates docs/reference/limits.md from the constants whose doc comment ends with a tag of the form
+// `@limit UNIT. Beyond the limit: CONSEQUENCE`.
 import { readdirSync, readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import ts from 'typescript'
@@ -34,8 +35,8 @@ const SECTIONS = [
 
 /** Comments for constants of src/sealed, whose files never change. */
 const SEALED = {
-  DECIMAL_LENGTH_MAX: 'Decimal number. @limit characters: The number is invalid.',
-  DECIMAL_EXPONENT_MAX: 'Exponent after `e`. @limit (absolute value): The number is invalid.',
+  DECIMAL_LENGTH_MAX: 'Maximum length of a decimal number. @limit characters. Beyond the limit: The number is invalid.',
+  DECIMAL_EXPONENT_MAX: 'Largest exponent after `e`. @limit (absolute value). Beyond the limit: The number is invalid.',
 }
 
 /** Larger units, largest first. */
@@ -84,7 +85,7 @@ export function limitsOf(file, text) {
   }
   const limits = [...constants, ...properties].flatMap(({ node, name, initializer }) => {
     const comment = (file.startsWith('sealed/') ? SEALED[name?.getText()] : commentOf(node)) ?? ''
-    const [, meaning, unit, beyond] = /^(.+) @limit ([^:]+): (.+)$/.exec(comment) ?? []
+    const [, meaning, unit, beyond] = /^(.+) @limit ([^.]+)\. Beyond the limit: (.+)$/.exec(comment) ?? []
     return meaning === undefined ? [] : [{ file, meaning, limit: amount(Number(evaluate(initializer)), unit), beyond }]
   })
   if (limits.length < text.split('@limit').length - 1) throw new Error(`${file}: a @limit is malformed or misplaced`)
@@ -94,10 +95,10 @@ export function limitsOf(file, text) {
 const table = (columns, rows) =>
   [columns, columns.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 
-/** Drops the unit if the description begins with it, as in "Seals per instrument: 8 seals". */
+/** Drops the unit if the description begins with it, as in "Maximum number of seals: 8 seals". */
 function withoutRepeatedUnit(limit, meaning) {
   const [number, ...unit] = limit.split(' ')
-  const subject = meaning.toLowerCase().split(/\W+/).slice(0, 3)
+  const subject = meaning.toLowerCase().split(/\W+/).slice(0, 4)
   return unit.length === 1 && unit[0].length > 3 && subject.includes(unit[0]) ? number : limit
 }
 

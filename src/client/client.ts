@@ -83,7 +83,7 @@ export interface ClientOptions extends Environment {
 
 /**
  * Default validity of an SDK transaction, or three quarters of `dedupWindowMs` if that is less.
- * @limit ms: `transaction/expired`
+ * @limit ms. Beyond the limit: `transaction/expired`
  */
 const VALIDITY_MS = 45_000
 

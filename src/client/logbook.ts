@@ -88,7 +88,7 @@ export async function* listLog(
 const FORMAT = 'etalon-log-export-1'
 /**
  * Maximum number of entries per logbook export.
- * @limit entries: The SDK throws a `RangeError`. Export a shorter period.
+ * @limit entries. Beyond the limit: The SDK throws a `RangeError`. Export a shorter period.
  */
 export const EXPORT_ENTRIES_MAX = 100_000
 

@@ -7,26 +7,26 @@ const FRESH_MS = 1_000
 const AVOIDED_MS = 10_000
 /**
  * Time to wait for a DNS lookup when there is a fallback, such as the name's last addresses, or another replica.
- * @limit ms: The fallback is used, and the lookup continues.
+ * @limit ms. Beyond the limit: The fallback is used, and the lookup continues.
  */
 export const DETOUR_MS_MAX = 500
 /**
  * Maximum time that a connection to a replica waits for the DNS lookup of a name with no known addresses.
  *
  * It is shorter than the SDK's default timeout, so the connection fails first, and the SDK knows that nothing was sent.
- * @limit ms: Connections to the name fail immediately until the lookup ends.
+ * @limit ms. Beyond the limit: Connections to the name fail immediately until the lookup ends.
  */
 const UNKNOWN_NAME_MS_MAX = 7_000
 /**
  * How long a name's last known addresses stay in use after its last successful DNS lookup.
- * @limit ms: They are no longer dialled.
+ * @limit ms. Beyond the limit: They are no longer dialled.
  */
 export const LAST_ADDRESSES_MS_MAX = 3 * DAY_MS
 /**
  * Connection timeout per address, if the name has more addresses.
  *
  * Node's default of 250 ms is too short for an intercontinental round trip.
- * @limit ms: The next address is tried.
+ * @limit ms. Beyond the limit: The next address is tried.
  */
 export const ADDRESS_MS_MAX = 1_500
 

@@ -3,12 +3,12 @@ import type { Counters } from '../protocol/ports.js'
 
 /**
  * Maximum share of a replica's time that is spent on queries to deployed code.
- * @limit percent: Further queries wait.
+ * @limit percent. Beyond the limit: Further queries wait.
  */
 const TIME_PERCENT_MAX = 20
 /**
  * Maximum number of pending queries per deployed contract on one replica.
- * @limit queries: `replica/busy` for that contract only
+ * @limit queries. Beyond the limit: `replica/busy` for that contract only
  */
 const WAITING_MAX = 64
 /** How much idle time can be banked, in ms, so that a burst of cheap queries runs without pauses. */

@@ -11,7 +11,7 @@ import { diskOf } from './machine/disk.js'
 const REPLACEMENT_INTERVAL_MS = 10_000
 /**
  * Maximum number of automatic restarts in 24 hours after a damaged table made writes fail.
- * @limit restarts: `ledger/write-failed`
+ * @limit restarts. Beyond the limit: `ledger/write-failed`
  */
 const FAILED_COMPACTIONS_MAX = 5
 

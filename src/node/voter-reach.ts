@@ -8,8 +8,9 @@ import type { ForwardingTarget } from '../replica/index.js'
 import { fetchFromVoter } from './voter-fetch.js'
 
 /**
- * Interval at which an observer checks that it can reach the voters in `observer.forwardTo`.
- * @limit ms: An idle observer may take about this long to notice that a voter is unreachable.
+ * Interval at which an observer checks that it can reach the voters in `observer.forwardTo`. An idle observer may take
+ * about this long to notice that a voter is unreachable.
+ * @limit ms. Beyond the limit: It checks again.
  */
 export const VOTER_CHECK_MS = 10_000
 /** The check interval while a voter is unreachable, in ms. */
@@ -17,7 +18,7 @@ const RECHECK_MS = 2_000
 const CHECK_TIMEOUT_MS = 5_000
 /**
  * Maximum size of a voter's response to an observer's periodic check.
- * @limit bytes: The voter counts as unreachable.
+ * @limit bytes. Beyond the limit: The voter counts as unreachable.
  */
 const CHECK_BYTES_MAX = MIB
 

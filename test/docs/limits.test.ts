@@ -50,14 +50,16 @@ describe('docs/reference/limits.md', () => {
   })
 
   it("takes each limit's value from its constant, and its description from the doc comment", () => {
-    const source = 'const KIB = 1_024\n/**\n * Size of a page.\n * @limit bytes: It is cut.\n */\nconst PAGE = 3 * KIB'
+    const source =
+      'const KIB = 1_024\n/**\n * Size of a page.\n * @limit bytes. Beyond the limit: It is cut.\n */\nconst PAGE = 3 * KIB'
     expect(limitsOf('a.ts', source)).toEqual([
       { file: 'a.ts', meaning: 'Size of a page.', limit: '3 KiB', beyond: 'It is cut.' },
     ])
   })
 
   it('includes only the first paragraph of a doc comment', () => {
-    const source = '/**\n * Rows.\n *\n * They fit\n * in a frame.\n * @limit rows: It is cut.\n */\nconst ROWS = 3'
+    const source =
+      '/**\n * Rows.\n *\n * They fit\n * in a frame.\n * @limit rows. Beyond the limit: It is cut.\n */\nconst ROWS = 3'
     expect(limitsOf('a.ts', source)).toEqual([
       { file: 'a.ts', meaning: 'Rows.', limit: '3 rows', beyond: 'It is cut.' },
     ])
@@ -65,6 +67,8 @@ describe('docs/reference/limits.md', () => {
 
   it('fails to generate if a @limit tag is malformed or misplaced', () => {
     expect(() => limitsOf('a.ts', '/** Size. @limit It is cut. */\nconst PAGE = 3')).toThrow('malformed')
-    expect(() => limitsOf('a.ts', '/** Size. @limit bytes: It is cut. */\nfunction page() {}')).toThrow('misplaced')
+    expect(() =>
+      limitsOf('a.ts', '/** Size. @limit bytes. Beyond the limit: It is cut. */\nfunction page() {}'),
+    ).toThrow('misplaced')
   })
 })

@@ -43,7 +43,7 @@ interface Reply {
 const HEARTBEAT_MS = 1_000
 /**
  * Time without any message after which `etalon bench run` and its agents consider their connection lost.
- * @limit seconds: `cluster/host-failed`, and the agent stops its replicas.
+ * @limit seconds. Beyond the limit: `cluster/host-failed`, and the agent stops its replicas.
  */
 const SILENT_SECONDS_MAX = 30
 const ERROR_TAIL_CHARACTERS = 1_000

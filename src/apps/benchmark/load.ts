@@ -52,7 +52,7 @@ export type MixedWorkload = Workload<Next | NextQuery>
 export const USUAL_CLIENTS = 100
 /**
  * Maximum number of unanswered open-loop transactions per load generator.
- * @limit transactions: Further ones wait in the generator, and that time counts as latency.
+ * @limit transactions. Beyond the limit: Further ones wait in the generator, and that time counts as latency.
  */
 const PENDING_MAX = 200_000
 /** How long the generator waits for outstanding responses at the end of a measurement. */
@@ -61,7 +61,7 @@ const DRAIN_MS = 5_000
  * Time a load generator waits for the last responses of a warm-up.
  *
  * The wait is longer than the validity period of the warm-up's transactions.
- * @limit ms: `cluster/load-failed`
+ * @limit ms. Beyond the limit: `cluster/load-failed`
  */
 const WARM_UP_DRAIN_MS_MAX = 120_000
 const RECONNECT_MS = 200

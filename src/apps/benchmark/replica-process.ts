@@ -13,7 +13,7 @@ export const START_TIMEOUT_MS = 180_000
 const LAST_WORDS_BYTES = 1_000
 /**
  * Maximum size of the log that `etalon bench run --keep` saves for each replica.
- * @limit bytes: Only the end is saved, after a line that says how much was omitted.
+ * @limit bytes. Beyond the limit: Only the end is saved, after a line that says how much was omitted.
  */
 const KEPT_LOG_BYTES_MAX = 16 * MIB
 /** The file system types that `statfs` reports for tmpfs and ramfs. */

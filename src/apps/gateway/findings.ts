@@ -15,14 +15,14 @@ import {
 import type { Change } from './store/store.js'
 
 /**
- * Number of open counter gaps that a gateway tracks per key and stream.
- * @limit gaps: The oldest gap stays in the findings even if it is filled. Conflicts at counters up to its end show only
- * in a series.
+ * Maximum number of open counter gaps that a gateway tracks per key and stream.
+ * @limit gaps. Beyond the limit: The oldest gap stays in the findings even if it is filled. Conflicts at counters up to
+ * its end show only in a series.
  */
 const GAPS_MAX = 256
 /**
- * Number of registers per key and stream whose last value a gateway remembers.
- * @limit registers: A decrease in any other register shows only in a series.
+ * Maximum number of registers per key and stream whose last value a gateway remembers.
+ * @limit registers. Beyond the limit: A decrease in any other register shows only in a series.
  */
 const WATCHED_REGISTERS_MAX = 16
 

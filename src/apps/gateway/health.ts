@@ -33,7 +33,7 @@ export type Warning = (typeof WARNINGS)[number]
 
 /**
  * Time a gateway warning stays active after its cause was last seen.
- * @limit ms: It remains only in the log.
+ * @limit ms. Beyond the limit: It remains only in the log.
  */
 export const WARNING_MS = 43_200_000
 

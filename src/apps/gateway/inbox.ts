@@ -22,12 +22,13 @@ const RECHECK_MS = 250
 const RETRY_MS = 1_000
 /**
  * Minimum free disk space on a gateway.
- * @limit bytes: Below this, inputs are paused: `gateway/busy`.
+ * @limit bytes. Beyond the limit: Inputs are paused, and requests get `gateway/busy`.
  */
 const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
 /**
- * Size of an incoming message or request body.
- * @limit bytes: A request gets `api/too-large`. A message is listed as set aside, without its content.
+ * Maximum size of an incoming message or request body.
+ * @limit bytes. Beyond the limit: A request gets `api/too-large`. A message is listed as set aside, without its
+ * content.
  */
 export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024
 

@@ -9,8 +9,8 @@ import { closedRecords } from './store/runs.js'
 import { need, type Rows, type Store } from './store/store.js'
 
 /**
- * Number of records that a gateway lists for one instrument and counter.
- * @limit records: Further ones are found only by their id.
+ * Maximum number of records that a gateway lists for one instrument and counter.
+ * @limit records. Beyond the limit: Further ones are found only by their id.
  */
 const SAME_COUNTER_MAX = 64
 /** Number of batch trees cached for further proofs. */

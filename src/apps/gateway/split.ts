@@ -19,7 +19,7 @@ import { formatOf } from '../verify/signatures.js'
 
 /**
  * Number of damaged parts at which a gateway stops reading a large file or delivery.
- * @limit places: The rest is not read, and the set-aside entry says so.
+ * @limit parts. Beyond the limit: The rest is not read, and the set-aside entry says so.
  */
 const DAMAGED_MAX = 100
 

@@ -10,10 +10,10 @@ import { jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
 
 /**
- * Number of records per delivery.
+ * Maximum number of records per delivery.
  *
  * A delivery of the maximum size cannot hold this many signed records, so valid input never reaches the limit.
- * @limit records: It is set aside as `gateway/unreadable`.
+ * @limit records. Beyond the limit: It is set aside as `gateway/unreadable`.
  */
 const DELIVERY_RECORDS_MAX = 32_768
 const TOO_MANY = `it has more than ${DELIVERY_RECORDS_MAX} records`

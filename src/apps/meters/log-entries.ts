@@ -12,8 +12,8 @@ export interface LogEntry {
 }
 
 /**
- * Length of a pretty-printed, multi-line message in an OCPP log.
- * @limit characters: Its parts are read separately, without their station.
+ * Maximum length of a pretty-printed, multi-line message in an OCPP log.
+ * @limit characters. Beyond the limit: Its parts are read separately, without their station.
  */
 const INDENTED_LENGTH_MAX = 262_144
 /** Maximum number of opening brackets per line that are tried as the start of an indented message. */

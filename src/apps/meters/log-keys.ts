@@ -32,9 +32,9 @@ const SIGNED = /signed|OCMF\||\bAP;/i
 export const isOcppLog = (text: string): boolean => OCPP.test(text)
 
 /**
- * Number of keys that are tried as the signer of a meter's record. It applies to the keys that an OCPP log announces
- * without a serial number.
- * @limit keys: The meter's key is reported as missing.
+ * Maximum number of keys that are tried as the signer of a meter's record. It applies to the keys that an OCPP log
+ * announces without a serial number.
+ * @limit keys. Beyond the limit: The meter's key is reported as missing.
  */
 const UNNAMED_KEYS_MAX = 1_024
 

@@ -1,9 +1,9 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * Number of steps in the search for a quorum whose voters are all connected to each other. This suffices for any
- * pattern of missing links among 40 voters.
- * @limit steps: `status --safe-to-stop` fails as if no such quorum existed.
+ * Maximum number of steps in the search for a quorum whose voters are all connected to each other. This suffices for
+ * any pattern of missing links among 40 voters.
+ * @limit steps. Beyond the limit: `status --safe-to-stop` fails as if no such quorum existed.
  */
 const SEARCH_STEPS_MAX = 10_000
 

@@ -4,7 +4,7 @@ import { Refused } from './permanent-errors.js'
 
 /**
  * Default connection timeout per PostgreSQL host; `connect_timeout` overrides it.
- * @limit s: The next host is tried.
+ * @limit s. Beyond the limit: The next host is tried.
  */
 const CONNECT_SECONDS = 10
 

@@ -37,10 +37,10 @@ export async function readCohort(
 export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'operator'>
 
 /**
- * Number of cohort members that `etalon privacy verify-sum` lists.
+ * Maximum number of cohort members that `etalon privacy verify-sum` lists.
  *
  * The list is capped because each member costs two state reads with proofs.
- * @limit meters: It lists the first ones, and says so.
+ * @limit meters. Beyond the limit: It lists the first ones, and says so.
  */
 export const MEMBERS_NAMED_MAX = 10_000
 

@@ -18,8 +18,8 @@ import type { Survey } from './survey.js'
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
 
 /**
- * Number of results on a survey's web page.
- * @limit results: The page says how many more there are. `--json` lists all.
+ * Maximum number of results on a survey's web page.
+ * @limit results. Beyond the limit: The page says how many more there are. `--json` lists all.
  */
 const PAGE_RESULTS_MAX = 200
 /** Maximum number of results in the plot. */

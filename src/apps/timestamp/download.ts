@@ -1,18 +1,19 @@
 /**
- * Time to fetch an authority's response, or a certificate or revocation list named in its token, including redirects.
- * @limit ms: The request is retried later.
+ * Timeout for fetching an authority's response, or a certificate or revocation list named in its token, including
+ * redirects.
+ * @limit ms. Beyond the limit: The request is retried later.
  */
 const TIMEOUT_MS = 30_000
 /**
- * Size of a time stamping authority's response, or of a certificate or revocation list named in its token.
+ * Maximum size of a time stamping authority's response, or of a certificate or revocation list named in its token.
  *
  * The limit is low because every evidence record includes a copy of the revocation lists.
- * @limit bytes: The download is discarded.
+ * @limit bytes. Beyond the limit: The download is discarded.
  */
 const ANSWER_BYTES_MAX = 1_048_576
 /**
- * Number of redirects followed for one time stamp, certificate or revocation list.
- * @limit redirects: The request is retried later.
+ * Maximum number of redirects followed for one time stamp, certificate or revocation list.
+ * @limit redirects. Beyond the limit: The request is retried later.
  */
 const REDIRECTS_MAX = 20
 

@@ -26,8 +26,8 @@ export interface StamperOptions {
 }
 
 /**
- * Number of segments, of up to 2,048 blocks each, that one time stamp covers.
- * @limit segments: A longer history takes several requests.
+ * Maximum number of segments, of up to 2,048 blocks each, that one time stamp covers.
+ * @limit segments. Beyond the limit: A longer history takes several requests.
  */
 const ROUND_SEGMENTS_MAX = 2_048
 /**

@@ -3,8 +3,8 @@ import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { KeyCurve, PublicKey } from '../../metrology/formats/frozen/public-key.js'
 
 /**
- * Number of trial signature checks per file, to find the signer of records for which the file names no key.
- * @limit signatures: The remaining records are `not checked`.
+ * Maximum number of trial signature checks per file, to find the signer of records for which the file names no key.
+ * @limit signatures. Beyond the limit: The remaining records are `not checked`.
  */
 const KEY_TRIALS_MAX = 4_096
 

@@ -14,12 +14,12 @@ export interface RsaScheme {
 
 /**
  * Shortest RSA modulus for an instrument: 2,048 bits.
- * @limit bytes: The key is rejected.
+ * @limit bytes. Beyond the limit: The key is rejected.
  */
 export const RSA_BYTES_MIN = 256
 /**
  * Longest RSA modulus for an instrument: 4,096 bits.
- * @limit bytes: The key is rejected.
+ * @limit bytes. Beyond the limit: The key is rejected.
  */
 export const RSA_BYTES_MAX = 512
 

@@ -13,7 +13,7 @@ import { columns } from '../table.js'
 
 /**
  * Time limit for listing archives in `etalon status`.
- * @limit ms: The command reports that archives are not shown.
+ * @limit ms. Beyond the limit: The command reports that archives are not shown.
  */
 const LISTING_MS_MAX = 20_000
 

@@ -8,7 +8,7 @@ import type { KeyType } from '../../protocol/types/index.js'
 
 /**
  * Timeout for the `ETALON_SIGNER` command to produce one signature.
- * @limit ms: `keys/signer-failed`
+ * @limit ms. Beyond the limit: `keys/signer-failed`
  */
 const SIGNER_MS_MAX = 120_000
 

@@ -48,7 +48,7 @@ const PROGRAM_MS_MAX = 600_000
 /**
  * Longest time the SDK waits by default for one replica's attestation, regardless of that replica's program time limit
  * and queue length.
- * @limit ms: `measure/too-few-attesters`
+ * @limit ms. Beyond the limit: `measure/too-few-attesters`
  */
 const ATTESTATION_MS_MAX = 3_600_000
 /** The maximum number of systems whose operator and manufacturer a client caches. */

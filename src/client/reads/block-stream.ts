@@ -32,12 +32,12 @@ export interface BlocksOptions {
 const AHEAD = 8
 /**
  * Maximum number of blocks that `client.blocks` requests concurrently.
- * @limit blocks: `client/bad-arguments`
+ * @limit blocks. Beyond the limit: `client/bad-arguments`
  */
 const AHEAD_MAX = 64
 /**
  * Maximum time that a block reader keeps retrying a rate-limited request, unless `wait` is set.
- * @limit ms: `api/too-many-requests`
+ * @limit ms. Beyond the limit: `api/too-many-requests`
  */
 export const LIMITED_MS_MAX = 30_000
 /** The delay between attempts, in ms. */

@@ -34,7 +34,7 @@ export interface Tip {
  * Maximum time that a client waits for an up-to-date replica when it needs the newest block.
  *
  * A replica that has just started counts as stale until it has received its peers' status.
- * @limit ms: `read/behind`
+ * @limit ms. Beyond the limit: `read/behind`
  */
 export const STALE_WAIT_MS_MAX = 3_000
 const STALE_RETRY_MS = 500

@@ -7,17 +7,17 @@ import type { TimeMs } from '../../protocol/types/index.js'
  * Time without a closing before an archive counts as stopped.
  *
  * Gateways close once a day.
- * @limit ms: `etalon status` and the dashboard warn.
+ * @limit ms. Beyond the limit: `etalon status` and the dashboard warn.
  */
 export const CLOSING_PAUSE_MS_MAX = 172_800_000
 /**
  * Maximum number of ended archives per organization that `etalon status` and the dashboard show.
- * @limit archives: The pki query `archive` returns older ones.
+ * @limit archives. Beyond the limit: The pki query `archive` returns older ones.
  */
 const ENDED_ARCHIVES_MAX = 8
 /**
  * Maximum number of organizations whose archives `etalon status` and the dashboard show.
- * @limit organizations: The pki query `archives` returns the rest.
+ * @limit organizations. Beyond the limit: The pki query `archives` returns the rest.
  */
 const ARCHIVE_OWNERS_MAX = 1_000
 

@@ -11,17 +11,17 @@ import { entryProblem } from '../records/fleet-batch.js'
 
 /**
  * Maximum length of a series file. A year of 15-minute readings takes about half of this.
- * @limit characters: `proof/too-large`
+ * @limit characters. Beyond the limit: `proof/too-large`
  */
 export const SERIES_LENGTH_MAX = 33_554_432
 /**
  * Maximum number of entries in a series, whether disclosed or hidden.
- * @limit entries: `proof/too-large`
+ * @limit entries. Beyond the limit: `proof/too-large`
  */
 export const SERIES_ENTRIES_MAX = 131_072
 /**
  * Maximum number of closings in a series.
- * @limit closings: `proof/too-large`
+ * @limit closings. Beyond the limit: `proof/too-large`
  */
 export const SERIES_CLOSINGS_MAX = 8_192
 /** The latest time that a series can contain: the last millisecond of the year 9999. */

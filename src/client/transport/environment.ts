@@ -23,7 +23,7 @@ export interface Environment {
 
 /**
  * Default time the SDK waits for one replica.
- * @limit ms: It tries the next replica.
+ * @limit ms. Beyond the limit: It tries the next replica.
  */
 export const DEFAULT_TIMEOUT_MS = 8_000
 

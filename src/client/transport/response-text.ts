@@ -4,8 +4,8 @@ import { MIB } from '../../base/units.js'
  * Maximum size of a replica's response, for a client that has several addresses.
  *
  * Parsing it must not exhaust the client's memory, whatever a faulty replica puts in it.
- * @limit bytes: It tries the other replicas. If none has a usable answer, it reads up to 500 MiB, unless most suggest
- * that the data does not exist.
+ * @limit bytes. Beyond the limit: It tries the other replicas. If none has a usable answer, it reads up to 500 MiB,
+ * unless most suggest that the data does not exist.
  */
 export const RESPONSE_BYTES_MAX = 8 * MIB
 /** Size limit for responses that are allowed to be long. It is just below the longest string that V8 supports. */
@@ -21,7 +21,7 @@ const SHORT_LENGTH_MAX = 1_100_000
  * addresses.
  *
  * Parsing takes time per value, so millions of empty objects would cost seconds.
- * @limit values: The response is treated as too long.
+ * @limit values. Beyond the limit: The response is treated as too long.
  */
 const VALUES_MAX = 262_144
 

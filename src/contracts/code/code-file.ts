@@ -21,22 +21,22 @@ import { ENGINE } from '../sandbox/engine.js'
 
 /**
  * Maximum size of a code file. It may contain only printable ASCII, tabs and line feeds.
- * @limit bytes: `code/invalid`
+ * @limit bytes. Beyond the limit: `code/invalid`
  */
 export const CODE_LENGTH_MAX = 256 * 1024
 /**
  * Maximum size of the declaration at the top of a code file.
- * @limit bytes: `code/invalid`
+ * @limit bytes. Beyond the limit: `code/invalid`
  */
 const DECLARATION_LENGTH_MAX = 65_536
 /**
  * Maximum cost that a deployed method may declare. Each cost unit gives it 10,000 fuel.
- * @limit cost units: `code/invalid`
+ * @limit cost units. Beyond the limit: `code/invalid`
  */
 export const DEPLOYED_COST_MAX = 500
 /**
- * Number of methods that deployed code may declare. The same limit applies to its queries, refusals and events.
- * @limit entries: `code/invalid`
+ * Maximum number of methods that deployed code may declare. The same limit applies to its queries, refusals and events.
+ * @limit entries. Beyond the limit: `code/invalid`
  */
 const DECLARED_MAX = 64
 

@@ -26,12 +26,12 @@ import { hostOf, keyIn, sortedMembers } from './host.js'
  * Maximum number of deployed contracts in effect at the same time.
  *
  * All of them stay loaded, and each takes at most 3 MiB.
- * @limit contracts: `governance/bad-deployment`
+ * @limit contracts. Beyond the limit: `governance/bad-deployment`
  */
 export const DEPLOYED_MAX = 32
 /**
  * Fuel limit for one run of a deployed contract's query or `genesis` function.
- * @limit fuel: `runtime/contract-fault`
+ * @limit fuel. Beyond the limit: `runtime/contract-fault`
  */
 const QUERY_FUEL = 5_000_000
 /** Fuel charged for each page that a query lists, in addition to the charge per byte. */

@@ -23,7 +23,7 @@ export const PART_LENGTH = 20_000
 const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
 /**
  * Maximum number of unapproved code files that an organization may have in each contract.
- * @limit files: The next upload removes the oldest one.
+ * @limit files. Beyond the limit: The next upload removes the oldest one.
  */
 const UNAPPROVED_MAX = 4
 

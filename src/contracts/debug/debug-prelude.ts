@@ -1,11 +1,11 @@
 /**
  * Maximum number of lines that `console` prints in one sandboxed run.
- * @limit lines: The rest is omitted, and a final line says so.
+ * @limit lines. Beyond the limit: The rest is omitted, and a final line says so.
  */
 const LOG_LINES_MAX = 1_000
 /**
  * Maximum length of the text that one `console.log` call prints in the sandbox.
- * @limit characters: The rest is truncated.
+ * @limit characters. Beyond the limit: The rest is truncated.
  */
 const LOG_LENGTH_MAX = 4_000
 

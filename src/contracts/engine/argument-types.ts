@@ -23,7 +23,7 @@ export const PublicKey = {
 
 /**
  * Maximum number of entries per page of a list query.
- * @limit entries: Request the next page.
+ * @limit entries. Beyond the limit: Request the next page.
  */
 export const PAGE_MAX = 100
 /** Page size for a list. */

@@ -7,7 +7,7 @@ import { shown } from './schema.js'
 
 /**
  * Maximum nesting depth of call arguments.
- * @limit levels: `runtime/invalid-arguments`
+ * @limit levels. Beyond the limit: `runtime/invalid-arguments`
  */
 export const ARGS_DEPTH_MAX = 8
 

@@ -7,17 +7,17 @@ import { ContractMistake } from './mistakes.js'
 
 /**
  * Maximum size of a state key in UTF-8, including the contract name.
- * @limit bytes: `runtime/contract-fault`
+ * @limit bytes. Beyond the limit: `runtime/contract-fault`
  */
 export const STATE_KEY_BYTES_MAX = 512
 /**
  * Maximum length of a state value, as canonical JSON.
- * @limit characters: `runtime/contract-fault`
+ * @limit characters. Beyond the limit: `runtime/contract-fault`
  */
 export const STATE_VALUE_LENGTH_MAX = 65_536
 /**
  * Maximum number of state keys that one transaction may change.
- * @limit keys: `runtime/contract-fault`
+ * @limit keys. Beyond the limit: `runtime/contract-fault`
  */
 export const STATE_CHANGES_MAX = 256
 

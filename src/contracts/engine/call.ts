@@ -22,17 +22,17 @@ import { inputText, type PreparedCall, runTask } from './task.js'
 
 /**
  * Maximum number of events that one transaction may emit.
- * @limit events: `runtime/contract-fault`
+ * @limit events. Beyond the limit: `runtime/contract-fault`
  */
 export const EVENTS_MAX = 64
 /**
  * Maximum length of a result or event, as canonical JSON.
- * @limit characters: `runtime/contract-fault`
+ * @limit characters. Beyond the limit: `runtime/contract-fault`
  */
 export const OUTPUT_LENGTH_MAX = 65_536
 /**
  * Maximum length of a refusal's message.
- * @limit characters: The rest is truncated.
+ * @limit characters. Beyond the limit: The rest is truncated.
  */
 export const DETAIL_LENGTH_MAX = 512
 

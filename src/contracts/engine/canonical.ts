@@ -8,7 +8,7 @@ import type { Json } from './contract.js'
 
 /**
  * Maximum nesting depth of a state value, result or event.
- * @limit levels: `runtime/contract-fault`
+ * @limit levels. Beyond the limit: `runtime/contract-fault`
  */
 export const JSON_DEPTH_MAX = 32
 

@@ -11,7 +11,7 @@ import type { Entry } from './registry.js'
 /**
  * Maximum length of a query's result as canonical JSON, for deployed contracts and those from `defineContract`. Other
  * queries have the same limit as method results.
- * @limit characters: `runtime/answer-too-large`
+ * @limit characters. Beyond the limit: `runtime/answer-too-large`
  */
 const ANSWER_LENGTH_MAX = 1_048_576
 

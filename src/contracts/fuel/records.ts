@@ -5,33 +5,33 @@ import { cell, table } from '../engine/table.js'
 /** The contract's state. Dispensers are numbered within their region, and vehicles across the whole network. */
 
 /**
- * Number of dispensers per region. The limit bounds the cost of an analysis.
- * @limit dispensers: `fuel/region-full`
+ * Maximum number of dispensers per region. The limit bounds the cost of an analysis.
+ * @limit dispensers. Beyond the limit: `fuel/region-full`
  */
 export const REGION_DISPENSERS_MAX = 192
 /**
- * Number of organizations that can enroll vehicles.
- * @limit organizations: `fuel/too-many-enrollers`
+ * Maximum number of organizations that can enroll vehicles.
+ * @limit organizations. Beyond the limit: `fuel/too-many-enrollers`
  */
 export const ENROLLERS_MAX = 64
 /**
- * Unsettled refuels per vehicle.
- * @limit refuels: `fuel/too-many-open`
+ * Maximum number of unsettled refuels per vehicle.
+ * @limit refuels. Beyond the limit: `fuel/too-many-open`
  */
 export const OPEN_REFUELS_MAX = 4
 /**
- * Number of dispensers at which a vehicle's readings can count in one voting window.
- * @limit dispensers: The reading does not count (`many-visits`).
+ * Maximum number of dispensers at which a vehicle's readings can count in one voting window.
+ * @limit dispensers. Beyond the limit: The reading does not count (`many-visits`).
  */
 export const VISITS_MAX = 32
 /**
  * Number of a dispenser's readings that are stored in one page.
- * @limit readings: A new page begins.
+ * @limit readings. Beyond the limit: A new page begins.
  */
 export const PAGE_READINGS_MAX = 32
 /**
- * Pages of readings per dispenser.
- * @limit pages: The newest page replaces the oldest.
+ * Maximum number of pages of readings per dispenser.
+ * @limit pages. Beyond the limit: The newest page replaces the oldest.
  */
 export const PAGES_MAX = 16
 /** Number of dispenser ids stored in one roster record. */

@@ -3,8 +3,8 @@ import type { ContractSettings } from '../engine/contract.js'
 import { object, type Static, Type } from '../engine/type.js'
 
 /**
- * Number of countries for which the settings list maximum permissible errors.
- * @limit countries: The settings are refused.
+ * Maximum number of countries for which the settings list maximum permissible errors.
+ * @limit countries. Beyond the limit: The settings are refused.
  */
 const COUNTRIES_MAX = 64
 const YEAR = 366 * DAY_MS

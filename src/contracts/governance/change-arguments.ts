@@ -4,33 +4,33 @@ import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.
 import { object, type Schema, Type } from '../engine/type.js'
 
 /**
- * Length of the contract settings in a proposal.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of the contract settings in a proposal.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const PARAMETERS_LENGTH_MAX = 16_384
 /**
- * Addresses per replica in a proposal.
- * @limit addresses: `runtime/invalid-arguments`
+ * Maximum number of addresses per replica in a proposal.
+ * @limit addresses. Beyond the limit: `runtime/invalid-arguments`
  */
 const ADDRESSES_MAX = 2
 /**
- * Length of a replica address in a proposal.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of a replica address in a proposal.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 const ADDRESS_LENGTH_MAX = 128
 /**
- * Length of an organization's full name.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of an organization's full name.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 const ORGANIZATION_NAME_LENGTH_MAX = 200
 /**
  * Shortest delay between a new admin's approval and takeover.
- * @limit ms: `runtime/invalid-arguments`
+ * @limit ms. Beyond the limit: `runtime/invalid-arguments`
  */
 export const TAKEOVER_DELAY_MS_MIN = 10_000
 /**
  * Longest delay between a new admin's approval and takeover.
- * @limit ms: `runtime/invalid-arguments`
+ * @limit ms. Beyond the limit: `runtime/invalid-arguments`
  */
 export const TAKEOVER_DELAY_MS_MAX = 90 * 24 * 3_600_000
 

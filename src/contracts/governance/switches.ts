@@ -10,8 +10,8 @@ import { deployments } from './v2-4/records.js'
 type SwitchChange = Extract<Change, { readonly kind: 'contract' | 'cancel-switch' }>
 
 /**
- * Approved versions per contract.
- * @limit versions: `governance/bad-version`
+ * Maximum number of approved versions per contract.
+ * @limit versions. Beyond the limit: `governance/bad-version`
  */
 export const VERSIONS_MAX = 64
 

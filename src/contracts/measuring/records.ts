@@ -66,8 +66,8 @@ export type SystemRecord = {
 export type LogRecord = Moment & { readonly counter: number; readonly last: string }
 
 /**
- * Approvals per version.
- * @limit approvals: `measuring/already-approved`
+ * Maximum number of approvals per version.
+ * @limit approvals. Beyond the limit: `measuring/already-approved`
  */
 export const APPROVALS_MAX = 100
 

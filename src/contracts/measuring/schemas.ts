@@ -4,39 +4,39 @@ import { object, type Static, Type } from '../engine/type.js'
 /** Inputs and parameters of the algorithms: integers in named units. */
 
 /**
- * Passages per speed measurement.
- * @limit passages: `runtime/invalid-arguments`
+ * Maximum number of passages per speed measurement.
+ * @limit passages. Beyond the limit: `runtime/invalid-arguments`
  */
 export const PASSAGES_MAX = 16
 /**
- * Axles per brake test.
- * @limit axles: `runtime/invalid-arguments`
+ * Maximum number of axles per brake test.
+ * @limit axles. Beyond the limit: `runtime/invalid-arguments`
  */
 export const AXLES_MAX = 8
 /**
- * Number of tariffs in the parameters of an energy algorithm.
- * @limit tariffs: `runtime/invalid-arguments`
+ * Maximum number of tariffs in the parameters of an energy algorithm.
+ * @limit tariffs. Beyond the limit: `runtime/invalid-arguments`
  */
 export const TARIFFS_MAX = 8
 /**
- * Number of tariff time bands in the parameters of an energy algorithm.
- * @limit bands: `runtime/invalid-arguments`
+ * Maximum number of tariff time bands in the parameters of an energy algorithm.
+ * @limit bands. Beyond the limit: `runtime/invalid-arguments`
  */
 export const BANDS_MAX = 32
 /**
- * Number of UTC offsets, such as for summer and winter time, in the parameters of an energy algorithm.
- * @limit offsets: `runtime/invalid-arguments`
+ * Maximum number of UTC offsets, such as for summer and winter time, in the parameters of an energy algorithm.
+ * @limit offsets. Beyond the limit: `runtime/invalid-arguments`
  */
 export const OFFSETS_MAX = 32
 /**
- * Intervals per energy measurement. This covers the longest month in quarter hours: an October in which summer time
- * ends.
- * @limit intervals: `runtime/invalid-arguments`
+ * Maximum number of intervals per energy measurement. This covers the longest month in quarter hours: an October in
+ * which summer time ends.
+ * @limit intervals. Beyond the limit: `runtime/invalid-arguments`
  */
 export const INTERVALS_MAX = 2_980
 /**
  * Largest timestamp that a speed sensor can report. It is the largest safe integer, or about 104 days.
- * @limit ns: `runtime/invalid-arguments`
+ * @limit ns. Beyond the limit: `runtime/invalid-arguments`
  */
 export const SENSOR_NANOSECOND_MAX = Number.MAX_SAFE_INTEGER
 

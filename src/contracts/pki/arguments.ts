@@ -9,23 +9,23 @@ import { object, Type } from '../engine/type.js'
 /** Length in base64 of the longest signature, which is 139 bytes of DER on P-521. */
 export const SIGNATURE_LENGTH_MAX = 188
 /**
- * Length of the reason for a status change.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of the reason for a status change.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const REASON_LENGTH_MAX = 128
 /**
- * Keys per instrument over its lifetime.
- * @limit keys: `pki/too-many-keys`
+ * Maximum number of keys per instrument over its lifetime.
+ * @limit keys. Beyond the limit: `pki/too-many-keys`
  */
 export const KEYS_MAX = 16
 /**
- * Seals per instrument.
- * @limit seals: `runtime/invalid-arguments`
+ * Maximum number of seals per instrument.
+ * @limit seals. Beyond the limit: `runtime/invalid-arguments`
  */
 export const SEALS_MAX = 8
 /**
- * Length of a seal number.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of a seal number.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const SEAL_LENGTH_MAX = 32
 

@@ -27,15 +27,15 @@ import { examineKey } from './tasks.js'
  */
 
 /**
- * Number of events in an instrument's history.
+ * Maximum number of events in an instrument's history.
  *
  * Each takes up to about 460 characters, and all must fit in one state value.
- * @limit events: `pki/history-full`
+ * @limit events. Beyond the limit: `pki/history-full`
  */
 export const HISTORY_MAX = 120
 /**
  * Number of events at the end of an instrument's history that are reserved for revocations.
- * @limit events: `pki/history-full`
+ * @limit events. Beyond the limit: `pki/history-full`
  */
 export const REVOCATIONS_RESERVE_MAX = 32
 

@@ -15,7 +15,7 @@ export const ENGINE_HASH = 'a8a736ef86e6283e086025404cb448c248788ebe5ca2ef8b7087
 
 /**
  * Sandbox memory, including about 6 MiB for the engine.
- * @limit bytes: `runtime/contract-fault`
+ * @limit bytes. Beyond the limit: `runtime/contract-fault`
  */
 const MEMORY_BYTES = 16 * 1024 * 1024
 

@@ -5,14 +5,14 @@ import { type Image, Memory } from './memory.js'
 import { NO_CLOCK, PRELUDE } from './prelude.js'
 
 /**
- * Depth of the sandbox engine's call stack. A JavaScript call takes four or more units, and each level of nested
- * brackets in the source about 16.
- * @limit units: `runtime/contract-fault`
+ * Maximum depth of the sandbox engine's call stack. A JavaScript call takes four or more units, and each level of
+ * nested brackets in the source about 16.
+ * @limit units. Beyond the limit: `runtime/contract-fault`
  */
 const DEPTH_MAX = 1_024
 /**
- * Size of a single string that enters or leaves the sandbox, in UTF-8.
- * @limit bytes: `runtime/contract-fault`
+ * Maximum size of a single string that enters or leaves the sandbox, in UTF-8.
+ * @limit bytes. Beyond the limit: `runtime/contract-fault`
  */
 const TEXT_BYTES_MAX = 1024 * 1024
 /** Fuel charged per byte that enters or leaves the sandbox. It also pays for parsing the output. */

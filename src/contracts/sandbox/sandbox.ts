@@ -10,13 +10,13 @@ import { bytesOf, type Image } from './memory.js'
 /** Fuel granted per unit of a method's cost. */
 export const FUEL_PER_COST = 10_000
 /**
- * Fuel for loading a code file.
- * @limit fuel: `runtime/contract-fault`
+ * Fuel limit for loading a code file.
+ * @limit fuel. Beyond the limit: `runtime/contract-fault`
  */
 export const LOAD_FUEL_MAX = 10_000_000
 /**
- * Memory that a code file occupies once it is loaded.
- * @limit bytes: `runtime/contract-fault`
+ * Maximum memory that a code file may occupy once it is loaded.
+ * @limit bytes. Beyond the limit: `runtime/contract-fault`
  */
 export const LOADED_BYTES_MAX = 3 * 1024 * 1024
 /** The size that the cache charges for code that failed to load. */

@@ -11,8 +11,8 @@ import { openRow } from '../level/rows.js'
  */
 
 /**
- * Size of the overwritten state that a replica keeps for all its open queries.
- * @limit bytes: The oldest queries fail with `read/overtaken`.
+ * Maximum size of the overwritten state that a replica keeps for all its open queries.
+ * @limit bytes. Beyond the limit: The oldest queries fail with `read/overtaken`.
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 /** Estimated memory overhead per retained entry, in addition to its key and value. */

@@ -14,8 +14,8 @@ import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } fr
 import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
 
 /**
- * Bytes of table files per database whose checksums are verified at every startup, newest first.
- * @limit bytes: Older tables get only a size check, unless they are marked as damaged.
+ * Maximum total size of a database's table files whose checksums are verified at every startup, newest first.
+ * @limit bytes. Beyond the limit: Older tables get only a size check, unless they are marked as damaged.
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB
 

@@ -35,10 +35,10 @@ import { type BlockCheck, checkBlock, endsView, type Problem } from './check-blo
 import { Coverage } from './coverage.js'
 
 /**
- * Number of problems that ledger verification lists.
+ * Maximum number of problems that ledger verification lists.
  *
  * For a badly damaged ledger, the first ones are enough.
- * @limit problems: Further ones are left out of the list.
+ * @limit problems. Beyond the limit: Further ones are left out of the list.
  */
 export const PROBLEMS_MAX = 1000
 

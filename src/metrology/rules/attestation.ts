@@ -7,8 +7,8 @@ import { canonical, type SignedRawData } from './raw-data-statement.js'
 /** Rules for attesting the results of measuring programs, shared by the contract, the replicas and the clients. */
 
 /**
- * Size of the raw data for a measuring program.
- * @limit bytes: `api/too-large`
+ * Maximum size of the raw data for a measuring program.
+ * @limit bytes. Beyond the limit: `api/too-large`
  */
 export const RAW_DATA_BYTES_MAX = 8 * 1024 * 1024
 export const SALT_BYTES = 32

@@ -9,7 +9,7 @@ import { RequestCounts } from './request-counts.js'
 
 /**
  * Default rate limit per client. A client is identified by its bearer token, or else by its address.
- * @limit requests per second: `api/too-many-requests`
+ * @limit requests per second. Beyond the limit: `api/too-many-requests`
  */
 export const REQUESTS_PER_SECOND_MAX = 2_000
 

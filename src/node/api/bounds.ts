@@ -7,17 +7,17 @@ import type { TrustedProxies } from './proxies.js'
 
 /**
  * Maximum total size of the bodies of all requests in progress. One address may use half.
- * @limit bytes: `replica/busy`
+ * @limit bytes. Beyond the limit: `replica/busy`
  */
 export const BODIES_BYTES_MAX = 64 * 1024 * 1024
 /**
  * Timeout for receiving a request's headers.
- * @limit ms: Status 408, and the connection is closed.
+ * @limit ms. Beyond the limit: Status 408, and the connection is closed.
  */
 export const HEADERS_MS_MAX = 10_000
 /**
  * Timeout for receiving a whole request.
- * @limit ms: `api/request-timeout`
+ * @limit ms. Beyond the limit: `api/request-timeout`
  */
 export const REQUEST_MS_MAX = 30_000
 const BUSY_RETRY_MS = 1_000

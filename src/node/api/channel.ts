@@ -19,23 +19,23 @@ import type { TrustedProxies } from './proxies.js'
 
 /**
  * Maximum number of pending transactions per WebSocket channel.
- * @limit transactions: `replica/busy`
+ * @limit transactions. Beyond the limit: `replica/busy`
  */
 export const CHANNEL_PENDING_MAX = 16_384
 /**
  * Maximum total size of the responses buffered for a channel's client.
- * @limit bytes: The replica stops reading from the channel.
+ * @limit bytes. Beyond the limit: The replica stops reading from the channel.
  */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024
 /**
  * Maximum number of WebSocket channels per client address. The total across addresses is twice this.
- * @limit channels: Status 503.
+ * @limit channels. Beyond the limit: Status 503.
  */
 export const CHANNELS_MAX = 256
 export const CHANNEL_PING_MS = 10_000
 /**
  * Number of consecutive unanswered pings after which a channel is considered dead.
- * @limit pings: The channel is closed.
+ * @limit pings. Beyond the limit: The channel is closed.
  */
 export const MISSED_PINGS_MAX = 2
 const RESUME_CHECK_MS = 20

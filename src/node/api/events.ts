@@ -13,18 +13,20 @@ import { StreamPlaces } from './stream-places.js'
 
 /**
  * Maximum number of event streams per client address. The total across addresses is twice this.
- * @limit streams: The oldest stream is closed. If all are too recent to evict, the request gets `replica/busy`.
+ * @limit streams. Beyond the limit: The oldest stream is closed. If all are too recent to evict, the request gets
+ * `replica/busy`.
  */
 export const EVENT_STREAMS_MAX = 256
 /**
  * Maximum size of the unread events buffered for one stream.
- * @limit bytes: The stream pauses, and is closed if its client stays stalled. It can resume with `Last-Event-ID`.
+ * @limit bytes. Beyond the limit: The stream pauses, and is closed if its client stays stalled. It can resume with
+ * `Last-Event-ID`.
  */
 export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
 /**
  * Maximum total size of the unread events buffered for all streams. It is checked whenever a stream exceeds its own
  * limit, so many smaller backlogs can add up to twice as much.
- * @limit bytes: The stream with the most unread bytes is closed.
+ * @limit bytes. Beyond the limit: The stream with the most unread bytes is closed.
  */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
 /** Maximum number of encoded messages that are cached, so that listeners can share them. */

@@ -5,12 +5,12 @@ import { ProblemError } from './problems.js'
 
 /**
  * Maximum number of reads waiting for the ledger to reach a height.
- * @limit reads: `replica/busy`
+ * @limit reads. Beyond the limit: `replica/busy`
  */
 export const WAITING_READS_MAX = 4_096
 /**
  * Maximum time that a read waits for the ledger to reach a height.
- * @limit ms: `read/behind` or `state/not-final`
+ * @limit ms. Beyond the limit: `read/behind` or `state/not-final`
  */
 const FINAL_WAIT_MS = 5_000
 /** Maximum number of reads answered per turn of the event loop, so that votes and blocks get their turn in between. */

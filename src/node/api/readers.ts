@@ -9,7 +9,7 @@ import { ProblemError } from './problems.js'
 
 /**
  * Maximum time for which the signature on a read request may remain valid.
- * @limit ms: `api/unauthorized`
+ * @limit ms. Beyond the limit: `api/unauthorized`
  */
 export const SIGNED_READ_MS_MAX = 120_000
 

@@ -15,12 +15,12 @@ import { viewsAnswer } from './views.js'
 
 /**
  * Maximum number of state entries per response.
- * @limit entries: Request the rest with `after`.
+ * @limit entries. Beyond the limit: Request the rest with `after`.
  */
 const ENTRIES_MAX = 100
 /**
  * Maximum length of a state key in a request.
- * @limit characters: `api/invalid-request`
+ * @limit characters. Beyond the limit: `api/invalid-request`
  */
 const KEY_LENGTH_MAX = 512
 

@@ -26,7 +26,7 @@ export interface Api {
 
 /**
  * Maximum size of a request body, unless the route sets its own limit.
- * @limit bytes: `api/too-large`
+ * @limit bytes. Beyond the limit: `api/too-large`
  */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024
 /** Default connection limit. A node overrides it with a value derived from the process's open-file limit. */

@@ -23,7 +23,7 @@ import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
  * Maximum number of transactions in one batch request.
- * @limit transactions: `api/invalid-request`
+ * @limit transactions. Beyond the limit: `api/invalid-request`
  */
 export const BATCH_MAX = 500
 

@@ -20,12 +20,12 @@ import { type Ended, moduleProblem, runCommand, SURROUNDINGS } from './wasi.js'
 
 /**
  * Fuel limit for a JavaScript algorithm that runs as a measuring program. The sandbox's other limits still apply.
- * @limit fuel: `measure/program-failed`
+ * @limit fuel. Beyond the limit: `measure/program-failed`
  */
 export const PROGRAM_FUEL = 2_000_000_000
 /**
  * Maximum length of a measuring program's reason for rejecting its input.
- * @limit characters: The rest is truncated.
+ * @limit characters. Beyond the limit: The rest is truncated.
  */
 const REASON_LENGTH_MAX = 400
 /** Maximum number of characters shown of a backtrace or of malformed output. */

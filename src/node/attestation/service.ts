@@ -37,12 +37,12 @@ export const ATTESTATION_DEFAULTS: AttestationOptions = {
   processes: 2,
   /**
    * Default time limit for compiling and running a measuring program.
-   * @limit ms: `measure/program-failed`
+   * @limit ms. Beyond the limit: `measure/program-failed`
    */
   timeMsMax: 10_000,
   /**
    * Default memory limit for a process that runs measuring programs, on a replica with at least 2 GiB.
-   * @limit bytes: `measure/program-failed`
+   * @limit bytes. Beyond the limit: `measure/program-failed`
    */
   memoryBytesMax: 512 * MIB,
 }

@@ -4,24 +4,24 @@ import { type ProgramLimits, ProgramProcess } from './program-process.js'
 
 /**
  * Maximum number of attestation requests in progress per organization.
- * @limit requests: `replica/busy`
+ * @limit requests. Beyond the limit: `replica/busy`
  */
 const OPEN_REQUESTS_MAX = 32
 /**
  * Maximum total size of the raw data in one organization's pending attestation requests.
- * @limit bytes: `replica/busy`
+ * @limit bytes. Beyond the limit: `replica/busy`
  */
 const OPEN_BYTES_MAX = 9 * MIB
 /**
  * Maximum total size of the raw data in all pending attestation requests.
  *
  * It is below the API's limit for all request bodies together, which leaves room for transactions.
- * @limit bytes: `replica/busy`
+ * @limit bytes. Beyond the limit: `replica/busy`
  */
 const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX
 /**
  * Idle timeout of a program's process.
- * @limit ms: The next request starts a new one.
+ * @limit ms. Beyond the limit: The next request starts a new one.
  */
 const IDLE_MS_MAX = 60_000
 const RETRY_AFTER_MS = 250

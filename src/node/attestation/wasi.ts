@@ -9,7 +9,7 @@ import { KIB } from '../../base/units.js'
 
 /**
  * Maximum size of a measuring program's standard output.
- * @limit bytes: `measure/program-failed`
+ * @limit bytes. Beyond the limit: `measure/program-failed`
  */
 const STDOUT_BYTES_MAX = 48 * KIB
 /** Number of bytes that are kept from the start of standard error. */

@@ -23,7 +23,7 @@ export const isPeerAddress = (value: unknown): value is string =>
   typeof value === 'string' && value.length <= 300 && new RegExp(PEER_ADDRESS).test(value)
 /**
  * Maximum number of voter addresses to which an observer forwards transactions.
- * @limit addresses: `config/invalid`
+ * @limit addresses. Beyond the limit: `config/invalid`
  */
 export const FORWARD_URLS_MAX = 100
 /** Pattern for the URL of a replica's API, which may include a path prefix. */

@@ -8,14 +8,14 @@ import { type Call, type CallModules, refusalError } from './modules.js'
 
 /**
  * Maximum time that an embedding program's query is retried while the replica is busy.
- * @limit ms: `replica/busy`
+ * @limit ms. Beyond the limit: `replica/busy`
  */
 const QUERY_WAIT_MS_MAX = 45_000
 /**
  * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`.
  *
  * It is long enough to outlast a leader change.
- * @limit ms: `client/no-quorum` or `read/behind`
+ * @limit ms. Beyond the limit: `client/no-quorum` or `read/behind`
  */
 const CATCH_UP_MS_MAX = 10_000
 

@@ -69,7 +69,7 @@ export interface Network {
 const ORGANIZATIONS_MIN = 4
 /**
  * Timeout for the replicas of `startNetwork` to connect to each other.
- * @limit ms: `cluster/start-failed`
+ * @limit ms. Beyond the limit: `cluster/start-failed`
  */
 const CONNECT_MS_MAX = 120_000
 const POLL_MS = 20

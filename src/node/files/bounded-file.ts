@@ -8,7 +8,7 @@ const CHUNK_BYTES = 64 * 1024
 
 /**
  * Maximum size of a config, genesis, key, token or passphrase file.
- * @limit bytes: `config/unreadable` or `keys/unreadable`
+ * @limit bytes. Beyond the limit: `config/unreadable` or `keys/unreadable`
  */
 export const SETUP_FILE_BYTES_MAX = 16 * MIB
 

@@ -13,14 +13,14 @@ export const FILE_BYTES_MAX = {
   /**
    * Maximum size of a file with a record, container, key, signature, trusted root certificates, revocation list or
    * schema.
-   * @limit bytes: `cli/unreadable`
+   * @limit bytes. Beyond the limit: `cli/unreadable`
    */
   record: 16 * MIB,
   /** Node's maximum string length, about 512 MiB, because a text file is decoded into a single string. */
   text: constants.MAX_STRING_LENGTH,
   /**
    * Maximum size of a file that is only hashed. The limit for a text file, such as an export, is about 512 MiB.
-   * @limit bytes: `cli/unreadable`
+   * @limit bytes. Beyond the limit: `cli/unreadable`
    */
   binary: 2048 * MIB - 1,
 } as const

@@ -13,12 +13,12 @@ import { type Hint, readHints, writeHints } from './hint-file.js'
 const FOUND_PER_KEY_MAX = 2
 /**
  * Maximum number of discovered peer addresses that a replica remembers.
- * @limit addresses: The oldest address from the source that has reported the most is dropped.
+ * @limit addresses. Beyond the limit: The oldest address from the source that has reported the most is dropped.
  */
 export const FOUND_MAX = 200
 /**
  * Time for which a discovered peer address is remembered after it last worked.
- * @limit ms: It is forgotten.
+ * @limit ms. Beyond the limit: It is forgotten.
  */
 export const HINT_AGE_MS_MAX = 7 * 86_400_000
 /** How long a successful handshake stays valid before the address is checked again, in ms. */

@@ -10,9 +10,9 @@ export const PAUSE_MS_MAX = 30_000
 /** The longest pause between searches while no voter is connected, in ms. */
 const CUT_OFF_PAUSE_MS_MAX = 4_000
 /**
- * Number of times that a change in one peer's connection can trigger an immediate search for the voters. The allowance
- * refills by one every ten minutes.
- * @limit changes: Further changes wait for the next regular search, at most 30 s later.
+ * Maximum number of times that a change in one peer's connection can trigger an immediate search for the voters. The
+ * allowance refills by one every ten minutes.
+ * @limit changes. Beyond the limit: Further changes wait for the next regular search, at most 30 s later.
  */
 export const PEER_CHANGES_MAX = 8
 const PEER_CHANGES_PER_SECOND = 1 / 600

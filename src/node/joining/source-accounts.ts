@@ -13,10 +13,10 @@ import {
 /**
  * Maximum burst of hinted addresses that a replica dials for one configured source. After that, it dials one every two
  * seconds. A voter's hints get 1/f of this budget, and so do those of all non-voting peers together.
- * @limit addresses: The rest are tried in later searches.
  *
  * The limit is needed because all hints could lead to the same correct voter, which bans a replica that connects too
  * often (rule P4).
+ * @limit addresses. Beyond the limit: The rest are tried in later searches.
  */
 export const HINT_DIALS_MAX = 16
 const HINT_DIALS_PER_SECOND = 0.5

@@ -35,7 +35,7 @@ export interface ReplicaKeys {
 
 /**
  * Maximum number of consensus keys in a key file, not counting the oldest one.
- * @limit keys: `keys/invalid`
+ * @limit keys. Beyond the limit: `keys/invalid`
  */
 const CONSENSUS_KEYS_MAX = 64
 

@@ -4,7 +4,7 @@ import { cgroupMemoryBytes } from './cgroup.js'
 
 /**
  * Minimum memory that a replica needs to withstand overload, including memory-mapped files.
- * @limit bytes: The log and `doctor` warn.
+ * @limit bytes. Beyond the limit: The log and `doctor` warn.
  */
 export const REPLICA_MEMORY_BYTES_MIN = 512 * MIB
 /** Memory that is set aside for each thread that verifies signatures. */

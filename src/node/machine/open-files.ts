@@ -18,12 +18,12 @@ const LEDGER_MAX = 1_000
 const API_MIN = 64
 /**
  * Maximum number of client connections. A low `ulimit -n` reduces it. One address may use half.
- * @limit connections: The connection is closed. Behind a trusted proxy: `replica/busy`
+ * @limit connections. Beyond the limit: The connection is closed. Behind a trusted proxy: `replica/busy`
  */
 const API_MAX = 8_192
 /**
  * Minimum open-file limit (`ulimit -n`).
- * @limit files: `system/too-few-files`
+ * @limit files. Beyond the limit: `system/too-few-files`
  */
 export const OPEN_FILES_MIN = RESERVED + LEDGER_MIN + API_MIN
 

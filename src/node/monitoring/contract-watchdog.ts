@@ -3,7 +3,7 @@ import type { Watcher } from '../../base/foreign-code.js'
 
 /**
  * Time after which a trusted module's method or query is reported as stuck.
- * @limit ms: The replica logs the call, but cannot stop it.
+ * @limit ms. Beyond the limit: The replica logs the call, but cannot stop it.
  */
 export const RETURN_MS_MAX = 5_000
 /**

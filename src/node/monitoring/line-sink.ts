@@ -1,6 +1,6 @@
 /**
  * Maximum total size of the log lines buffered for a slow reader.
- * @limit bytes: The oldest are dropped and counted.
+ * @limit bytes. Beyond the limit: The oldest are dropped and counted.
  */
 export const LOG_BACKLOG_BYTES_MAX = 1024 * 1024
 /** Retry interval while the output is not accepting data. */

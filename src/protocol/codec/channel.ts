@@ -48,12 +48,12 @@ export interface ChannelAnswer {
 
 /**
  * Maximum size of a channel message from a client.
- * @limit bytes: The channel is closed.
+ * @limit bytes. Beyond the limit: The channel is closed.
  */
 export const CHANNEL_MESSAGE_BYTES_MAX = 4 * 1024 * 1024
 /**
  * Maximum number of transactions in one channel message from a client.
- * @limit transactions: The channel is closed.
+ * @limit transactions. Beyond the limit: The channel is closed.
  */
 export const CHANNEL_SUBMISSIONS_MAX = 4_096
 

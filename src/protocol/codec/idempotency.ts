@@ -5,7 +5,7 @@ import type { Sha256 } from './statements.js'
 
 /**
  * Maximum length of an idempotency key.
- * @limit characters: `api/invalid-request`, or `client/bad-arguments` in the SDK
+ * @limit characters. Beyond the limit: `api/invalid-request`, or `client/bad-arguments` in the SDK
  */
 export const IDEMPOTENCY_KEY_MAX = 255
 export const NONCE_BYTES = 12

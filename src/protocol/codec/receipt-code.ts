@@ -13,7 +13,7 @@ import { decodeWire, encodeWire, wire } from './wire.js'
 /**
  * Maximum length of a receipt that is encoded for a QR code. This is the capacity of the largest QR code at the lowest
  * level of error correction.
- * @limit digits: The receipt has no QR code.
+ * @limit digits. Beyond the limit: The receipt has no QR code.
  */
 export const RECEIPT_CODE_DIGITS_MAX = 7_089
 /**

@@ -13,7 +13,7 @@ export type RecoveryStatement = Pick<ViewLink, 'view' | 'sealed'> & {
 
 /**
  * Maximum length of the reason in a recovery statement.
- * @limit characters: The statement is invalid.
+ * @limit characters. Beyond the limit: The statement is invalid.
  */
 export const RECOVERY_REASON_LENGTH_MAX = 1_000
 

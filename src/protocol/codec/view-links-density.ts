@@ -3,7 +3,7 @@ import { exceedsJsonValues } from '../../base/json-values.js'
 /**
  * Base limit on the number of JSON values in the view links received from a replica. One more value is allowed for
  * every 32 bytes of JSON.
- * @limit values: The links are rejected without being parsed.
+ * @limit values. Beyond the limit: The links are rejected without being parsed.
  */
 export const LINK_VALUES_MAX = 65_536
 /**

@@ -223,12 +223,12 @@ export function encodeViewLinks(links: readonly ViewLink[]): Uint8Array {
 
 /**
  * Maximum number of view links per response.
- * @limit links: Request the rest with `after`.
+ * @limit links. Beyond the limit: Request the rest with `after`.
  */
 export const PAGE_LINKS_MAX = 100
 /**
  * Maximum number of view links in a receipt, a state file or a snapshot.
- * @limit links: It is rejected.
+ * @limit links. Beyond the limit: It is rejected.
  */
 const CHAIN_LINKS_MAX = 65_536
 

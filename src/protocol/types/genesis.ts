@@ -92,11 +92,11 @@ export const CONTRACT_NAME = /^[a-z][a-z0-9-]{0,31}$/
 export const CONTRACT_VERSION = /^\d+\.\d+\.\d+$/
 /**
  * Maximum length of a contract's or a release's version string.
- * @limit characters: `config/contract-module` or `genesis/invalid`
+ * @limit characters. Beyond the limit: `config/contract-module` or `genesis/invalid`
  */
 export const VERSION_LENGTH_MAX = 64
 /**
  * Maximum number of contract versions installed on one replica.
- * @limit versions: `config/contract-module`
+ * @limit versions. Beyond the limit: `config/contract-module`
  */
 export const CONTRACT_VERSIONS_MAX = 256

@@ -5,7 +5,7 @@
 export const LIMITS = {
   /**
    * Maximum number of replicas in a view.
-   * @limit replicas: The genesis file or view change is rejected.
+   * @limit replicas. Beyond the limit: The genesis file or view change is rejected.
    */
   replicasMax: 100,
   /**
@@ -15,29 +15,29 @@ export const LIMITS = {
   windowMax: 64,
   /**
    * Maximum size of an encoded transaction.
-   * @limit bytes: `transaction/too-large`
+   * @limit bytes. Beyond the limit: `transaction/too-large`
    */
   transactionBytesMax: 64 * 1024,
   /**
    * Maximum size of a transaction's arguments, as UTF-8 JSON.
-   * @limit bytes: `transaction/malformed`
+   * @limit bytes. Beyond the limit: `transaction/malformed`
    */
   argsBytesMax: 48 * 1024,
   /** Maximum nesting depth of arrays and objects in arguments. The contract engine enforces it. */
   argsDepthMax: 8,
   /**
    * Shortest transaction nonce.
-   * @limit bytes: `transaction/malformed`
+   * @limit bytes. Beyond the limit: `transaction/malformed`
    */
   nonceBytesMin: 8,
   /**
    * Longest transaction nonce.
-   * @limit bytes: `transaction/malformed`
+   * @limit bytes. Beyond the limit: `transaction/malformed`
    */
   nonceBytesMax: 32,
   /**
    * Maximum length of the name of an organization, client, contract or method.
-   * @limit characters: `transaction/malformed`
+   * @limit characters. Beyond the limit: `transaction/malformed`
    */
   nameLengthMax: 64,
   /** Maximum number of transactions in a batch. */
@@ -59,7 +59,7 @@ export const LIMITS = {
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
    * Maximum number of chunks per snapshot, each with up to 1 MiB of state.
-   * @limit chunks: The snapshot is not served.
+   * @limit chunks. Beyond the limit: The snapshot is not served.
    */
   snapshotChunksMax: 65_536,
   /** Size of state rows, in bytes, above which a subtree is split into several chunks. A single row may be larger. */

@@ -2,7 +2,7 @@ import type { Digest } from '../../protocol/types/index.js'
 
 /**
  * Time for which an unacknowledged batch is assumed to be in transit to a peer.
- * @limit ms: It may be sent again.
+ * @limit ms. Beyond the limit: It may be sent again.
  */
 export const IN_TRANSIT_MS_MAX = 10_000
 /** Maximum number of unacknowledged batches tracked per peer. */

@@ -14,15 +14,15 @@ import { UplinkWatch } from './uplink-watch.js'
 /** How long a peer's measured queueing delay remains valid for later batches, in ms. */
 const DELAY_VALID_MS = 1_000
 /**
- * Time that the uplink may need to send all accepted transactions to all voters, not counting an allowance of three
- * round trips.
- * @limit ms: Further transactions are queued.
+ * Maximum estimated time for the uplink to send all accepted transactions to all voters, not counting an allowance of
+ * three round trips.
+ * @limit ms. Beyond the limit: Further transactions are queued.
  */
 const SENDING_MS_MAX = 2_000
 /**
- * Time that the uplink may need to send the transactions accepted from callers that cannot be queued (`replica.submit`
- * and `wait=accepted`). This limit applies only while the uplink is the bottleneck.
- * @limit ms: `replica/busy`
+ * Maximum estimated time for the uplink to send the transactions accepted from callers that cannot be queued
+ * (`replica.submit` and `wait=accepted`). This limit applies only while the uplink is the bottleneck.
+ * @limit ms. Beyond the limit: `replica/busy`
  */
 const UNQUEUED_SENDING_MS_MAX = 6_000
 

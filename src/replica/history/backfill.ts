@@ -51,8 +51,8 @@ const TURN_MS = 20_000
  */
 const TURN_MS_MAX = 120_000
 /**
- * Number of separate block ranges that backfill lets a ledger hold.
- * @limit ranges: Backfill only extends existing ranges downwards.
+ * Maximum number of separate block ranges that backfill lets a ledger hold.
+ * @limit ranges. Beyond the limit: Backfill only extends existing ranges downwards.
  */
 const HELD_RANGES_MAX = 64
 

@@ -2,8 +2,8 @@ import type { Clock } from '../../protocol/ports.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 /**
- * Number of transactions that clients are waiting for at one replica.
- * @limit transactions: `replica/busy`
+ * Maximum number of transactions that clients are waiting for at one replica.
+ * @limit transactions. Beyond the limit: `replica/busy`
  */
 export const WAITING_MAX = 32_768
 /**
@@ -11,9 +11,10 @@ export const WAITING_MAX = 32_768
  */
 const WAITING_MIN = 1_024
 /**
- * Time that a replica may need to order the transactions that it has accepted. The estimate uses its own throughput or
- * the voters' average, whichever is higher.
- * @limit ms: Further transactions are queued. `replica.submit` and `wait=accepted` get `replica/busy`.
+ * Maximum estimated time for a replica to order the transactions that it has accepted. The estimate uses its own
+ * throughput or the voters' average, whichever is higher.
+ * @limit ms. Beyond the limit: Further transactions are queued. `replica.submit` and `wait=accepted` get
+ * `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
 /** Minimum interval over which throughput is measured, in ms. */

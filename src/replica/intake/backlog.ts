@@ -6,14 +6,14 @@ import type { Admission } from './admission.js'
 import { FairQueue } from './fair-queue.js'
 
 /**
- * Total size of the transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may use
- * half, and one channel a third.
- * @limit bytes: `replica/busy`
+ * Maximum total size of the transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may
+ * use half, and one channel a third.
+ * @limit bytes. Beyond the limit: `replica/busy`
  */
 export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024
 /**
  * Time that a transaction may wait in the overload queue, checked once a second.
- * @limit ms: `replica/busy`
+ * @limit ms. Beyond the limit: `replica/busy`
  */
 export const BACKLOG_MS_MAX = 4_000
 /** Estimated memory overhead of a queued transaction, in addition to its bytes. */

@@ -1,6 +1,7 @@
 /**
- * Total cost of one organization's pending calls to deployed code at one replica, as a share of a block's cost limit.
- * @limit percent: `replica/busy`. An embedded call waits for its turn first.
+ * Maximum total cost of one organization's pending calls to deployed code at one replica, as a share of a block's cost
+ * limit.
+ * @limit percent. Beyond the limit: `replica/busy`. An embedded call waits for its turn first.
  */
 const WAITING_PERCENT_MAX = 25
 

@@ -2,9 +2,9 @@ import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import { endOfDay } from './day-count.js'
 
 /**
- * Size of the votes, key changes or revocations that a replica accepts per day beyond an organization's budget. Each
- * method has one such reserve for the admins, and one for all other members.
- * @limit bytes: `identity/over-budget`
+ * Maximum size of the votes, key changes or revocations that a replica accepts per day beyond an organization's budget.
+ * Each method has one such reserve for the admins, and one for all other members.
+ * @limit bytes. Beyond the limit: `identity/over-budget`
  */
 const RESERVE_BYTES_MAX = 4 * 1024 * 1024
 

@@ -5,8 +5,8 @@ import type { Forwarder, Refusal } from '../interface.js'
 import { problemText } from '../status/problem-text.js'
 
 /**
- * Total size of the forwarded transactions whose outcome an observer awaits.
- * @limit bytes: `replica/busy`
+ * Maximum total size of the forwarded transactions whose outcome an observer awaits.
+ * @limit bytes. Beyond the limit: `replica/busy`
  */
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
 

@@ -1,8 +1,8 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * Main-thread CPU time that a voter spends on all observers, candidates and former voters together.
- * @limit ms per second: The voter pauses reading from those that use more than their share.
+ * A voter's main-thread CPU time budget for all observers, candidates and former voters together.
+ * @limit ms per second. Beyond the limit: The voter pauses reading from those that use more than their share.
  */
 export const NON_VOTERS_MS_PER_SECOND = 80
 /**

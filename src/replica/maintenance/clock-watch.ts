@@ -4,8 +4,8 @@ import type { Clock, Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 
 /**
- * Difference between a replica's clock and the clocks of most of its peers.
- * @limit ms: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
+ * Maximum difference between a replica's clock and the clocks of most of its peers.
+ * @limit ms. Beyond the limit: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
  */
 export const CLOCK_WARN_MS = 1_000
 /** How long a clock sample remains valid, in ms. */

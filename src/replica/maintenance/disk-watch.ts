@@ -3,7 +3,7 @@ import type { Counters, Disk, Logger } from '../../protocol/ports.js'
 
 /**
  * Minimum free disk space, unless `diskFreeBytesMin` overrides it.
- * @limit bytes: `replica/disk-full`
+ * @limit bytes. Beyond the limit: `replica/disk-full`
  */
 export const FREE_BYTES_MIN = 256 * 1024 * 1024
 
@@ -13,7 +13,8 @@ export const ROOM_CHECK_MS = 1_000
 /**
  * Upper bound on the disk reserve that old blocks may not use. The reserve is three times the minimum free space, at
  * least 64 MiB, and comes on top of that minimum.
- * @limit bytes: Backfill pauses, pruning stops waiting for full replicas, and older snapshots are dropped.
+ * @limit bytes. Beyond the limit: Backfill pauses, pruning stops waiting for full replicas, and older snapshots are
+ * dropped.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
 /**

@@ -2,7 +2,7 @@ import type { Logger } from '../../protocol/ports.js'
 
 /**
  * Time that one write or sync may take.
- * @limit s: The replica reports a hung disk, and is unhealthy until the operation returns.
+ * @limit s. Beyond the limit: The replica reports a hung disk, and is unhealthy until the operation returns.
  */
 const DISK_WAIT_SECONDS_MAX = 5
 

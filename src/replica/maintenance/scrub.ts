@@ -13,7 +13,7 @@ import type { ScrubStatus } from '../status/status-types.js'
 const SCRUB_ROWS_MAX = 200
 /**
  * Time in which the scrub should read the whole ledger.
- * @limit ms: `etalon status` and an alert report it as overdue.
+ * @limit ms. Beyond the limit: `etalon status` and an alert report it as overdue.
  */
 const SCRUB_PASS_MS_MAX = 30 * DAY_MS
 /** Fraction of a CPU core that a scrub pass starts with. It is enough for a small ledger. */

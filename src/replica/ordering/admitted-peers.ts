@@ -14,8 +14,8 @@ import { expulsionOf } from '../expulsion.js'
 import { readRecord } from './view-schedule.js'
 
 /**
- * Number of former members that a replica still serves.
- * @limit replicas: Those that left first cannot connect.
+ * Maximum number of former members that a replica still serves.
+ * @limit replicas. Beyond the limit: Those that left first cannot connect.
  */
 const FORMER_PEERS_MAX = 32
 

@@ -2,13 +2,13 @@ import type { Counters, Logger } from '../../protocol/ports.js'
 import type { Evidence } from '../../protocol/types/index.js'
 
 /**
- * Number of proofs of misbehaviour that a replica keeps.
- * @limit pieces: The oldest is dropped.
+ * Maximum number of proofs of misbehaviour that a replica keeps.
+ * @limit proofs. Beyond the limit: The oldest is dropped.
  */
 const EVIDENCE_MAX = 64
 /**
- * Number of proofs kept against any one replica, so that they cannot displace the evidence against others.
- * @limit pieces: Further evidence is only counted.
+ * Maximum number of proofs kept against any one replica, so that they cannot displace the evidence against others.
+ * @limit proofs. Beyond the limit: Further evidence is only counted.
  */
 const EVIDENCE_PER_REPLICA_MAX = 8
 

@@ -16,7 +16,7 @@ import type { PeerStatuses } from './peer-statuses.js'
 
 /**
  * Time by which a replica may lag behind the voters.
- * @limit ms: The replica is unhealthy, and marks its responses as stale.
+ * @limit ms. Beyond the limit: The replica is unhealthy, and marks its responses as stale.
  */
 export const OBSERVER_LAG_MS_MAX = 5_000
 

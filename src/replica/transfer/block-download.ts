@@ -24,8 +24,9 @@ const FIRST_BLOCKS = 4
 /** How many blocks ahead of the next needed one a request may start. */
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 /**
- * Total size of the downloaded blocks that wait for earlier ones or for execution.
- * @limit bytes: Requests must start at the next needed block. At twice this size, replies further ahead are dropped.
+ * Maximum total size of the downloaded blocks that wait for earlier ones or for execution.
+ * @limit bytes. Beyond the limit: Requests must start at the next needed block. At twice this size, replies further
+ * ahead are dropped.
  */
 const BUFFERED_BYTES_MAX = 16 * MIB
 /** Extra memory charged per buffered reply, in bytes, because its frame may keep a whole socket read buffer alive. */

@@ -15,7 +15,7 @@ const LATE_FACTOR = 4
 const SILENT_MS_MAX = 10_000
 /**
  * Time allowed for a reply with blocks or snapshot chunks, while its bytes keep arriving.
- * @limit ms: Another peer is asked too, and the first valid reply counts.
+ * @limit ms. Beyond the limit: Another peer is asked too, and the first valid reply counts.
  */
 const ARRIVING_MS_MAX = 120_000
 /** Time allowed for a slowly arriving reply when there is no other peer's speed to compare with, in ms. */

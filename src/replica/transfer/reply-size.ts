@@ -19,7 +19,7 @@ export const GROWTH = 4
 /**
  * Maximum pause between two replies with blocks or snapshot chunks to one peer. The pause leaves room for votes and
  * batches.
- * @limit ms: The next reply is sent.
+ * @limit ms. Beyond the limit: The next reply is sent.
  */
 export const REST_MS_MAX = 10_000
 

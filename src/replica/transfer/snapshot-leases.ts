@@ -9,17 +9,17 @@ import type { PeerStatuses } from '../status/peer-statuses.js'
 /**
  * Maximum number of superseded snapshots that a replica retains for peers that are still using them. One faulty peer
  * can occupy only one of these slots.
- * @limit snapshots: The newest superseded one is dropped, and its peer starts over with another.
+ * @limit snapshots. Beyond the limit: The newest superseded one is dropped, and its peer starts over with another.
  */
 export const RETAINED_SNAPSHOTS_MAX = 2
 /**
  * How long a superseded snapshot is retained for a peer that neither requests a part of it nor reports a new block.
- * @limit ms: The snapshot is dropped.
+ * @limit ms. Beyond the limit: The snapshot is dropped.
  */
 export const LEASE_IDLE_MS_MAX = 120_000
 /**
  * How long a superseded snapshot is retained in total. It takes up disk space, and holds back pruning.
- * @limit ms: The snapshot is dropped, and the peer starts over with a newer one.
+ * @limit ms. Beyond the limit: The snapshot is dropped, and the peer starts over with a newer one.
  */
 export const RETAINED_MS_MAX = DAY_MS
 

@@ -27,7 +27,7 @@ const SKIP_MS = 10_000
 /**
  * Extra time for which a snapshot transfer skips a peer, per full MiB of the peer's invalid reply. It is added to the
  * base time of 10 s.
- * @limit ms: The peer is asked again.
+ * @limit ms. Beyond the limit: The peer is asked again.
  */
 const SKIP_MS_PER_MIB = 60_000
 

@@ -20,17 +20,17 @@ import { copyText, type Position, type Run } from './copy-text.js'
 
 /**
  * Timeout for a PostgreSQL transaction in which a feed writes rows.
- * @limit ms: The feed reconnects and retries the transaction.
+ * @limit ms. Beyond the limit: The feed reconnects and retries the transaction.
  */
 const COMMIT_MS_MAX = 120_000
 /**
  * Timeout for reading a feed's cursor, which an idle feed does every second.
- * @limit ms: The feed reports the database as unavailable, and reconnects.
+ * @limit ms. Beyond the limit: The feed reports the database as unavailable, and reconnects.
  */
 const LOOK_MS_MAX = 15_000
 /**
  * Maximum time that a feed waits for a PostgreSQL lock.
- * @limit ms: The feed reports the timeout, and retries the transaction.
+ * @limit ms. Beyond the limit: The feed reports the timeout, and retries the transaction.
  */
 const LOCK_MS_MAX = 5_000
 /**

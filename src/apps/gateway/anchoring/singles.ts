@@ -15,7 +15,7 @@ import { addPages } from './batches.js'
 
 /**
  * Maximum number of instruments whose records a gateway anchors concurrently, when each record has its own transaction.
- * @limit instruments: The others wait their turn.
+ * @limit instruments. Beyond the limit: The others wait their turn.
  */
 const IN_FLIGHT_MAX = 256
 

@@ -11,8 +11,8 @@ import { isAgainstHold } from './holds.js'
 import { currentArchive, newArchiveId, publish } from './publish.js'
 
 /**
- * Number of holds. A hold exempts an instrument's records in one period from deletion by `--keep`.
- * @limit holds: `gateway/invalid-request`
+ * Maximum number of holds on a gateway. A hold exempts an instrument's records in one period from deletion by `--keep`.
+ * @limit holds. Beyond the limit: `gateway/invalid-request`
  */
 const HOLDS_MAX = 4_096
 /** Number of passes of the archiver's loop between two comparisons of the archive with the ledger. */

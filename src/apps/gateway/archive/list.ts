@@ -12,7 +12,7 @@ import {
 /**
  * Number of records per page when listing an instrument's records. A page also includes any further records that have
  * the same time as its last record.
- * @limit records: Request the next page.
+ * @limit records. Beyond the limit: Request the next page.
  */
 const RECORDS_LISTED_MAX = 5_000
 

@@ -37,7 +37,7 @@ import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
 
 /**
  * Approximate number of runs searched on each side of a period for its boundary records. A run covers about a day.
- * @limit runs: The series is not complete.
+ * @limit runs. Beyond the limit: The series is not complete.
  */
 const NEIGHBOURS_MAX = 64
 

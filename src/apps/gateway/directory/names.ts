@@ -13,8 +13,8 @@ import type { ReadRecord } from '../unpack.js'
  */
 
 /**
- * Number of instruments that a gateway's directory lists under one serial number or key.
- * @limit instruments: Further ones are found only by another name, such as their id.
+ * Maximum number of instruments that a gateway's directory lists under one serial number or key.
+ * @limit instruments. Beyond the limit: Further ones are found only by another name, such as their id.
  */
 const SAME_NAME_MAX = 32
 /** Names are truncated to this length, which exceeds that of any id or serial number on the ledger. */

@@ -10,12 +10,12 @@ import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './
 
 /**
  * Number of instruments per page of the erasure list.
- * @limit instruments: Request the next page.
+ * @limit instruments. Beyond the limit: Request the next page.
  */
 const ERASURES_LISTED_MAX = 1_000
 /**
  * How far in the future an erased period may end.
- * @limit ms: The erasure ends at the current time instead.
+ * @limit ms. Beyond the limit: The erasure ends at the current time instead.
  */
 const ERASED_AHEAD_MS_MAX = DAY_MS
 

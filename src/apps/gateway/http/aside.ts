@@ -8,7 +8,7 @@ import { demandOnly, isoTime, wholeNumber } from './values.js'
 
 /**
  * Number of entries per page of a gateway's set-aside list.
- * @limit entries: Request the next page.
+ * @limit entries. Beyond the limit: Request the next page.
  */
 const LISTED_MAX = 100
 

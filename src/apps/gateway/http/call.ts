@@ -4,13 +4,13 @@ import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 /** Calls the HTTP routes of a running gateway. */
 
 /**
- * Time for a gateway to answer a command.
- * @limit ms: `gateway/no-answer`
+ * Timeout for a gateway's response to a command.
+ * @limit ms. Beyond the limit: `gateway/no-answer`
  */
 export const GATEWAY_CALL_MS_MAX = 300_000
 /**
- * Size of a gateway's response to a command.
- * @limit bytes: `gateway/no-answer`
+ * Maximum size of a gateway's response to a command.
+ * @limit bytes. Beyond the limit: `gateway/no-answer`
  */
 export const GATEWAY_ANSWER_BYTES_MAX = 67_108_864
 

@@ -7,7 +7,7 @@ import type { Outcome } from '../sorting/placer.js'
 
 /**
  * Time a gateway waits for the outcomes of the records in a request.
- * @limit ms: It answers 202 without these outcomes, once the body is safely stored.
+ * @limit ms. Beyond the limit: It answers 202 without these outcomes, once the body is safely stored.
  */
 const OUTCOME_WAIT_MS_MAX = 5_000
 

@@ -8,7 +8,7 @@ import { demandOnly, isoTime } from './values.js'
 
 /**
  * Number of findings per page of a gateway's findings list.
- * @limit findings: Request the next page.
+ * @limit findings. Beyond the limit: Request the next page.
  */
 const FINDINGS_LISTED_MAX = 1_000
 

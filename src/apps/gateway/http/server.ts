@@ -12,8 +12,8 @@ import { DELIVERY_BYTES_MAX } from '../inbox.js'
 import { demandAccess, type Tokens } from './access.js'
 
 /**
- * Number of open connections to a gateway. One client address may use half of them.
- * @limit connections: Further ones are closed.
+ * Maximum number of open connections to a gateway. One client address may use half of them.
+ * @limit connections. Beyond the limit: Further ones are closed.
  */
 const CONNECTIONS_MAX = 1_024
 /** Maximum length of a path parameter. It is longer than any record id, even a percent-encoded one. */

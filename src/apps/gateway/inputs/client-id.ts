@@ -6,12 +6,12 @@ import type { SessionNote } from '../store/rows.js'
 /**
  * Time for which a new gateway's default MQTT client id stays provisional after it first connects. If another gateway
  * uses that id meanwhile, the new gateway picks a different one.
- * @limit ms: It keeps the id, and both gateways report the conflict.
+ * @limit ms. Beyond the limit: It keeps the id, and both gateways report the conflict.
  */
 const PROVISIONAL_MS = 30_000
 /**
- * Number of gateways with identical options that can each get their own default client id.
- * @limit gateways: Further ones need `--mqtt-client-id`.
+ * Maximum number of gateways with identical options that can each get their own default client id.
+ * @limit gateways. Beyond the limit: Further ones need `--mqtt-client-id`.
  */
 const SIDE_BY_SIDE_MAX = 16
 

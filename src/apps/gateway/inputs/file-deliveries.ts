@@ -7,8 +7,9 @@ import { split } from '../split.js'
 import type { Delivery } from '../store/rows.js'
 
 /**
- * Size of an input file. A file within this limit that is too large for one delivery is stored record by record.
- * @limit bytes: It is listed as set aside, and moves to `taken` unread.
+ * Maximum size of an input file. A file within this limit that is too large for one delivery is stored record by
+ * record.
+ * @limit bytes. Beyond the limit: It is listed as set aside, and moves to `taken` unread.
  */
 export const FILE_BYTES_MAX = 250 * 1024 * 1024
 

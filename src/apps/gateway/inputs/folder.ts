@@ -9,18 +9,18 @@ import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
 
 /**
- * Time an input file must stay unchanged.
- * @limit ms: Until then, the file is not read.
+ * Time for which a gateway waits after an input file last changed, in case it is still being written.
+ * @limit ms. Beyond the limit: The file is read.
  */
 const SETTLED_MS = 2_000
 /**
  * Time a gateway watches a file after reading it, in case its writer only paused.
- * @limit ms: The file moves to `done`. Anything appended later is not read.
+ * @limit ms. Beyond the limit: The file moves to `done`. Anything appended later is not read.
  */
 const WATCHED_MS = 600_000
 /**
  * Number of files read per folder scan, oldest first.
- * @limit files: Newer ones wait for the next scan.
+ * @limit files. Beyond the limit: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000
 /** The files that were already read are checked for changes once in this many scans. */

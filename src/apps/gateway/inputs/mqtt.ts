@@ -8,8 +8,8 @@ import { SESSION_NEVER_EXPIRES, Session } from './session.js'
 import type { Topics } from './topics.js'
 
 /**
- * Number of MQTT messages that a gateway has received but not yet acknowledged.
- * @limit messages: The broker keeps the others.
+ * Maximum number of MQTT messages that a gateway has received but not yet acknowledged.
+ * @limit messages. Beyond the limit: The broker keeps the others.
  */
 const UNACKNOWLEDGED_MAX = 1_024
 /** Reading from the connection pauses while the unacknowledged messages exceed this size. */

@@ -7,8 +7,9 @@ import type { ForwardedRequest, Sharing } from '../store/counts.js'
 import type { Term } from './term.js'
 
 /**
- * Number of unanswered requests (closings, erasures and holds) that other gateways have forwarded to their leader.
- * @limit requests: `gateway/busy`
+ * Maximum number of unanswered requests (closings, erasures and holds) that other gateways have forwarded to their
+ * leader.
+ * @limit requests. Beyond the limit: `gateway/busy`
  */
 const FORWARDED_REQUESTS_MAX = 64
 

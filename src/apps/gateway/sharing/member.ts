@@ -11,13 +11,14 @@ import { noteKeep, warnOfKeep } from './retention.js'
 import { Term } from './term.js'
 
 /**
- * Number of consecutive heartbeats, one per second, that a gateway with a shared database may miss.
- * @limit heartbeats: The other gateways take over its work.
+ * Maximum number of consecutive heartbeats, one per second, that a gateway with a shared database may miss.
+ * @limit heartbeats. Beyond the limit: The other gateways take over its work.
  */
 const SILENT_BEATS_MAX = 10
 /**
- * Number of consecutive heartbeats during which the leading gateway's requests to the replicas may fail.
- * @limit heartbeats: It hands over to another gateway, if there is one, which may be able to reach them.
+ * Maximum number of consecutive heartbeats during which the leading gateway's requests to the replicas may fail.
+ * @limit heartbeats. Beyond the limit: It hands over to another gateway, if there is one, which may be able to reach
+ * them.
  */
 const FAILING_BEATS_MAX = 30
 /** Minimum interval between heartbeats, however short a pass is. */

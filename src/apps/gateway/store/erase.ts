@@ -33,8 +33,8 @@ import { type Change, need, type Rows, type Store } from './store.js'
  */
 
 /**
- * Number of separate erased periods per instrument.
- * @limit periods: `gateway/invalid-request`. Erase a period that spans several of them.
+ * Maximum number of separate erased periods per instrument.
+ * @limit periods. Beyond the limit: `gateway/invalid-request`. Erase a period that spans several of them.
  */
 const ERASED_PERIODS_MAX = 4_096
 const ROWS_AT_ONCE = 256

@@ -14,8 +14,8 @@ import type { Checker, Others } from './nearby.js'
 /** Fetches the series for one bill, and verifies it in the same way as the customer will. */
 
 /**
- * Number of meters whose series are added up for one bill, if the meter was exchanged during its period.
- * @limit meters: The bill is undecided.
+ * Maximum number of meters whose series are added up for one bill, if the meter was exchanged during its period.
+ * @limit meters. Beyond the limit: The bill is undecided.
  */
 const METERS_OF_BILL_MAX = 8
 

@@ -14,8 +14,8 @@ import { cachedByText, DateColumn, flagOf, GALLON_LITRES, numbersOf } from './va
 /** Reads tables with one row for each refuel: card statements, pools, and the refuelling events of telematics. */
 
 /**
- * Number of refuels across all files in a survey.
- * @limit rows: `cli/bad-table`
+ * Maximum number of refuels across all files in a survey.
+ * @limit rows. Beyond the limit: `cli/bad-table`
  */
 export const STATEMENT_ROWS_MAX = 3_000_000
 

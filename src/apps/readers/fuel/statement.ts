@@ -17,8 +17,8 @@ import { RowReader } from './statement-rows.js'
 /** Reads the files of one survey: classifies each as a statement, refuelling events or a level log, and joins them. */
 
 /**
- * Size of one statement file.
- * @limit bytes: `cli/bad-table`
+ * Maximum size of one statement file.
+ * @limit bytes. Beyond the limit: `cli/bad-table`
  */
 const STATEMENT_BYTES_MAX = 2 * 1024 * 1024 * 1024
 

@@ -21,8 +21,8 @@ import { FACTORS, isPower, splitUnit, type Unit } from './units.js'
 /** Parses the values in interval data, and converts them to exact energies. */
 
 /**
- * Energy in one interval. The contract sets this limit.
- * @limit W h: `cli/bad-table`
+ * Maximum energy in one interval. The contract sets this limit.
+ * @limit W h. Beyond the limit: `cli/bad-table`
  */
 const WATT_HOURS_MAX = 1_000_000_000n
 

@@ -77,13 +77,13 @@ export function layoutOf(text: string, notes: string[]): Layout {
 }
 
 /**
- * Number of columns in interval data.
- * @limit columns: `cli/bad-table`
+ * Maximum number of columns in interval data.
+ * @limit columns. Beyond the limit: `cli/bad-table`
  */
 const COLUMNS_MAX = 2_000
 /**
- * Number of cells (columns times rows) in interval data, counted with one row per interval.
- * @limit cells: `cli/bad-table`
+ * Maximum number of cells (columns times rows) in interval data, counted with one row per interval.
+ * @limit cells. Beyond the limit: `cli/bad-table`
  */
 const CELLS_MAX = 32_000_000
 

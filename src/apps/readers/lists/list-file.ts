@@ -8,13 +8,13 @@ import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
 /** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
 
 /**
- * Number of rows in an instrument list.
- * @limit rows: `cli/bad-table`, before anything is sent
+ * Maximum number of rows in an instrument list.
+ * @limit rows. Beyond the limit: `cli/bad-table`, before anything is sent
  */
 export const LIST_ROWS_MAX = 1_048_576
 /**
- * Number of state keys that the dry run of a list keeps in memory.
- * @limit keys: The older half is dropped, with any changes that earlier rows made to them.
+ * Maximum number of state keys that the dry run of a list keeps in memory.
+ * @limit keys. Beyond the limit: The older half is dropped, with any changes that earlier rows made to them.
  */
 export const DRY_RUN_KEYS_MAX = 65_536
 

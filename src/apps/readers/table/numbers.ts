@@ -5,8 +5,8 @@ import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 export type DecimalMark = '.' | ','
 
 /**
- * Length of a table cell that holds a number or a date.
- * @limit characters: The cell is treated as text.
+ * Maximum length of a table cell that holds a number or a date.
+ * @limit characters. Beyond the limit: The cell is treated as text.
  */
 export const VALUE_LENGTH_MAX = 64
 

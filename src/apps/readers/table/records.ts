@@ -11,25 +11,25 @@ import { possibleNumbers } from './numbers.js'
 /** Parses a file's bytes into rows of cells, handling the encoding, separator and quotes. */
 
 /**
- * Size of a table that is loaded in one piece, such as interval data or a station register. It also applies to such a
- * table inside a ZIP archive or workbook, or read from a pipe.
- * @limit bytes: `cli/unreadable`, or `cli/bad-table` if the table is inside another file
+ * Maximum size of a table that is loaded in one piece, such as interval data or a station register. It also applies to
+ * such a table inside a ZIP archive or workbook, or read from a pipe.
+ * @limit bytes. Beyond the limit: `cli/unreadable`, or `cli/bad-table` if the table is inside another file
  */
 export const TABLE_BYTES_MAX = 32 * 1_048_576
 /**
- * Number of lines in a table such as interval data or a fuel-log export. Instrument lists and fuel statements have
- * their own limits.
- * @limit lines: `cli/bad-table`
+ * Maximum number of lines in a table such as interval data or a fuel-log export. Instrument lists and fuel statements
+ * have their own limits.
+ * @limit lines. Beyond the limit: `cli/bad-table`
  */
 export const TABLE_LINES_MAX = 500_000
 /**
- * Length of a table line.
- * @limit characters: `cli/bad-table`
+ * Maximum length of a table line.
+ * @limit characters. Beyond the limit: `cli/bad-table`
  */
 export const LINE_LENGTH_MAX = 65_536
 /**
- * Number of non-empty lines at the start of a table that are searched for the separator and header.
- * @limit lines: The header is not found.
+ * Maximum number of non-empty lines at the start of a table that are searched for the separator and header.
+ * @limit lines. Beyond the limit: The header is not found.
  */
 export const HEAD_LINES_MAX = 100
 

@@ -23,7 +23,7 @@ export const FULL_PPM = 1_000_000
 export const LEVEL_PPM_MIN = 1_000
 /**
  * Largest tank capacity that the contract registers.
- * @limit litres: The log is rejected.
+ * @limit litres. Beyond the limit: The log is rejected.
  */
 export const TANK_LITRES_MAX = 2_000
 

@@ -10,16 +10,16 @@ import { type SideMotion, sideLevel } from './side-level.js'
  */
 
 /**
- * Amount of fuel that may have been burnt between the samples before and after a refuel.
+ * Maximum amount of fuel that may have been burnt between the samples before and after a refuel.
  *
  * The contract detects shortages that are at least twice this large.
- * @limit of the refuel: The refuel is dropped.
+ * @limit (fraction of the refuel's volume). Beyond the limit: The refuel is dropped.
  */
 export const UNSEEN_SHARE_MAX = 0.01
 /**
- * Length of a gap in a log during a refuel. The limit does not apply if the log shows the distance driven in the gap,
- * or if the nearby samples are about as far apart.
- * @limit ms: The refuel is dropped.
+ * Maximum length of a gap in a log during a refuel. The limit does not apply if the log shows the distance driven in
+ * the gap, or if the nearby samples are about as far apart.
+ * @limit ms. Beyond the limit: The refuel is dropped.
  */
 export const PAUSE_MS_MAX = 900_000
 /** The distance that a vehicle is assumed to drive on a full tank. */

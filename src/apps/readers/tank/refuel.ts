@@ -9,15 +9,15 @@ import type { Timeline } from './timeline.js'
  */
 
 /**
- * Smallest rise that counts as a refuel.
+ * Smallest rise in the fuel level that counts as a refuel.
  *
  * Sloshing can change the measured level by almost this much.
- * @limit of the tank: A smaller refuel is not detected in a log.
+ * @limit (fraction of the tank's capacity). Beyond the limit: A smaller refuel is not detected in a log.
  */
 export const RISE_SHARE_MIN = 0.1
 /**
  * Minimum number of steady samples on each side of a refuel in a log.
- * @limit samples: The refuel is not detected.
+ * @limit samples. Beyond the limit: The refuel is not detected.
  */
 export const SIDE_SAMPLES_MIN = 3
 /**

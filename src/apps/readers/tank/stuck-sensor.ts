@@ -7,7 +7,7 @@ import type { Refuel } from './refuel.js'
  * Distance that a vehicle may travel while its level sensor shows a constant value.
  *
  * A car with a 50 L tank burns about 3 L over this distance, and OBD sensors resolve 0.2 L.
- * @limit km: `cli/bad-arguments`
+ * @limit km. Beyond the limit: `cli/bad-arguments`
  */
 export const STUCK_KM_MAX = 50
 

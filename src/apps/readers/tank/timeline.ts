@@ -9,7 +9,7 @@ import type { Log, Sample } from './log.js'
 
 /**
  * How far a log's dates may step back, as clocks do when summer time ends.
- * @limit ms: `cli/bad-table`
+ * @limit ms. Beyond the limit: `cli/bad-table`
  */
 export const STEP_BACK_MS_MAX = 3_600_000
 

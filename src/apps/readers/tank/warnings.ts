@@ -4,10 +4,10 @@ import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
 /** Warnings to show before a reading is committed. The contract accepts the reading regardless. */
 
 /**
- * Time between a refuel and its commitment.
+ * Maximum time between a refuel and its commitment.
  *
  * The limit is wide enough for a log in any time zone.
- * @limit ms: `etalon fuel commit` warns.
+ * @limit ms. Beyond the limit: `etalon fuel commit` warns.
  */
 const REFUEL_AGE_MS_MAX = 48 * 3_600_000
 

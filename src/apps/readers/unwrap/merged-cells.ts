@@ -5,8 +5,8 @@ import { overLimit } from './part.js'
  */
 
 /**
- * Number of merged cells in a sheet.
- * @limit cells: The file is rejected.
+ * Maximum number of merged cells in a sheet.
+ * @limit cells. Beyond the limit: The file is rejected.
  */
 const MERGED_CELLS_MAX = 8_000_000
 

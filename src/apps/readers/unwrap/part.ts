@@ -4,18 +4,18 @@
  */
 
 /**
- * Size of a ZIP archive, workbook or PDF document.
- * @limit bytes: The file is rejected.
+ * Maximum size of a ZIP archive, workbook or PDF document.
+ * @limit bytes. Beyond the limit: The file is rejected.
  */
 export const WRAPPER_BYTES_MAX = 128 * 1_048_576
 /**
- * Total size of the data unpacked from one ZIP archive, workbook or PDF document, including a workbook's XML.
- * @limit bytes: The file is rejected.
+ * Maximum total size of the data unpacked from one ZIP archive, workbook or PDF document, including a workbook's XML.
+ * @limit bytes. Beyond the limit: The file is rejected.
  */
 export const UNPACKED_BYTES_MAX = 256 * 1_048_576
 /**
- * Number of entries in a ZIP archive, sheets in a workbook, or attachments in a PDF document.
- * @limit parts: The file is rejected.
+ * Maximum number of entries in a ZIP archive, sheets in a workbook, or attachments in a PDF document.
+ * @limit parts. Beyond the limit: The file is rejected.
  */
 export const PARTS_MAX = 4_096
 

@@ -3,8 +3,8 @@ import { PDF, PdfArray, PdfDict, PdfName, PdfNumber, type PdfObject, type PdfRef
 import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
 
 /**
- * Number of objects in a PDF document, across all revisions.
- * @limit objects: The file is rejected.
+ * Maximum number of objects in a PDF document, across all revisions.
+ * @limit objects. Beyond the limit: The file is rejected.
  */
 const PDF_OBJECTS_MAX = 1_000_000
 

@@ -10,7 +10,7 @@ import type { SheetOptions } from './sheet.js'
 /**
  * Number of nested wrappers (ZIP archives, workbooks or PDF documents) around a file. A workbook in a ZIP archive has
  * two.
- * @limit levels: The file is rejected.
+ * @limit levels. Beyond the limit: The file is rejected.
  */
 const WRAPPER_DEPTH_MAX = 3
 

@@ -8,8 +8,8 @@ import { eachElement } from './xml-elements.js'
 /** Reads the sheets of an xlsx workbook (ECMA-376, part 1, section 18). */
 
 /**
- * Number of cell styles in a workbook.
- * @limit styles: The file is rejected.
+ * Maximum number of cell styles in a workbook.
+ * @limit styles. Beyond the limit: The file is rejected.
  */
 const STYLES_MAX = 65_536
 

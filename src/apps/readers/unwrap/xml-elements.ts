@@ -10,8 +10,8 @@ export interface Element {
 }
 
 /**
- * Nesting depth of the XML in a workbook.
- * @limit levels: The file is rejected as damaged.
+ * Maximum nesting depth of the XML in a workbook.
+ * @limit levels. Beyond the limit: The file is rejected as damaged.
  */
 const WORKBOOK_DEPTH_MAX = 64
 

@@ -18,8 +18,8 @@ import { readMemberFile, TABLE_NAME } from './member-file.js'
 /** Reads the folder of one club member: the exports of one car's fuel log, and its OBD logs. */
 
 /**
- * Depth of nested folders inside a club member's folder.
- * @limit folders: The folder is left out.
+ * Maximum depth of nested folders inside a club member's folder.
+ * @limit folders. Beyond the limit: The folder is left out.
  */
 const MEMBER_DEPTH_MAX = 4
 /** The greatest plausible distance for a car in one day. */

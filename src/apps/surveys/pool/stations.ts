@@ -10,8 +10,9 @@ import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.
  */
 
 /**
- * Distance from a refuel's position to its station. No other station may be within twice this distance of the refuel.
- * @limit metres: The refuel is matched by name, or not at all.
+ * Maximum distance from a refuel's position to its station. No other station may be within twice this distance of the
+ * refuel.
+ * @limit metres. Beyond the limit: The refuel is matched by name, or not at all.
  */
 const STATION_METRES_MAX = 50
 /** A refuel is not matched by name to a station that is further than this from the refuel's position. */

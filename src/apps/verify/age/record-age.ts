@@ -8,8 +8,9 @@ import { damageOf, readToken, type Token } from './token.js'
 /** Determines the age that an evidence record proves for its file (RFC 4998, section 5.3). */
 
 /**
- * Clock difference between a time-stamping authority and this machine.
- * @limit ms: The authority's response is rejected. A stored time stamp that lies further in the future is invalid.
+ * Maximum clock difference between a time-stamping authority and this machine.
+ * @limit ms. Beyond the limit: The authority's response is rejected. A stored time stamp that lies further in the
+ * future is invalid.
  */
 export const CLOCK_SKEW_MS_MAX = 600_000
 

@@ -16,8 +16,8 @@ export interface StampChain {
 }
 
 /**
- * Number of time stamps in one evidence record, counting the first stamp and its renewals.
- * @limit stamps: A longer record is invalid, so renewals stop at the limit.
+ * Maximum number of time stamps in one evidence record, counting the first stamp and its renewals.
+ * @limit stamps. Beyond the limit: A longer record is invalid, so renewals stop at the limit.
  */
 export const STAMPS_MAX = 100
 

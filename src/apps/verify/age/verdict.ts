@@ -9,8 +9,8 @@ import { readStampedFile } from './stamped-file.js'
 /** Determines the age of an evidence file from the time stamps on the block headers that it depends on. */
 
 /**
- * Number of evidence records per evidence file.
- * @limit records: `proof/too-large`
+ * Maximum number of evidence records per evidence file.
+ * @limit records. Beyond the limit: `proof/too-large`
  */
 export const RECORDS_MAX = 20_000
 

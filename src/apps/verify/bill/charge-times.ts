@@ -25,10 +25,10 @@ export interface StatedTime {
 }
 
 /**
- * Difference between a time in a charge detail record and the signed one.
+ * Maximum difference between a time in a charge detail record and the signed one.
  *
  * The station and its meter have separate clocks.
- * @limit ms: The charge detail record differs.
+ * @limit ms. Beyond the limit: The verdict says that the times differ.
  */
 export const CHARGE_TIME_APART_MS_MAX = 300_000
 

@@ -108,8 +108,8 @@ export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
 }
 
 /**
- * Number of cards, and of outlets, that the verdict on a bill lists.
- * @limit names: The others are only counted. `--json` lists all.
+ * Maximum number of cards, and of outlets, that the verdict on a bill lists.
+ * @limit names. Beyond the limit: The others are only counted. `--json` lists all.
  */
 const PARTIES_LISTED_MAX = 8
 
@@ -146,8 +146,8 @@ export const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row
   bill === null ? [] : [[wording.text('bill'), billText(bill, kWh, wording)]]
 
 /**
- * Number of findings per code that the report on a series lists.
- * @limit findings: The others are only counted. `--json` lists all.
+ * Maximum number of findings per code that the report on a series lists.
+ * @limit findings. Beyond the limit: The others are only counted. `--json` lists all.
  */
 export const SERIES_FINDINGS_LISTED_MAX = 10
 

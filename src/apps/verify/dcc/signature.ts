@@ -18,15 +18,15 @@ import {
 /** Verifies the XML signature of a certificate (W3C XML Signature, on which XAdES builds). */
 
 /**
- * Number of X.509 certificates in an XML signature.
- * @limit certificates: Further ones are not used.
+ * Maximum number of X.509 certificates in an XML signature.
+ * @limit certificates. Beyond the limit: Further ones are not used.
  */
 const CERTIFICATES_MAX = 16
 /**
- * Number of references in an XML signature.
+ * Maximum number of references in an XML signature.
  *
  * Verifying each reference takes a pass over the document.
- * @limit references: The signature is not checked.
+ * @limit references. Beyond the limit: The signature is not checked.
  */
 const REFERENCES_MAX = 8
 const XADES = 'http://uri.etsi.org/01903/v1.3.2#'

@@ -1,10 +1,10 @@
 import { EtalonError } from '../../../base/errors.js'
 
 /**
- * Size of a calibration certificate file.
+ * Maximum size of a calibration certificate file.
  *
  * The limit leaves room for the largest allowed XML text inside a signed PEM container.
- * @limit bytes: `dcc/too-large`
+ * @limit bytes. Beyond the limit: `dcc/too-large`
  */
 export const CERTIFICATE_BYTES_MAX = 16 * 1024 * 1024
 

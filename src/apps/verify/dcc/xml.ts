@@ -9,37 +9,37 @@ import { xmlText } from './xml-encoding.js'
  */
 
 /**
- * Size of an XML text, including any documents embedded in base64.
- * @limit bytes: `dcc/too-large`
+ * Maximum size of an XML text, including any documents embedded in base64.
+ * @limit bytes. Beyond the limit: `dcc/too-large`
  */
 export const XML_BYTES_MAX = 8 * 1024 * 1024
 /**
- * Nesting depth of an XML document.
- * @limit levels: `dcc/too-complex`
+ * Maximum nesting depth of an XML document.
+ * @limit levels. Beyond the limit: `dcc/too-complex`
  */
 export const XML_DEPTH_MAX = 64
 /**
- * Number of elements in an XML document.
- * @limit elements: `dcc/too-complex`
+ * Maximum number of elements in an XML document.
+ * @limit elements. Beyond the limit: `dcc/too-complex`
  */
 export const XML_ELEMENTS_MAX = 200_000
 /**
- * Length of an XML tag.
- * @limit characters: `dcc/not-xml`
+ * Maximum length of an XML tag.
+ * @limit characters. Beyond the limit: `dcc/not-xml`
  */
 export const XML_TAG_LENGTH_MAX = 65_536
 /**
- * Number of attributes per XML element.
+ * Maximum number of attributes per XML element.
  *
  * Canonicalization time is quadratic in the number of attributes.
- * @limit attributes: `dcc/too-complex`
+ * @limit attributes. Beyond the limit: `dcc/too-complex`
  */
 export const XML_ATTRIBUTES_MAX = 128
 /**
- * Number of XML namespace declarations in scope.
+ * Maximum number of XML namespace declarations in scope.
  *
  * Canonicalization time is quadratic in the number of declarations.
- * @limit declarations: `dcc/too-complex`
+ * @limit declarations. Beyond the limit: `dcc/too-complex`
  */
 export const XML_NAMESPACES_MAX = 64
 

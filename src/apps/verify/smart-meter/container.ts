@@ -8,9 +8,9 @@ import { fileText } from '../../../base/file-text.js'
  */
 
 /**
- * Total size of the smart meter gateway exports for one bill. A year of quarter-hour readings takes about 20 MiB per
- * register.
- * @limit bytes: `receipt/not-a-receipt`
+ * Maximum total size of the smart meter gateway exports for one bill. A year of quarter-hour readings takes about 20
+ * MiB per register.
+ * @limit bytes. Beyond the limit: `receipt/not-a-receipt`
  */
 export const SMART_METER_BYTES_MAX = 134_217_728
 

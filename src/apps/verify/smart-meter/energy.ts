@@ -11,10 +11,10 @@ import type { StatedReading } from './profile.js'
  */
 
 /**
- * Time between a smart meter gateway's reading and the period boundary that it stands for.
+ * Maximum time between a smart meter gateway's reading and the period boundary that it stands for.
  *
  * Gateways capture their readings a few seconds late, and at most once a minute.
- * @limit ms: The neighbouring readings give only a range.
+ * @limit ms. Beyond the limit: The neighbouring readings give only a range.
  */
 const BOUNDARY_APART_MS_MAX = 30_000
 

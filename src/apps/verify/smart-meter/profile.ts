@@ -49,8 +49,8 @@ const FIELD_NAMES = new Set([...SIGNED_FIELDS.map(([name]) => name), 'smgw_signa
 const INVALID_STATUS = /^0*[1-9a-f][\da-f]{0,15}$/i
 
 /**
- * Number of entries, columns and capture objects in the smart meter gateway exports for one bill.
- * @limit elements: `receipt/not-a-receipt`
+ * Maximum number of entries, columns and capture objects in the smart meter gateway exports for one bill.
+ * @limit elements. Beyond the limit: `receipt/not-a-receipt`
  */
 const EXPORT_ELEMENTS_MAX = 500_000
 const KEPT_ELEMENTS = new Set(['entry_gateway_signed', 'capture_object', 'column'])

@@ -11,8 +11,8 @@ import type { SmartMeterVerdict } from './verdict.js'
 type Row = BillReport['summary'][number]
 
 /**
- * Number of meters, and of registers, that the verdict on a smart meter gateway export names.
- * @limit names: The others are left out. `--json` lists all.
+ * Maximum number of meters, and of registers, that the verdict on a smart meter gateway export names.
+ * @limit names. Beyond the limit: The others are left out. `--json` lists all.
  */
 const NAMES_LISTED_MAX = 32
 

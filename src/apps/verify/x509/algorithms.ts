@@ -85,12 +85,12 @@ export function signatureFlawOf(identifier: AlgorithmIdentifier): string | undef
 
 /**
  * Minimum size of an RSA or DSA key. It gives 112 bits of security (NIST SP 800-57).
- * @limit bits: The signer is not trusted.
+ * @limit bits. Beyond the limit: The signer is not trusted.
  */
 const MODULUS_BITS_MIN = 2048
 /**
  * Minimum size of an elliptic curve. It gives 112 bits of security.
- * @limit bits: The signer is not trusted.
+ * @limit bits. Beyond the limit: The signer is not trusted.
  */
 const CURVE_BITS_MIN = 224
 

@@ -10,20 +10,20 @@ import { type Profile, profileOf } from './x509.js'
 export type Chain = readonly Profile[]
 
 /**
- * Length of a certificate chain.
- * @limit certificates: The signer is not trusted.
+ * Maximum length of a certificate chain.
+ * @limit certificates. Beyond the limit: The signer is not trusted.
  */
 export const CHAIN_MAX = 8
 /**
- * Number of X.509 certificates in a signed container.
- * @limit certificates: Further ones are not used.
+ * Maximum number of X.509 certificates in a signed container.
+ * @limit certificates. Beyond the limit: Further ones are not used.
  */
 const CERTIFICATES_MAX = 100
 /**
- * Number of issuers tried in one search for certificate chains.
+ * Maximum number of issuers tried in one search for certificate chains.
  *
  * CAs that certify each other form exponentially many chains.
- * @limit issuers: The search stops. The signer is not trusted unless a valid chain was already found.
+ * @limit issuers. Beyond the limit: The search stops. The signer is not trusted unless a valid chain was already found.
  */
 const LINKS_MAX = 1000
 

@@ -6,8 +6,8 @@ import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Utf8
 export const TAG = { integer: 0x02, octets: 0x04, sequence: 0x30, set: 0x31, context: 0xa0 } as const
 
 /**
- * Number of ASN.1 values in an evidence record, including its revocation lists.
- * @limit values: The record is not valid.
+ * Maximum number of ASN.1 values in an evidence record, including its revocation lists.
+ * @limit values. Beyond the limit: The record is not valid.
  */
 const VALUES_MAX = 1_000_000
 

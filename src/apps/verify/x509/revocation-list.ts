@@ -52,8 +52,8 @@ export interface Entry {
 }
 
 /**
- * Number of ASN.1 values in a revocation list. Each entry has 3 to 12.
- * @limit values: `dcc/bad-trust-file`
+ * Maximum number of ASN.1 values in a revocation list. Each entry has 3 to 12.
+ * @limit values. Beyond the limit: `dcc/bad-trust-file`
  */
 const VALUES_MAX = 500_000
 

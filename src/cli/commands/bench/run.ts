@@ -27,15 +27,15 @@ import { BYZANTINE_CHOICES, checkFaults, readBehaviours, readFaults } from './fa
 import { hasPassed, remarksOn, summaryOf } from './remarks.js'
 
 /**
- * Number of runs in one `etalon bench run` sweep.
- * @limit runs: `cli/usage`
+ * Maximum number of runs in one `etalon bench run` sweep.
+ * @limit runs. Beyond the limit: `cli/usage`
  */
 const RUNS_MAX = 10_000
 /** Upper limit on a run's warm-up time and on its measurement time, in milliseconds. */
 const DURATION_MS_MAX = DAY_MS
 /**
- * Length of the warm-up with `etalon bench run --warm-up steady`.
- * @limit ms: Measurement begins, and is flagged if the cost per transaction is still falling.
+ * Maximum length of the warm-up with `etalon bench run --warm-up steady`.
+ * @limit ms. Beyond the limit: Measurement begins, and is flagged if the cost per transaction is still falling.
  */
 const STEADY_WARM_UP_MS_MAX = 900_000
 /** Largest payloads, in bytes. They leave room for the other fields in a transaction's arguments. */

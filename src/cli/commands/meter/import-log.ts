@@ -13,7 +13,8 @@ import { printResult, say, usage } from '../../output.js'
 
 /**
  * Length of the leading part of a file that `etalon meter import` searches for an OCPP message.
- * @limit bytes: If that part has no such message, the file is read as a table, unless `--prepare` is given.
+ * @limit bytes. Beyond the limit: If that part has no such message, the file is read as a table, unless `--prepare` is
+ * given.
  */
 const LOG_HEAD_BYTES_MAX = 1_048_576
 

@@ -16,8 +16,8 @@ import {
 import { limitsOf, type Settings } from '../settings.js'
 
 /**
- * Size of the error that an inspection reports, in either direction.
- * @limit ppm: `runtime/invalid-arguments`
+ * Maximum size of the error that an inspection reports, in either direction.
+ * @limit ppm. Beyond the limit: `runtime/invalid-arguments`
  */
 const ERROR_PPM_MAX = 500_000
 

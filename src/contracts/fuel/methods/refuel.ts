@@ -14,10 +14,10 @@ import { lnRatioPpm } from '../statistics/integers.js'
 import { isCommitSigned, judgeDeclaration } from '../tasks.js'
 
 /**
- * Deviation of a reading from the declared volume, in either direction.
+ * Maximum deviation of a reading from the declared volume, in either direction.
  *
  * A larger deviation shows that something is wrong, but its exact size is not informative.
- * @limit ppm: It is clipped.
+ * @limit ppm. Beyond the limit: It is clipped.
  */
 const LOG_RATIO_PPM_MAX = 300_000
 

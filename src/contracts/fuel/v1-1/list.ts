@@ -8,8 +8,8 @@ import { listings, registers, type StationInspection, type StationListing, stati
 /** The methods for authorities: listing stations and recording inspections. */
 
 /**
- * Stations per `listStations` call.
- * @limit stations: `runtime/invalid-arguments`
+ * Maximum number of stations per `listStations` call.
+ * @limit stations. Beyond the limit: `runtime/invalid-arguments`
  */
 export const LISTED_STATIONS_MAX = 16
 

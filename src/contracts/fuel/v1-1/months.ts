@@ -8,12 +8,12 @@ export const MONTH_PATTERN = '^2[0-9]{3}-(?:0[1-9]|1[0-2])$'
  * Shortest report period.
  *
  * A shorter one would reveal when a fleet refuelled.
- * @limit months: `fuel/bad-period`
+ * @limit months. Beyond the limit: `fuel/bad-period`
  */
 export const PERIOD_MONTHS_MIN = 3
 /**
  * Longest report period.
- * @limit months: `fuel/bad-period`
+ * @limit months. Beyond the limit: `fuel/bad-period`
  */
 export const PERIOD_MONTHS_MAX = 12
 

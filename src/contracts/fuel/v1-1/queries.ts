@@ -49,13 +49,13 @@ export interface Judge {
 }
 
 /**
- * Number of stations whose verdicts one ranking query computes. It is checked after each page of the index.
- * @limit stations: The ranking has `complete: false`.
+ * Maximum number of stations whose verdicts one ranking query computes. It is checked after each page of the index.
+ * @limit stations. Beyond the limit: The ranking has `complete: false`.
  */
 const JUDGED_STATIONS_MAX = 1_000
 /**
- * Number of surveyed stations that one ranking query scans when filtering by place.
- * @limit stations: The ranking has `complete: false`.
+ * Maximum number of surveyed stations that one ranking query scans when filtering by place.
+ * @limit stations. Beyond the limit: The ranking has `complete: false`.
  */
 const SEARCHED_STATIONS_MAX = 50_000
 /** Maximum stations per page of a register. A page has fewer if they would exceed the answer size limit. */

@@ -16,20 +16,20 @@ import type { SurveySettings } from './settings.js'
 /** The methods for fleets: reporting a survey, and withdrawing a result that was matched to the wrong station. */
 
 /**
- * Results per `reportSurvey` call, or stations per `withdrawResults` call.
- * @limit results: `runtime/invalid-arguments`
+ * Maximum number of results per `reportSurvey` call, or stations per `withdrawResults` call.
+ * @limit results. Beyond the limit: `runtime/invalid-arguments`
  */
 export const REPORTED_RESULTS_MAX = 16
 /**
- * Current results per station. Each organization has at most one per product.
- * @limit results: The result does not count (`station-full`).
+ * Maximum number of current results per station. Each organization has at most one per product.
+ * @limit results. Beyond the limit: The result does not count (`station-full`).
  */
 export const STATION_RESULTS_MAX = 144
 /**
  * Minimum number of vehicles that a result is based on.
  *
  * Fewer would reveal where one driver refuels.
- * @limit vehicles: The result is not published.
+ * @limit vehicles. Beyond the limit: The result is not published.
  */
 export const RESULT_VEHICLES_MIN = 3
 /** Upper bound on a result's deviation, in either direction, and on its uncertainty. */

@@ -16,36 +16,36 @@ import {
 } from '../records.js'
 
 /**
- * Number of changes per proposal.
- * @limit changes: `runtime/invalid-arguments`
+ * Maximum number of changes per proposal.
+ * @limit changes. Beyond the limit: `runtime/invalid-arguments`
  */
 export const CHANGES_MAX = 8
 /**
- * Open proposals per organization.
- * @limit proposals: `governance/too-many-open`
+ * Maximum number of open proposals per organization.
+ * @limit proposals. Beyond the limit: `governance/too-many-open`
  */
 export const OPEN_PROPOSALS_PER_ORGANIZATION_MAX = 4
 /**
- * Total number of open proposals from organizations that operate no replica. The limit keeps them from crowding out the
- * voters.
- * @limit proposals: `governance/too-many-open`
+ * Maximum total number of open proposals from organizations that operate no replica. The limit keeps them from crowding
+ * out the voters.
+ * @limit proposals. Beyond the limit: `governance/too-many-open`
  */
 export const OPEN_PROPOSALS_OF_OTHERS_MAX = 16
 /**
- * Number of replicas that one organization's open proposals may add or rekey.
- * @limit replicas: `governance/too-many-open`
+ * Maximum number of replicas that one organization's open proposals may add or rekey.
+ * @limit replicas. Beyond the limit: `governance/too-many-open`
  */
 export const CANDIDATES_PER_ORGANIZATION_MAX = 8
 /**
- * Number of replicas that all open proposals together may add or rekey.
+ * Maximum number of replicas that all open proposals together may add or rekey.
  *
  * Their records must fit in a single state value.
- * @limit replicas: `governance/too-many-open`
+ * @limit replicas. Beyond the limit: `governance/too-many-open`
  */
 export const CANDIDATES_MAX = 96
 /**
  * Longest time for which a proposal can stay open.
- * @limit ms: `governance/bad-expiry`
+ * @limit ms. Beyond the limit: `governance/bad-expiry`
  */
 export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
 

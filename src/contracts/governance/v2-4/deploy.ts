@@ -11,8 +11,9 @@ import { type Deployment, deployedNow, deployments, inForceAt } from './records.
 type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
 
 /**
- * Number of approved deployments and retirements under one contract name. A retirement is allowed even at the limit.
- * @limit versions: `governance/bad-deployment`
+ * Maximum number of approved deployments and retirements under one contract name. A retirement is allowed even at the
+ * limit.
+ * @limit versions. Beyond the limit: `governance/bad-deployment`
  */
 const DEPLOYMENTS_MAX = 128
 

@@ -47,7 +47,7 @@ export type Takeover = {
 export const takeovers = cell<readonly Takeover[]>('takeovers', [])
 
 /**
- * Members retired per `governance.retireKeys` call.
- * @limit members: The replicas make further calls.
+ * Maximum number of members retired per `governance.retireKeys` call.
+ * @limit members. Beyond the limit: The replicas make further calls.
  */
 export const RETIRED_PER_CALL_MAX = 100

@@ -17,8 +17,8 @@ import { type Takeover, takeovers } from './records.js'
 type TakeoverChange = Extract<Change, { readonly kind: 'replace-admin' | 'keep-admins' }>
 
 /**
- * Number of organizations that can be waiting for a new admin at the same time.
- * @limit organizations: `governance/bad-takeover`
+ * Maximum number of organizations that can be waiting for a new admin at the same time.
+ * @limit organizations. Beyond the limit: `governance/bad-takeover`
  */
 const TAKEOVERS_MAX = 32
 

@@ -9,8 +9,8 @@ import { disconnected, type ObserverChange, type ObserverRecord, observerChangeO
 import { runsOlder } from './way-back.js'
 
 /**
- * Number of observers per network.
- * @limit observers: `governance/bad-parameters`
+ * Maximum number of observers per network.
+ * @limit observers. Beyond the limit: `governance/bad-parameters`
  */
 export const OBSERVERS_MAX = 64
 

@@ -4,7 +4,7 @@ import { object, Type } from '../../engine/type.js'
  * Smallest daily budget that a vote can set, apart from 0 for no limit.
  *
  * It is large enough for the largest transaction.
- * @limit bytes: `governance/bad-parameters`
+ * @limit bytes. Beyond the limit: `governance/bad-parameters`
  */
 const DAILY_BYTES_MIN = 65_536
 

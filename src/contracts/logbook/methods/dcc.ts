@@ -12,30 +12,30 @@ import {
 } from '../records.js'
 
 /**
- * Calibrated items per certificate.
- * @limit items: `runtime/invalid-arguments`
+ * Maximum number of calibrated items per certificate.
+ * @limit items. Beyond the limit: `runtime/invalid-arguments`
  */
 export const DCC_ITEMS_MAX = 1_000
 /**
- * Number of identifications, such as serial numbers, per calibrated item.
- * @limit identifications: `runtime/invalid-arguments`
+ * Maximum number of identifications, such as serial numbers, per calibrated item.
+ * @limit identifications. Beyond the limit: `runtime/invalid-arguments`
  */
 export const DCC_IDENTIFICATIONS_MAX = 16
 /**
- * Length of a name or an identification value in a certificate.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of a name or an identification value in a certificate.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const DCC_TEXT_LENGTH_MAX = 512
 /**
- * Size of a certificate identifier.
+ * Maximum size of a certificate identifier.
  *
  * Together with the organization name, it must fit in a state key.
- * @limit bytes: `logbook/dcc-long-identifier`
+ * @limit bytes. Beyond the limit: `logbook/dcc-long-identifier`
  */
 export const DCC_IDENTIFIER_BYTES_MAX = 400
 /**
- * Number of times that a revoked certificate file can be replaced under the same identifier.
- * @limit files: `logbook/dcc-replaced-too-often`
+ * Maximum number of times that a revoked certificate file can be replaced under the same identifier.
+ * @limit files. Beyond the limit: `logbook/dcc-replaced-too-often`
  */
 export const DCC_REPLACED_MAX = 32
 /** Cost units per call. Even a small call may rewrite a 64 KiB record. */

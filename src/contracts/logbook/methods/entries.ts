@@ -12,25 +12,25 @@ import { object, type Static, Type } from '../../engine/type.js'
 import { categories, subjects } from '../records.js'
 
 /**
- * Length of an entry's payload.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of an entry's payload.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const PAYLOAD_LENGTH_MAX = 4096
 /**
- * References per entry.
- * @limit references: `runtime/invalid-arguments`
+ * Maximum number of references per entry.
+ * @limit references. Beyond the limit: `runtime/invalid-arguments`
  */
 export const REFERENCES_MAX = 16
 /**
- * Quantities per entry.
- * @limit quantities: `runtime/invalid-arguments`
+ * Maximum number of quantities per entry.
+ * @limit quantities. Beyond the limit: `runtime/invalid-arguments`
  */
 export const QUANTITIES_MAX = 16
 /**
- * Length of the subject of an entry written with `record`.
+ * Maximum length of the subject of an entry written with `record`.
  *
  * At up to four bytes per character, it fits in a state key.
- * @limit characters: `runtime/invalid-arguments`
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const SUBJECT_LENGTH_MAX = 96
 

@@ -16,23 +16,23 @@ import { type Evaluated, type Evaluating, findingFrom, findingHash } from '../ev
 /** Runs a custom algorithm from the ledger. Replicas, the CLI and the dashboard all use this module. */
 
 /**
- * Fuel for a measurement with a custom algorithm, including loading its code.
- * @limit fuel: `runtime/contract-fault`
+ * Fuel limit for a measurement with a custom algorithm, including loading its code.
+ * @limit fuel. Beyond the limit: `runtime/contract-fault`
  */
 const ALGORITHM_FUEL = 9_800_000
 /**
  * Memory for the algorithms that a replica keeps loaded.
- * @limit bytes: The least recently used one is reloaded when needed.
+ * @limit bytes. Beyond the limit: The least recently used one is reloaded when needed.
  */
 const LOADED_ALGORITHMS_BYTES_MAX = 24 * 1024 * 1024
 /**
- * Number of values in a custom algorithm's result. The same limit applies to its checks and its amounts.
- * @limit entries: `runtime/contract-fault`
+ * Maximum number of values in a custom algorithm's result. The same limit applies to its checks and its amounts.
+ * @limit entries. Beyond the limit: `runtime/contract-fault`
  */
 const ENTRIES_MAX = 32
 /**
- * Length of a text in a custom algorithm's output: a unit, a check's `demand`, or a problem description.
- * @limit characters: `runtime/contract-fault`
+ * Maximum length of a text in a custom algorithm's output: a unit, a check's `demand`, or a problem description.
+ * @limit characters. Beyond the limit: `runtime/contract-fault`
  */
 const TEXT_LENGTH_MAX = 256
 

@@ -9,16 +9,16 @@ import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../r
 import { parseObject } from './run.js'
 
 /**
- * Length of a custom algorithm's parameters, as JSON.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of a custom algorithm's parameters, as JSON.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 const PARAMETERS_LENGTH_MAX = 8_192
 /**
- * Approved algorithm files per manufacturer.
+ * Maximum number of approved algorithm files per manufacturer.
  *
  * A limit is needed because approved files are kept forever, and a network that requires no endorsements approves every
  * proposal immediately.
- * @limit files: `measuring/too-much-code`
+ * @limit files. Beyond the limit: `measuring/too-much-code`
  */
 const KEPT_FILES_MAX = 256
 

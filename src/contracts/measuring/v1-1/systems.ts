@@ -19,8 +19,8 @@ import { evaluateCode, parseObject } from './run.js'
 import { canRun } from './software.js'
 
 /**
- * Length of the raw data for a custom algorithm, as JSON.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of the raw data for a custom algorithm, as JSON.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const INPUTS_LENGTH_MAX = 40_000
 /** The cost of `measureCode`, which covers the algorithm's fuel and one signature check. */

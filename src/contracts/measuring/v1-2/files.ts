@@ -22,8 +22,9 @@ import {
  */
 
 /**
- * Number of uploaded programs and test vectors per manufacturer that no approved version uses.
- * @limit files: The next upload removes the oldest one. Since `measuring` 1.3.0, pending proposals keep their files.
+ * Maximum number of uploaded programs and test vectors per manufacturer that no approved version uses.
+ * @limit files. Beyond the limit: The next upload removes the oldest one. Since `measuring` 1.3.0, pending proposals
+ * keep their files.
  */
 export const DRAFTS_MAX = 10
 /** The start of a WebAssembly module: the magic number, followed by version 1. */

@@ -6,8 +6,8 @@ import type { SoftwareRecord } from '../records.js'
 /** State that 1.2.0 adds: programs, which replicas run outside consensus, and their files. */
 
 /**
- * Size of a measuring program.
- * @limit bytes: `code/invalid`
+ * Maximum size of a measuring program.
+ * @limit bytes. Beyond the limit: `code/invalid`
  */
 export const PROGRAM_BYTES_MAX = 4 * 1024 * 1024
 /** Size of one part of an uploaded file. In base64, a part of this size still fits into a transaction's arguments. */

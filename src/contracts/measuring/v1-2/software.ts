@@ -21,13 +21,13 @@ import {
 
 /**
  * Maximum number of test vectors per program. Each may be as large as a program.
- * @limit vectors: `runtime/invalid-arguments`
+ * @limit vectors. Beyond the limit: `runtime/invalid-arguments`
  */
 export const VECTORS_MAX = 4
 /**
- * Total size of a manufacturer's approved programs and test vectors, each rounded up to a multiple of 32 KiB. They are
- * kept forever.
- * @limit bytes: `measuring/too-much-code`
+ * Maximum total size of a manufacturer's approved programs and test vectors, each rounded up to a multiple of 32 KiB.
+ * They are kept forever.
+ * @limit bytes. Beyond the limit: `measuring/too-much-code`
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 

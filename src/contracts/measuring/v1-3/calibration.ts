@@ -16,8 +16,8 @@ import {
 } from './records.js'
 
 /**
- * Number of device values per instrument and software, counted across all versions of that software.
- * @limit values: `measuring/bad-parameters`
+ * Maximum number of device values per instrument and software, counted across all versions of that software.
+ * @limit values. Beyond the limit: `measuring/bad-parameters`
  */
 const STORED_VALUES_MAX = 256
 

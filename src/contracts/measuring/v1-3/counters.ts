@@ -5,7 +5,7 @@ import { type CounterRules, lastCounters } from '../v1-1/systems.js'
 
 /**
  * How far a counter may lie below the highest counter that its instrument has used.
- * @limit counters: `measuring/counter-used`
+ * @limit counters. Beyond the limit: `measuring/counter-used`
  */
 const COUNTER_WINDOW = 4_096
 

@@ -8,13 +8,14 @@ import { files, type ProgramRecord } from '../v1-2/records.js'
 /** Keeps the files of pending proposals. Version 1.2.0 deletes those files like any other old draft. */
 
 /**
- * Number of older files that a manufacturer can keep for pending proposals, in addition to its ten newest uploads.
- * @limit files: `measuring/too-much-code`
+ * Maximum number of older files that a manufacturer can keep for pending proposals, in addition to its ten newest
+ * uploads.
+ * @limit files. Beyond the limit: `measuring/too-much-code`
  */
 const HELD_FILES_MAX = 10
 /**
- * Number of pending program proposals per manufacturer.
- * @limit proposals: `measuring/too-much-code`
+ * Maximum number of pending program proposals per manufacturer.
+ * @limit proposals. Beyond the limit: `measuring/too-much-code`
  */
 const PENDING_MAX = 32
 

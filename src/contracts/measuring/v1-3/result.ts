@@ -3,15 +3,16 @@ import type { Computed } from '../algorithms.js'
 import { resultWithUpTo } from '../v1-1/run.js'
 
 /**
- * Number of values in the result of a program with a profile. The same limit applies to its checks and its amounts.
- * @limit entries: `measure/program-failed`
+ * Maximum number of values in the result of a program with a profile. The same limit applies to its checks and its
+ * amounts.
+ * @limit entries. Beyond the limit: `measure/program-failed`
  */
 const PROGRAM_ENTRIES_MAX = 256
 /**
- * Size of the result of a program with a profile, as canonical JSON.
+ * Maximum size of the result of a program with a profile, as canonical JSON.
  *
  * It must fit into a transaction with its signatures.
- * @limit bytes: `measure/program-failed`
+ * @limit bytes. Beyond the limit: `measure/program-failed`
  */
 export const PROGRAM_RESULT_BYTES_MAX = 32 * 1024
 

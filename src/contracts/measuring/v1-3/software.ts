@@ -20,8 +20,8 @@ import {
 import { ProgramResult } from './result.js'
 
 /**
- * Number of device parameters that a software version can declare.
- * @limit parameters: `runtime/invalid-arguments`
+ * Maximum number of device parameters that a software version can declare.
+ * @limit parameters. Beyond the limit: `runtime/invalid-arguments`
  */
 const DEVICE_PARAMETERS_MAX = 64
 

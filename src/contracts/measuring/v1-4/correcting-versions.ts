@@ -12,8 +12,10 @@ import { calibrationId, calibrations, deviceParametersOf } from '../v1-3/records
  */
 
 /**
- * Number of versions with device parameters tracked per software. Each is tracked until it is withdrawn or superseded.
- * @limit versions: The oldest is dropped, so operators may again use versions that lack its device parameters.
+ * Maximum number of versions with device parameters tracked per software. Each is tracked until it is withdrawn or
+ * superseded.
+ * @limit versions. Beyond the limit: The oldest is dropped, so operators may again use versions that lack its device
+ * parameters.
  */
 const TRACKED_VERSIONS_MAX = 16
 

@@ -16,8 +16,8 @@ import {
 /** Selects device values by an instrument's counter. The contract and the attesting replicas both use these rules. */
 
 /**
- * Number of values, including the current one, that the ledger keeps for one device parameter of an instrument.
- * @limit values: Raw data from before the oldest one gets `measuring/not-calibrated`.
+ * Maximum number of values, including the current one, that the ledger keeps for one device parameter of an instrument.
+ * @limit values. Beyond the limit: Raw data from before the oldest one gets `measuring/not-calibrated`.
  */
 const TIMELINE_LENGTH_MAX = 64
 

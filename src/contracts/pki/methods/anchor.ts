@@ -24,8 +24,8 @@ import { examineRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 
 /**
- * Number of records per anchored batch.
- * @limit records: `runtime/invalid-arguments`
+ * Maximum number of records per anchored batch.
+ * @limit records. Beyond the limit: `runtime/invalid-arguments`
  */
 export const BATCH_RECORDS_MAX = 1_048_576
 

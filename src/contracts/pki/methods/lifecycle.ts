@@ -6,8 +6,8 @@ import { Instrument, KeyNumber, Reason } from '../arguments.js'
 import { entryOf, isParty, loadInstrument, loadKey, pastTime, store } from '../instrument.js'
 
 /**
- * Number of revocations per key. Each one after the first must declare the key invalid from an earlier time.
- * @limit revocations: `pki/already-revoked`
+ * Maximum number of revocations per key. Each one after the first must declare the key invalid from an earlier time.
+ * @limit revocations. Beyond the limit: `pki/already-revoked`
  */
 export const REVOCATIONS_MAX = 8
 

@@ -18,12 +18,12 @@ import { ModuloN, ModuloNSquared } from './keys.js'
 
 /**
  * Largest `minimum` number of contributions that a cohort can require.
- * @limit contributions: `runtime/invalid-arguments`
+ * @limit contributions. Beyond the limit: `runtime/invalid-arguments`
  */
 export const COHORT_SIZE_MAX = 1_000_000
 /**
  * Largest `valueMax` that a cohort can declare for a single contribution.
- * @limit in the unit of the cohort: `runtime/invalid-arguments`
+ * @limit in the unit of the cohort. Beyond the limit: `runtime/invalid-arguments`
  */
 export const VALUE_MAX = 1_000_000_000_000
 

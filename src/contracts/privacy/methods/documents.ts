@@ -6,17 +6,17 @@ import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } fr
 
 /**
  * Maximum length of a ciphertext that is stored on the ledger, in base64.
- * @limit characters: Store a longer document elsewhere. The ledger then keeps only its hash.
+ * @limit characters. Beyond the limit: Store a longer document elsewhere. The ledger then keeps only its hash.
  */
 export const CIPHERTEXT_LENGTH_MAX = 32_768
 /**
- * Number of recipients per confidential document.
- * @limit recipients: `runtime/invalid-arguments`
+ * Maximum number of recipients per confidential document.
+ * @limit recipients. Beyond the limit: `runtime/invalid-arguments`
  */
 export const RECIPIENTS_MAX = 16
 /**
- * Number of fields per confidential document.
- * @limit fields: `runtime/invalid-arguments`
+ * Maximum number of fields per confidential document.
+ * @limit fields. Beyond the limit: `runtime/invalid-arguments`
  */
 export const FIELDS_MAX = 1_024
 

@@ -18,21 +18,21 @@ import { xmlRecords } from './xml.js'
 export type { ContainedRecord }
 
 /**
- * Length of a container.
- * @limit characters: The container is not read.
+ * Maximum length of a container.
+ * @limit characters. Beyond the limit: The container is not read.
  */
 export const CONTAINER_LENGTH_MAX = 4_194_304
 /**
- * Number of signed records per container.
- * @limit records: The container is not read.
+ * Maximum number of signed records per container.
+ * @limit records. Beyond the limit: The container is not read.
  */
 export const CONTAINER_RECORDS_MAX = 1_000
 /**
- * Number of nested containers and encodings around a record.
+ * Maximum number of nested containers and encodings around a record.
  *
  * For example, a record may be base64-encoded inside XML, which is itself base64-encoded inside an OCPP 1.6 message.
  * Each of those is a layer.
- * @limit levels: Deeper records are not found.
+ * @limit levels. Beyond the limit: Deeper records are not found.
  */
 export const CONTAINER_DEPTH_MAX = 8
 

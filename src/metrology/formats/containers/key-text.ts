@@ -4,8 +4,8 @@ import { isProblem, type Problem } from '../frozen/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.js'
 
 /**
- * Length of a public key's text, including separators and any text around the key.
- * @limit characters: The key is not read.
+ * Maximum length of a public key's text, including separators and any text around the key.
+ * @limit characters. Beyond the limit: The key is not read.
  */
 export const KEY_TEXT_LENGTH_MAX = 16_384
 

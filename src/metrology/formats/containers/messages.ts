@@ -16,10 +16,10 @@ import { joinedOcmf } from './split-ocmf.js'
  */
 
 /**
- * Nesting depth of a JSON message.
+ * Maximum nesting depth of a JSON message.
  *
  * In known messages, a record lies at most seven levels deep.
- * @limit levels: Deeper records are not found.
+ * @limit levels. Beyond the limit: Deeper records are not found.
  */
 export const MESSAGE_DEPTH_MAX = 16
 

@@ -18,8 +18,9 @@ export interface JsonNumber {
 export type JsonObject = ReadonlyMap<string, JsonText>
 
 /**
- * Nesting depth of the JSON in a record.
- * @limit levels: A payload is not interpreted. An OCMF signature section or a JWS header gets `pki/bad-record`.
+ * Maximum nesting depth of the JSON in a record.
+ * @limit levels. Beyond the limit: A payload is not interpreted. An OCMF signature section or a JWS header gets
+ * `pki/bad-record`.
  */
 export const JSON_TEXT_DEPTH_MAX = 8
 

@@ -43,8 +43,8 @@ const SCHEMES: Readonly<Record<string, Jws['scheme']>> = {
 }
 
 /**
- * Length of a JWS header.
- * @limit characters: `pki/bad-record`
+ * Maximum length of a JWS header.
+ * @limit characters. Beyond the limit: `pki/bad-record`
  */
 const JWS_HEADER_LENGTH_MAX = 1024
 

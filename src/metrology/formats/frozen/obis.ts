@@ -24,8 +24,8 @@ export interface Obis {
 }
 
 /**
- * Length of an OBIS code.
- * @limit characters: The code is not read (`partly-unreadable` or `quantity-unreadable`).
+ * Maximum length of an OBIS code.
+ * @limit characters. Beyond the limit: The code is not read (`partly-unreadable` or `quantity-unreadable`).
  */
 export const OBIS_LENGTH_MAX = 24
 

@@ -12,8 +12,8 @@ import type { ClockState, Reading } from './reading.js'
  */
 
 /**
- * Number of readings per OCMF record.
- * @limit readings: The rest are not read (`partly-unreadable`).
+ * Maximum number of readings per OCMF record.
+ * @limit readings. Beyond the limit: The rest are not read (`partly-unreadable`).
  */
 export const OCMF_READINGS_MAX = 512
 

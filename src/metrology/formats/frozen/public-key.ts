@@ -40,10 +40,10 @@ export type RsaKey = {
 export type PublicKey = CurveKey | RsaKey
 
 /**
- * Length of a public key in any encoding.
+ * Maximum length of a public key in any encoding.
  *
  * An RSA key of 4,096 bits has 1,100 characters in hexadecimal.
- * @limit characters: `runtime/invalid-arguments`
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const PEM_LENGTH_MAX = 1_500
 

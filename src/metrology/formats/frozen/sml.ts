@@ -12,15 +12,15 @@ import type { Problem } from './problem.js'
 export type SmlValue = undefined | boolean | bigint | Uint8Array | readonly SmlValue[]
 
 /**
- * Size of an SML file.
+ * Maximum size of an SML file.
  *
  * The list of values from a household meter has fewer than 1,000 bytes.
- * @limit bytes: The record is not read.
+ * @limit bytes. Beyond the limit: The record is not read.
  */
 export const SML_BYTES_MAX = 16_384
 /**
- * Nesting depth of an SML file.
- * @limit levels: The record is not read.
+ * Maximum nesting depth of an SML file.
+ * @limit levels. Beyond the limit: The record is not read.
  */
 export const SML_DEPTH_MAX = 12
 

@@ -11,20 +11,20 @@ export type { Problem } from './problem.js'
  */
 
 /**
- * Length of a D-SI unit.
- * @limit characters: The unit is invalid.
+ * Maximum length of a D-SI unit.
+ * @limit characters. Beyond the limit: The unit is invalid.
  */
 export const UNIT_LENGTH_MAX = 256
 /**
- * Number of factors in a D-SI unit. For example, `\kilo\watt\hour` has two.
- * @limit factors: The unit is invalid.
+ * Maximum number of factors in a D-SI unit. For example, `\kilo\watt\hour` has two.
+ * @limit factors. Beyond the limit: The unit is invalid.
  */
 export const UNIT_FACTORS_MAX = 16
 /** Exponents are stored in twelfths, so that they stay integers. This covers square, cube, fourth and sixth roots. */
 export const EXPONENT_PARTS = 12
 /**
- * Exponent in a D-SI unit.
- * @limit (absolute value): A unit with a larger exponent is invalid.
+ * Largest exponent in a D-SI unit.
+ * @limit (absolute value). Beyond the limit: A unit with a larger exponent is invalid.
  */
 export const EXPONENT_MAX = 12
 

@@ -18,13 +18,13 @@ export interface XmlElement {
 }
 
 /**
- * Nesting depth of an XML record or container.
- * @limit levels: The document is not read.
+ * Maximum nesting depth of an XML record or container.
+ * @limit levels. Beyond the limit: The document is not read.
  */
 export const XML_TEXT_DEPTH_MAX = 16
 /**
- * Number of elements in an XML record or container.
- * @limit elements: The document is not read.
+ * Maximum number of elements in an XML record or container.
+ * @limit elements. Beyond the limit: The document is not read.
  */
 export const XML_TEXT_ELEMENTS_MAX = 20_000
 

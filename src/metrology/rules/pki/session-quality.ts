@@ -23,7 +23,7 @@ export const NOTHING_BEFORE: SessionBefore = { registers: [], isOpen: false }
 
 /**
  * Maximum number of registers whose last values are kept for comparison with later records.
- * @limit registers: The oldest are forgotten.
+ * @limit registers. Beyond the limit: The oldest are forgotten.
  */
 export const REGISTERS_MAX = 8
 

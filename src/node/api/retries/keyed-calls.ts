@@ -14,7 +14,7 @@ import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './
 /**
  * Maximum memory for remembering unexpired HTTP calls that have an `Idempotency-Key`. Each call counts as 256 bytes,
  * plus its encoded size until it is in the ledger.
- * @limit bytes: `replica/busy`
+ * @limit bytes. Beyond the limit: `replica/busy`
  */
 export const KEYED_CALL_BYTES_MAX = 256 * 1024 * 1024
 const ENTRY_BYTES = 256

@@ -13,7 +13,7 @@ import {
 
 /**
  * Time a replica waits for the block that proves whether an expired call executed.
- * @limit ms: `transaction/outcome-unknown`
+ * @limit ms. Beyond the limit: `transaction/outcome-unknown`
  */
 export const SETTLE_WAIT_MS_MAX = 5_000
 const POLL_MS = 25

@@ -18,18 +18,18 @@ import {
 } from './schema.js'
 
 /**
- * Number of PostgreSQL connections that a gateway uses for reading. It has one more for writing.
- * @limit connections: Further reads wait.
+ * Maximum number of PostgreSQL connections that a gateway uses for reading. It has one more for writing.
+ * @limit connections. Beyond the limit: Further reads wait.
  */
 const READERS_MAX = 4
 /**
  * Timeout for one of a gateway's PostgreSQL transactions. Migrations, backups and exports have none.
- * @limit ms: The gateway reconnects and retries.
+ * @limit ms. Beyond the limit: The gateway reconnects and retries.
  */
 const TRANSACTION_MS_MAX = 60_000
 /**
  * Time a gateway may idle in a transaction, or wait for a lock.
- * @limit ms: The transaction is rolled back, so a paused gateway cannot block the others.
+ * @limit ms. Beyond the limit: The transaction is rolled back, so a paused gateway cannot block the others.
  */
 const LOCK_MS_MAX = 10_000
 /** Only tables below this size are reindexed, so that the table lock is held only briefly. */

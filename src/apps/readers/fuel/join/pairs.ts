@@ -6,10 +6,10 @@ import type { Refuel } from '../refuel.js'
 /** Largest time zone difference that is considered between the files of one fleet. */
 const ZONES_MS = 14.5 * HOUR_MS
 /**
- * Difference between one refuel's times in two files, after removing their clock offset.
+ * Maximum difference between one refuel's times in two files, after removing their clock offset.
  *
  * The limit leaves room for a daylight saving time shift.
- * @limit ms: The rows count as two refuels.
+ * @limit ms. Beyond the limit: The rows count as two refuels.
  */
 export const JOINED_APART_MS_MAX = 90 * 60_000
 /** Minimum number of row pairs needed to establish a clock offset between two files. */

@@ -21,8 +21,8 @@ import { LogClock } from './log-clock.js'
 /** Reads one file of periodic samples from a telematics service or an OBD app. The file may cover several vehicles. */
 
 /**
- * Number of level, odometer, speed and ignition readings in all logs of a survey, or of one club member.
- * @limit readings: `cli/bad-table`
+ * Maximum number of level, odometer, speed and ignition readings in all logs of a survey, or of one club member.
+ * @limit readings. Beyond the limit: `cli/bad-table`
  */
 const LOG_READINGS_MAX = 20_000_000
 /**

@@ -15,13 +15,13 @@ import type { Kind, LevelLog, LogChannel } from './level-log.js'
  */
 
 /**
- * Median interval between a log's fuel level samples.
- * @limit ms: A warning says that refuels will be missed.
+ * Maximum median interval between a log's fuel level samples.
+ * @limit ms. Beyond the limit: A warning says that refuels will be missed.
  */
 const LOG_STEP_MS_MAX = 120_000
 /**
- * Number of readings in the logs of one vehicle, which are merged in memory.
- * @limit readings: `cli/bad-table`
+ * Maximum number of readings in the logs of one vehicle, which are merged in memory.
+ * @limit readings. Beyond the limit: `cli/bad-table`
  */
 const VEHICLE_READINGS_MAX = 4_000_000
 const KMH_PER_KNOT = 1.852

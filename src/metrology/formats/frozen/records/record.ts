@@ -56,8 +56,8 @@ export interface MeterRecord {
 }
 
 /**
- * Length of a signed record. It equals the maximum length of `signedMeterData` in OCPP 2.1.
- * @limit characters: `runtime/invalid-arguments`
+ * Maximum length of a signed record. It equals the maximum length of `signedMeterData` in OCPP 2.1.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const RECORD_LENGTH_MAX = 32_768
 
