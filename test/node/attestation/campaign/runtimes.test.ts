@@ -82,7 +82,7 @@ describe.each(Object.entries(TIERS))('%s runs of generated floating-point progra
   })
 })
 
-it("without a WebAssembly profile, V8's baseline and optimizing compilers give different results for at least one generated program", () => {
+it("without a WebAssembly profile, the engine's baseline and optimizing compilers give different results for at least one generated program", () => {
   expect(inNode(process.execPath, TIERS.cold)).not.toEqual(inNode(process.execPath, TIERS.warm))
 })
 
