@@ -23,8 +23,10 @@ export interface Member {
   reopen(): Promise<Ledger>
 }
 
+/** Simulated time by which a new replica has asked its peers for its earlier votes, ms. */
+const ASKED_MS = 100
 /** Simulated time from the start of the replica to the origin of its stream, ms. */
-const START_MS = 100
+const START_MS = 400
 
 const ignore = (): undefined => undefined
 
@@ -167,9 +169,12 @@ export async function startMember(root: string, data: string, origin: Origin): P
   })
   await replica.start()
   // A replica votes only after its peers have said which of its votes they hold (rule T1).
-  await after(() => scheduler.runUntil(START_MS), 'ask')
+  await after(() => scheduler.runUntil(ASKED_MS), 'ask')
   const told = encodeFrame({ kind: 'told', view: 0, envelopes: [] })
   await deliver(PEERS.map((peer) => [peer, 'consensus', told]))
+  // Flow control applies until the peers' statuses arrive, and could split the first block's batch.
+  await scheduler.runUntil(START_MS)
+  ok(statuses.length > 0, 'the replica must send a status before the first block')
   return {
     ledger,
     async submit({ timeMs, submitted }) {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, expect, it } from 'vitest'
 import type { Checkout } from '../../../bench/report/checkout.js'
-import { readingsOf } from '../../../bench/steady/loads.js'
+import { LOADS, readingsOf } from '../../../bench/steady/loads.js'
 import { measureSteady } from '../../../bench/steady/steady.js'
 
 const own: Checkout = { name: 'own', root: join(import.meta.dirname, '../../..') }
@@ -36,6 +36,11 @@ it('the steady-state benchmark compares a build with itself on a recorded load, 
   const { ratio, builds } = await measure(own)
   for (const figure of [ratio.median, ...builds.flatMap(({ v, rssMiB }) => [v, rssMiB])])
     expect(figure).toBeGreaterThan(0)
+})
+
+it('the steady-state benchmark runs the signed load, whose first batch flow control could split', async () => {
+  const { ratio } = await measureSteady([own, own], LOADS.signed, { rounds: 1, pairs: 1, keep: folder }, () => {})
+  expect(ratio.median).toBeGreaterThan(0)
 })
 
 it.each([
