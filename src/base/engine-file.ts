@@ -14,7 +14,7 @@ export function readEngineFile(): Uint8Array {
       .resolve('#sandbox-engine')
     return nodeProcess.getBuiltinModule('node:fs').readFileSync(path)
   } catch (cause) {
-    throw new Error('the engine of the sandbox is missing. Install etalon again, and leave it outside a bundle', {
+    throw new Error('the sandbox engine is missing. Install etalon again, and leave it outside a bundle', {
       cause,
     })
   }

@@ -290,10 +290,10 @@ export class LightClient {
   }
 
   #genesisProblem({ header, hash }: SealedHeader): string | undefined {
-    if (header.height !== 0) return 'the block comes without a certificate'
+    if (header.height !== 0) return 'the block has no certificate'
     if (this.#genesisHash === undefined)
       return 'nothing is final yet, and the hash of the genesis header is not known here'
-    return hash === this.#genesisHash ? undefined : 'the header is not that of the genesis'
+    return hash === this.#genesisHash ? undefined : 'the header is not the genesis header'
   }
 
   /**
@@ -310,7 +310,9 @@ export class LightClient {
     const problem = finality === undefined ? this.#genesisProblem(sealed) : this.headerProblem(sealed, finality)
     if (problem !== undefined) return problem
     const root = fromHex(sealed.header.stateRoot, 32) as Uint8Array
-    return verifyStateProof(this.#suite.sha256, root, key, value, proof) ? undefined : 'the state proof does not fit'
+    return verifyStateProof(this.#suite.sha256, root, key, value, proof)
+      ? undefined
+      : 'the state proof does not match the state root'
   }
 }
 
@@ -324,6 +326,6 @@ function knownProblem({ hash: known, recovery }: KnownView, link: ViewLink, hash
   const isSame = known === hash && (recovery === undefined || !isRecovery(link) || recovery.sealed.hash === sealed.hash)
   if (isSame || (recovery === undefined && !isRecovery(link))) return undefined
   if (recovery === undefined) return `the recovery is void: view ${view.id} began without it`
-  if (isRecovery(link)) return `view ${view.id} began by another recovery than this one`
+  if (isRecovery(link)) return `view ${view.id} was started by a different recovery`
   return leftBehind(sealed.header.height, certificate.view, recovery.sealed.header.height)
 }

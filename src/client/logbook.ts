@@ -209,7 +209,7 @@ function borderProblem(
 ): string | undefined {
   const newest = events[0]
   if (newest === undefined || newest.receipt.timeMs <= toMs) {
-    if (proven === undefined) return 'that there is no newer entry is not proven'
+    if (proven === undefined) return 'nothing proves that there is no newer entry'
     const isLast = newest === undefined ? proven.counter === 0 : proven.last === newest.receipt.transaction
     if (!isLast) return 'the newest entry is missing'
   }

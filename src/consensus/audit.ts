@@ -55,7 +55,7 @@ const hasVoted = ({ ownAccept, ownWrite }: Instance): boolean => ownAccept !== u
 function auditMessage(state: CoreState, { message }: Extract<Effect, { kind: 'send' }>): void {
   if (message.kind === 'stop') return
   assert(state.options.votes, 'a replica that follows sends no votes')
-  assert(message.regency === state.regency.number, 'a replica speaks only in the regency in force')
+  assert(message.regency === state.regency.number, 'a replica must send messages only in the current regency')
   switch (message.kind) {
     case 'propose':
     case 'write':

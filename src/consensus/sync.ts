@@ -13,8 +13,8 @@ function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync): Regenc
   if (stopData.length !== quorum.stopData) return `${stopData.length} STOPDATA, not ${quorum.stopData}`
   let previous = -1
   for (const { sender, view, message } of stopData) {
-    if (sender <= previous || !members.has(sender)) return 'senders are not ascending members of the view'
-    if (view !== options.view.id || message.regency !== regency) return 'a STOPDATA of another view or regency'
+    if (sender <= previous || !members.has(sender)) return 'the senders are not members of the view in ascending order'
+    if (view !== options.view.id || message.regency !== regency) return 'a STOPDATA is from another view or regency'
     const problem = stopDataProblem(message, options)
     if (problem !== undefined) return `STOPDATA of replica ${sender}: ${problem}`
     previous = sender

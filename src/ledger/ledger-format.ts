@@ -50,7 +50,7 @@ function otherFormat(version: number): EtalonError {
   if (version > HISTORY_FORMAT) return newerRelease('the ledger', version, HISTORY_FORMAT, 'ledger/format')
   if (version === 2) return oldProtocol('the ledger has format 2 and')
   if (version >= LEDGER_FORMAT) {
-    const message = `the ledger has format ${version}, but the genesis is of release 138621a`
+    const message = `the ledger has format ${version}, but the genesis is from release 138621a`
     return new EtalonError('ledger/other-network', message, { remedy: 'Use the genesis file of this ledger.' })
   }
   return new EtalonError('ledger/format', `the ledger has format ${version}, which was never released`, {

@@ -200,7 +200,7 @@ export class LevelLedger implements Ledger {
     if (this.#broken !== undefined) throw this.#broken
     // Check for state damage here, because a contract may have caught the error from the failed read.
     this.#databases.marks.refuseDamagedState()
-    assert(on === undefined || on instanceof StagedTree, 'a state is staged on one that was not staged')
+    assert(on === undefined || on instanceof StagedTree, 'a state must be staged on a state from this ledger')
     return this.#tree.stage(changes, on)
   }
 
@@ -359,7 +359,7 @@ export class LevelLedger implements Ledger {
   }
 
   snapshot(): StateSnapshot {
-    assert(this.#reader === this.#database, 'a snapshot is taken while blocks are being written')
+    assert(this.#reader === this.#database, 'a snapshot must not be taken while blocks are being written')
     return new StateSnapshot(this.#chain.tip, this.#sha256, this.#databases.checkpoint(), this.#journal.ofTip)
   }
 
@@ -368,9 +368,9 @@ export class LevelLedger implements Ledger {
     return this.#inTurn(async () => {
       const { sealed, finality } = manifest
       const { height } = sealed.header
-      assert(height > this.#chain.tip.header.height, `a snapshot of height ${height} is not above the tip`)
-      assert(first >= 1 && first <= height, `the blocks of a snapshot begin at ${first}`)
-      assert(isCertificateOf(finality, sealed), 'a snapshot comes without the certificate of its height')
+      assert(height > this.#chain.tip.header.height, `a snapshot must be above the tip, got height ${height}`)
+      assert(first >= 1 && first <= height, `a snapshot's first block must be between 1 and its height, got ${first}`)
+      assert(isCertificateOf(finality, sealed), 'a snapshot must come with the certificate for its height')
       await this.#written(this.#adopt(manifest, first))
     })
   }
@@ -402,7 +402,7 @@ export class LevelLedger implements Ledger {
     await this.#inTurn(async () => {
       const before = this.#chain.extent
       if (below <= before.lowest) return
-      assert(below <= this.#chain.tip.header.height, `pruning below ${below} would take the tip`)
+      assert(below <= this.#chain.tip.header.height, `pruning below ${below} must not remove the tip`)
       const after = before.pruned(below)
       this.#chain.extent = after
       await this.#written(
@@ -469,7 +469,10 @@ export class LevelLedger implements Ledger {
   }
 
   async repair(height: Height, block: WholeBlock): Promise<void> {
-    assert(block.record.sealed.header.height === height, `another block is to repair height ${height}`)
+    assert(
+      block.record.sealed.header.height === height,
+      `the block that repairs height ${height} must have that height`,
+    )
     const wasReadable =
       unlessDamaged(() => [this.#blocks.header(height), this.#blocks.certificate(height)]) !== undefined
     await this.#rewrite(height, block)

@@ -121,7 +121,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   if (first.hash !== genesis.sealed.hash && !isExcused) {
     throw new EtalonError(
       'ledger/other-genesis',
-      `Block 0 of the ledger has hash ${first.hash}, this node makes ${genesis.sealed.hash} of the genesis.`,
+      `Block 0 of the ledger has hash ${first.hash}, but this node computes ${genesis.sealed.hash} from the genesis.`,
     )
   }
   const extent = Extent.read(database)
@@ -153,9 +153,13 @@ async function writing(write: Promise<void>): Promise<void> {
 }
 
 export const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
-  new EtalonError('ledger/other-network', `The data folder belongs to network ${found}, this node to ${networkId}.`, {
-    remedy: 'Name the data folder of this network, or an empty one, or use the genesis file of the other network.',
-  })
+  new EtalonError(
+    'ledger/other-network',
+    `The data folder belongs to network ${found}, but this node belongs to ${networkId}.`,
+    {
+      remedy: "Use this network's data folder, an empty one, or the other network's genesis file.",
+    },
+  )
 
 async function createGenesis(databases: Databases, { genesis, networkId, suite }: LedgerOptions): Promise<void> {
   const { sealed, changes } = genesis
@@ -177,7 +181,7 @@ async function storedTip(blocks: BlockStore): Promise<Tip> {
   if (tip === undefined) throw corrupt('the meta row "tip" is missing.')
   // Cross-check the tip against the headers, because LevelDB may return an older version of a damaged row.
   const last = await blocks.lastHeight('header')
-  if (last !== tip.height) throw corrupt(`the newest header is at height ${last}, the tip at ${tip.height}.`)
+  if (last !== tip.height) throw corrupt(`the newest header is at height ${last}, but the tip is at ${tip.height}.`)
   return tip
 }
 

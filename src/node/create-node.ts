@@ -99,7 +99,7 @@ export interface TunedOptions extends NodeOptions {
 }
 
 const VOTES_LOST =
-  'the data folder lacks the last votes of this key: it is new, or a copy. The replica abstains until they no longer matter'
+  "the data folder lacks this key's latest votes: it is new, or a copy. The replica abstains until they no longer matter"
 
 /**
  * Implements `createNode`. This is the only place that assembles a replica from the real adapters. If startup fails,

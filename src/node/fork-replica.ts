@@ -19,7 +19,9 @@ const ETALON_START: Program = { path: PROGRAM, args: ['start'] }
 export function forkReplica(configPath: string, log: number | 'ignore', program = ETALON_START): ChildProcess {
   if (program === ETALON_START && !existsSync(PROGRAM)) {
     const remedy = 'If this program is bundled, leave etalon outside the bundle.'
-    throw new EtalonError('cluster/start-failed', `the command line of etalon is not at ${PROGRAM}`, { remedy })
+    throw new EtalonError('cluster/start-failed', `etalon's command-line program was not found at ${PROGRAM}`, {
+      remedy,
+    })
   }
   return fork(program.path, [...program.args, configPath], {
     stdio: ['ignore', log, log, 'ipc'],

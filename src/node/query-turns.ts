@@ -56,7 +56,7 @@ export class QueryTurns {
     const queue = this.#queues.get(contract) ?? { queries: [], usedMs: 0 }
     if (queue.queries.length >= WAITING_MAX) {
       this.#counters.add('refused.replica/busy')
-      return { ok: false, code: 'replica/busy', detail: `too many queries of ${contract} are waiting here` }
+      return { ok: false, code: 'replica/busy', detail: `too many queries to ${contract} are waiting here` }
     }
     const wasIdle = this.#queues.size === 0
     this.#queues.set(contract, queue)

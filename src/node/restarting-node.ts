@@ -128,7 +128,7 @@ export class RestartingNode {
 
   async #reopen(): Promise<void> {
     const { logger } = this.#options
-    if (this.#cause === 'full-disk') logger.info({}, 'the disk has room again: the replica starts again')
+    if (this.#cause === 'full-disk') logger.info({}, 'disk space is available again; restarting the replica')
     else logger.warn({}, 'restarting the replica to replace a damaged table')
     // Ignore errors, because unwritten data also makes a graceful shutdown fail.
     await this.#node?.stop().catch(() => undefined)

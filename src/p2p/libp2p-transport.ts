@@ -429,7 +429,7 @@ class HostTransport implements Libp2pTransport {
   async #dial(peer: ReplicaInfo, signal: AbortSignal): Promise<Connection> {
     assert(this.#host !== undefined, 'the transport must be started before it dials')
     const addresses = parseAddresses(peer.addresses).slice(0, this.#limits.dialAddressesMax)
-    if (addresses.length === 0) throw new Error('the view has no valid address of this peer')
+    if (addresses.length === 0) throw new Error('the view has no valid address for this peer')
     const targets = await resolvable(addresses, this.#names)
     signal.throwIfAborted()
     // Force a new connection, even if the peer already has an inbound one.

@@ -85,7 +85,7 @@ export class PeerHosts {
     else watch.addresses = addresses
     const fields = { host: name, addresses: watch.addresses.join(' ') }
     if (isFailing && !watch.isFailing)
-      logger.warn(fields, 'the name of a peer did not resolve; its last addresses stay')
+      logger.warn(fields, 'the name of a peer did not resolve; keeping its last known addresses')
     if (!isFailing && watch.isFailing) logger.info(fields, 'the name of a peer resolved again')
     watch.isFailing = isFailing
     this.#publish()

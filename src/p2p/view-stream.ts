@@ -66,7 +66,7 @@ export async function serveViews(stream: Stream, answer: (after: ViewId) => stri
   try {
     const request = await readLine(stream, REQUEST_BYTES_MAX, AbortSignal.timeout(DEFAULT_LIMITS.handshakeMsMax))
     const line = request.toString().trimEnd()
-    if (!/^[0-9]+$/.test(line)) throw new Error('expected the id of a view')
+    if (!/^[0-9]+$/.test(line)) throw new Error('expected a view id')
     // Raise the write buffer limit, because a full page of links is larger than the stream's window.
     stream.maxWriteBufferLength = VIEWS_ANSWER_BYTES_MAX
     stream.send(Buffer.from(`${answer(Number(line))}\n`))

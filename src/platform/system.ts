@@ -10,10 +10,10 @@ export const IS_LINUX: boolean = process.platform === 'linux'
 export function whyOnlyForTrials(platform: NodeJS.Platform = process.platform): string | undefined {
   if (platform === 'linux') return undefined
   if (platform === 'darwin') {
-    return 'on macOS, LevelDB does not use F_FULLFSYNC, so a loss of power can undo writes that it has synced'
+    return 'on macOS, LevelDB does not use F_FULLFSYNC, so a power failure can undo writes that it has synced'
   }
   if (platform === 'win32') {
-    return 'on Windows, Node cannot sync a folder, so a loss of power can bring back a replaced log or key file'
+    return 'on Windows, Node cannot sync a folder, so a power failure can bring back a replaced log or key file'
   }
   return `etalon was never tested on ${platform}`
 }

@@ -396,7 +396,7 @@ export class Replica implements ReplicaInterface {
   ): (...args: Args) => void {
     return shield(callback, (problem) => {
       this.#parts.counters.add('callback-errors')
-      this.#parts.logger.error({ callback: name, problem }, 'a callback of the program failed')
+      this.#parts.logger.error({ callback: name, problem }, 'a callback in the embedding program failed')
     })
   }
 

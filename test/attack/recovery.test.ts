@@ -93,17 +93,17 @@ describe('a recovery', () => {
   })
 
   it('needs signatures from a quorum of distinct organizations', async () => {
-    expect(problem(await make([0, 1]))).toMatch(/2 organizations signed, 3 are needed/)
+    expect(problem(await make([0, 1]))).toMatch(/2 organizations signed, but 3 are needed/)
     const [one, two] = good.recovery.signatures as [RecoverySignature, RecoverySignature]
-    expect(problem(withSignatures([one, two, two]))).toMatch(/each organization once/)
-    expect(problem(withSignatures([one, one, two]))).toMatch(/each organization once/)
+    expect(problem(withSignatures([one, two, two]))).toMatch(/an organization signed twice/)
+    expect(problem(withSignatures([one, one, two]))).toMatch(/an organization signed twice/)
   })
 
   it('cannot be signed by organizations without a replica, by clients or by retired admins', async () => {
     expect(problem(await make([0, 1, 4]))).toMatch(/org4 runs no replica/)
     const client = await signedBy(2, 'client 2')
     expect(problem(withSignatures([...good.recovery.signatures.slice(0, 2), client]))).toMatch(
-      /no.*administrator|not of an administrator/,
+      /no.*administrator|does not belong to an administrator/,
     )
     const retired = await signedBy(3, 'admin 3')
     expect(problem(withSignatures([...good.recovery.signatures.slice(0, 2), retired]))).toMatch(
@@ -117,7 +117,7 @@ describe('a recovery', () => {
     const own = await signedBy(1, 'admin 1')
     const foreign = { ...own, organization: 'org2', standing: (await signedBy(2, 'admin 2')).standing }
     const first = good.recovery.signatures.slice(0, 2)
-    expect(problem(withSignatures([...first, foreign]))).toMatch(/not of an administrator of org2/)
+    expect(problem(withSignatures([...first, foreign]))).toMatch(/does not belong to an administrator of org2/)
     const unknown = { ...(await signedBy(2, 'admin 2')), publicKey: publicKeyOf('nobody') }
     expect(problem(withSignatures([...first, unknown]))).toMatch(/not proven/)
   })
@@ -131,7 +131,7 @@ describe('a recovery', () => {
       /signature of replica/,
     )
     const below = ledger().header(base.header.height - 1) as SealedHeader
-    expect(problem({ ...good, sealed: below })).toMatch(/certificate is of another block/)
+    expect(problem({ ...good, sealed: below })).toMatch(/certificate is for another block/)
   })
 
   it('cannot be based on a forged header, even if a quorum of admins signs the recovery', async () => {
@@ -140,7 +140,7 @@ describe('a recovery', () => {
     const certificate: FinalityCertificate = { ...good.certificate, header: sealed.hash }
     expect(problem(await resigned((link) => ({ ...link, sealed, certificate })))).toMatch(/signature of replica/)
     const genesis = sealHeader(sha256, { ...base.header, height: 0 })
-    expect(problem(await resigned((link) => ({ ...link, sealed: genesis })))).toMatch(/nothing was final/)
+    expect(problem(await resigned((link) => ({ ...link, sealed: genesis })))).toMatch(/no block was final/)
     const ending = sealHeader(sha256, { ...base.header, view: makeValue(sha256, 1, []).digest })
     const ended = { ...good.certificate, header: ending.hash }
     expect(problem(await resigned((link) => ({ ...link, sealed: ending, certificate: ended })))).toMatch(/ends view 0/)
@@ -206,11 +206,11 @@ describe('a recovery', () => {
     // Another reason starts the same view.
     expect(light.follow([other])).toBeUndefined()
     const view = await make([0, 1, 2], new Map([...keysOf([0, 1, 2, 3]), [0, newKey('other')]]))
-    expect(light.follow([view])).toMatch(/began by another recovery/)
+    expect(light.follow([view])).toMatch(/was started by a different recovery/)
     const { networkId: network32 } = light
     const higher = await signedRecovery(network32, ledger(), await higherBase(), [0, 1, 2])
     expect(problem(higher)).toBeUndefined()
-    expect(light.follow([higher])).toMatch(/began by another recovery/)
+    expect(light.follow([higher])).toMatch(/was started by a different recovery/)
     const ordinary = {
       view: { id: 1, replicas: network.genesis.replicas },
       sealed: base,

@@ -111,7 +111,7 @@ describe('etalon restore', () => {
     expect((await inProcess('ledger', 'verify', '--config', config)).exit).toBe(0)
     // The only replica of a network cannot learn when its lost votes no longer matter.
     expect(() => areVotesLost(readConfig(config), readReplicaKeys(node.path('keys.json')))).toThrow(
-      'does not hold its last votes',
+      'does not have its latest votes',
     )
   })
 

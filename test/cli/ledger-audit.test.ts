@@ -166,6 +166,6 @@ describe('LedgerAudit', () => {
     }
     const block = { ...first, receipts: [encodeReceipt(lie)] }
     expect(auditOf(genesis).bodyProblem(block.record, block.receipts)).toBeUndefined()
-    expect(auditOf(genesis, true).bodyProblem(block.record, block.receipts)).toMatch(/has another receipt$/)
+    expect(auditOf(genesis, true).bodyProblem(block.record, block.receipts)).toMatch(/gives a different receipt$/)
   })
 })

@@ -127,7 +127,7 @@ describe('fresh reads', () => {
     const client = stand.clientOf(network, addresses)
     await expect(member(client, 'late')).rejects.toMatchObject({
       code: 'client/no-quorum',
-      message: '2 replicas answered with a proof, 3 are needed',
+      message: '2 replicas answered with a proof, but 3 are needed',
       remedy: expect.stringContaining('addresses of all voters'),
     })
     addresses[2] = live(2)

@@ -91,8 +91,8 @@ describe('the finality proof of a block header', () => {
   const tooFar = chain(LIMITS.windowMax + 2)
   const { certificate } = FINALITY
   const lies: Readonly<Record<string, [RegExp, Partial<Finality>, SealedHeader?]>> = {
-    'no headers': [/of another block/, { headers: [] }],
-    'the last header missing': [/of another block/, { headers: [one, two] }],
+    'no headers': [/for another block/, { headers: [] }],
+    'the last header missing': [/for another block/, { headers: [one, two] }],
     'an intermediate header missing': [/does not follow/, { headers: [one, three] }],
     'headers out of order': [/does not follow/, { headers: [two, one, three] }],
     'an intermediate header replaced': [/does not follow/, { headers: [one, other, three] }],
@@ -102,9 +102,9 @@ describe('the finality proof of a block header', () => {
       {},
       sealHeader(sha256, { ...FIRST, timeMs: 5 }),
     ],
-    'a certificate for the second-to-last header': [/of another block/, { certificate: certify(two) }],
-    'a certificate of another height': [/of another block/, { certificate: { ...certificate, cid: 9 } }],
-    'a certificate of another value': [/of another block/, { certificate: { ...certificate, digest: FIRST.value } }],
+    'a certificate for the second-to-last header': [/for another block/, { certificate: certify(two) }],
+    'a certificate of another height': [/for another block/, { certificate: { ...certificate, cid: 9 } }],
+    'a certificate of another value': [/for another block/, { certificate: { ...certificate, digest: FIRST.value } }],
     'a certificate of another regency': [/signature/, { certificate: { ...certificate, regency: 5 } }],
     'too few signatures': [/a quorum is 3/, { certificate: certify(three, [0, 1]) }],
     'a view that is not known': [/not known/, { certificate: { ...certificate, view: 1 } }],

@@ -109,7 +109,7 @@ it.each(['missing', 'outdated', 'revived'])(
     })
     await (how === 'missing' ? database.del(key) : database.put(key, old))
     await ledger.prefetch(['height/1'])
-    expect(() => ledger.get('height/1')).toThrow('not what the state tree has')
+    expect(() => ledger.get('height/1')).toThrow('does not match the state tree')
     expect(() => ledger.stage([])).toThrow(expect.objectContaining({ code: 'ledger/state-damaged' }))
   },
 )

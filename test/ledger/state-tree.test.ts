@@ -181,7 +181,7 @@ test('the state tree detects a page that is missing, or well-formed but outdated
   for (const path of stored.rows.keys()) {
     const damaged = new Map(stored.rows).set(path, old.get(path) ?? expect.fail())
     const { tree } = new StoredTree(1 << 20, stored.tree.root(), damaged)
-    expect(() => tree.stage(changes('next'))).toThrow(/has not the hash/)
+    expect(() => tree.stage(changes('next'))).toThrow(/does not have the expected hash/)
     damaged.delete(path)
     const { tree: holed } = new StoredTree(1 << 20, stored.tree.root(), damaged)
     expect(() => holed.stage(changes('next'))).toThrow(/missing/)

@@ -30,13 +30,13 @@ describe('the startup check for lost votes', () => {
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
     cpSync(node.path('copy'), node.path('data'), { recursive: true })
-    expect(check).toThrow('does not hold its last votes')
+    expect(check).toThrow('does not have its latest votes')
   })
 
   it('fails if only the key file is left, as after copying it to a new machine', async () => {
     await node.stop()
     for (const name of ['data', 'keys.json.used']) rmSync(node.path(name), { recursive: true })
-    expect(check).toThrow('does not hold its last votes')
+    expect(check).toThrow('does not have its latest votes')
     // The others know requests with the numbers of earlier starts, and ignore lower ones.
     mkdirSync(node.path('data'))
     const keys = readReplicaKeys(node.path('keys.json'))
@@ -47,7 +47,7 @@ describe('the startup check for lost votes', () => {
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
     node.configure({ peers: { 0: node.config().listen } })
-    expect(check).toThrow('does not hold its last votes')
+    expect(check).toThrow('does not have its latest votes')
     node.configure({ peers: { 1: node.config().listen } })
     expect(check()).toBe(true)
     node.configure({ peers: {}, replica: 1, organization: 'nmi' })

@@ -141,7 +141,7 @@ describe('the multiplexer', () => {
   })
 
   it('closes the connection if the peer triggers many stream resets and never reads the reset messages', () => {
-    expect(() => causeResets(false)).toThrow('does not read them')
+    expect(() => causeResets(false)).toThrow('is not reading the control messages')
   })
 
   it.each([

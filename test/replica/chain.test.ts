@@ -236,7 +236,7 @@ describe('a certificate', () => {
   it('causes an error if its block differs from the locally executed one', async () => {
     await run(1, [valueAt(1)])
     const [other] = await peerBlocks([valueAt(2)])
-    expect(() => chain.makeFinal(certify(other))).toThrow('final with another block')
+    expect(() => chain.makeFinal(certify(other))).toThrow('must be the one that was executed')
   })
 })
 

@@ -41,7 +41,7 @@ it('T5: a replica logs once that a peer abstains because of a twin, even without
   for (let second = 1; second < 200; second++) {
     watch.note(2, { instance: 7, twins: [], abstention: 'twin' }, second * 1_000)
   }
-  expect(errors).toEqual([[{ replica: 2 }, expect.stringContaining('two processes use the key')]])
+  expect(errors).toEqual([[{ replica: 2 }, expect.stringContaining("two processes are using this replica's key")]])
   // The word of the peer is no observation that this replica could report to others.
   expect(watch.twins(200_000)).toEqual([])
 })

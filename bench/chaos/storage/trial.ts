@@ -53,7 +53,7 @@ export function trial(setting: Setting, fault: Fault): Promise<string | undefine
     await scene.append()
     await scene.written()
     await checkRecovered(network)
-    ok(!/"reason":"lost"|lacks the last votes/.test(victim.log + network.log), 'it declared its disk lost')
+    ok(!/"reason":"lost"|lacks this key's latest votes/.test(victim.log + network.log), 'it declared its disk lost')
     return reaction
   })
 }

@@ -41,7 +41,7 @@ function decodeRow<T>(what: string, key: Buffer, value: Buffer, decode: (payload
     const decoded = decode(openRow(key, value))
     if (decoded !== undefined) return decoded
   } catch (cause) {
-    if (cause instanceof EtalonError) throw corrupt(`the checksum of the ${what} does not hold.`, cause)
+    if (cause instanceof EtalonError) throw corrupt(`the ${what} fails its checksum.`, cause)
   }
   throw corrupt(`the ${what} is malformed.`)
 }
@@ -146,7 +146,7 @@ export async function withStore<T>(
     const found = readFormat(copy.main, 2)?.networkId
     if (found === undefined) throw corrupt('there is no ledger.')
     if (found === toHex(networkId)) return await task(new Store(copy.main, networkId))
-    const message = `the ledger belongs to network ${found}, the genesis to ${toHex(networkId)}`
+    const message = `the ledger belongs to network ${found}, but the genesis to ${toHex(networkId)}`
     throw new EtalonError('ledger/other-network', message)
   }
   return await reading(run).finally(copy.close)

@@ -100,7 +100,7 @@ class Verification {
       this.#report('ledger/broken-link', 'the header does not follow the one below', height)
     }
     if (height < last && header.view !== this.#views.at(height + 1).hash) {
-      this.#report('ledger/broken-link', 'the header names another view than the one that follows it', height)
+      this.#report('ledger/broken-link', 'the header names a view other than the one that follows it', height)
     }
     return sealed
   }
@@ -133,7 +133,7 @@ class Verification {
     const problem =
       certificate.cid === height && certificate.digest === digest
         ? format2CertificateProblem(certificate, this.#views.at(height), network)
-        : 'it is of another block'
+        : 'it is for another block'
     const name = certificate.kind === 'accept' ? 'decision' : 'finality'
     this.#report('ledger/wrong-certificate', problem && `the ${name} certificate: ${problem}`, height)
     return problem === undefined
@@ -149,7 +149,7 @@ class Verification {
     }
     const root = state.root()
     if (tip !== undefined && root !== tip.header.stateRoot) {
-      const detail = `the state rows have root ${root}, the tip names ${tip.header.stateRoot}`
+      const detail = `the state rows have root ${root}, but the tip has ${tip.header.stateRoot}`
       this.#report('ledger/wrong-state', detail, tip.header.height)
     }
     return state.keys

@@ -97,7 +97,7 @@ export function demandCode(
 /** @throws EtalonError `measure/input-differs` */
 export function demandHash(what: string, hash: string, recorded: string): void {
   if (hash !== recorded)
-    throw new EtalonError('measure/input-differs', `the ${what} have hash ${hash}, the receipt has ${recorded}`)
+    throw new EtalonError('measure/input-differs', `the ${what} have hash ${hash}, but the receipt has ${recorded}`)
 }
 
 /**

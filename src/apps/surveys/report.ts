@@ -227,7 +227,7 @@ export async function repeatReport(
     return failed(`the report has ${report.files.length} files, and some are missing`)
   const statement = await readStatement(ordered, optionsOf(report, given))
   if (!calculationsFor(statement.refuels).includes(report.calculation))
-    return failed('the report names another calculation than its files need')
+    return failed('the report names a calculation that does not apply to its files')
   const computed = compute(statement, report, await readListings(client, report.region))
   const results = computed.published.map(({ result }) => result)
   const isSameHead = (['region', 'from', 'to', 'calculation'] as const).every(

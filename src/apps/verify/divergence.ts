@@ -32,7 +32,7 @@ export async function verifyDivergence(genesis: Genesis, text: string): Promise<
     const reason = `two different blocks are certified at height ${height}`
     found = { finding: 'fork', reason, height, rivalSigners }
   } else if (blocks.length === 0) {
-    found = undecided(height, 'the two chains are of different views, and a recovery may have left one behind')
+    found = undecided(height, 'the two chains are from different views, and a recovery may have left one behind')
   } else if (base.header.view !== toHex(viewHash(sha256, view))) {
     // A recovery changes the state, but no header commits to the recovery's statement, so the block cannot be
     // re-executed.
@@ -115,7 +115,7 @@ function authenticate(light: LightClient, file: DivergenceDocument) {
   const signersOf = (document: CertificateDocument, sealed: SealedHeader) => {
     const certificate = readCertificateDocument(document, sealed)
     const invalid = light.headerProblem(sealed, certificate)
-    if (invalid !== undefined || certificate.view !== view.id) reject(invalid ?? 'a certificate is of another view')
+    if (invalid !== undefined || certificate.view !== view.id) reject(invalid ?? 'a certificate is from another view')
     return certificate.signatures.map(({ replica }) => ({ replica, organization: organizationOf(view, replica) }))
   }
   const [base, ...above] = file.headers.map((it) => decodeHeader(sha256, bytesOf(it)) ?? reject('a header is invalid'))

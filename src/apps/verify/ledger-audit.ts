@@ -177,7 +177,7 @@ export class LedgerAudit {
     const { header } = record.sealed
     const inUse = this.#contractsOf(header)
     if (inUse !== undefined && header.height === 1 && header.previous !== this.#genesisHash) {
-      return `the chain begins with block ${header.previous}, the genesis yields ${this.#genesisHash}`
+      return `the chain begins with block ${header.previous}, but the genesis yields ${this.#genesisHash}`
     }
     this.#begin(record)
     if (header.view !== this.#views.namedBy(header.height)) return 'the header names another view'

@@ -64,7 +64,7 @@ export class Replay {
       const stored = receipts[i]
       return stored === undefined || !equalBytes(encodeReceipt(receipt), stored)
     })
-    return differs < 0 ? undefined : `executed again, transaction ${transactions[differs]?.id} has another receipt`
+    return differs < 0 ? undefined : `re-executing transaction ${transactions[differs]?.id} gives a different receipt`
   }
 
   #apply(changes: readonly StateChange[]): void {

@@ -43,7 +43,7 @@ export class Submissions {
     return (text) => {
       const read = this.#light.readReceipt(text)
       if ('problem' in read) throw unproven(read.problem)
-      if (read.proven.receipt.transaction !== id) throw unproven('the receipt is of another transaction')
+      if (read.proven.receipt.transaction !== id) throw unproven('the receipt is for another transaction')
       return verifiedReceipt(this.#light.networkId, read.proven)
     }
   }
@@ -205,6 +205,6 @@ export class Submissions {
 
 /** Explanations, by error code, for an unknown outcome that waiting will not resolve. */
 const REASONS: Readonly<Record<string, string | undefined>> = {
-  'block/pruned': 'these replicas have pruned the blocks of its time; ask one that keeps all blocks',
+  'block/pruned': 'these replicas have pruned the blocks from that time; ask one that keeps all blocks',
   'api/unauthorized': 'these replicas restrict reads to members; pass a key or a token',
 }

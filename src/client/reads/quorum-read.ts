@@ -96,7 +96,7 @@ export class QuorumReads {
     if (light.view !== view) return this.#round(key)
     const newest = newestOf(view, answers)
     if (newest.replicas.length >= votes) return { value: newest }
-    const shortfall = `${newest.replicas.length} replicas answered with a proof, ${votes} are needed`
+    const shortfall = `${newest.replicas.length} replicas answered with a proof, but ${votes} are needed`
     // If the view has ended, the failure may be temporary: a replica writes a view's last block shortly before it
     // serves the link to the next view.
     return { attempts: answers.flatMap((answer) => ('value' in answer ? [] : answer)), mayPass: isViewOver, shortfall }

@@ -52,7 +52,7 @@ export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'],
   }
   const own = toHex(light.networkId)
   if (network !== own) {
-    const message = `the file names network ${String(network)}, the genesis founds ${own}`
+    const message = `the file belongs to network ${String(network)}, but the genesis is for ${own}`
     throw new EtalonError('proof/other-network', message)
   }
   try {

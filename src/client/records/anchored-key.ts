@@ -45,7 +45,7 @@ const namedKey = (receipt: Pick<AnchoringReceipt, 'events'>): NamedKey | undefin
 export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): LegalVerdict | null {
   const { height, timeMs: anchoredMs } = receipt
   if (state.height < height) {
-    const message = `the state is of height ${state.height}, and the record was anchored later, at height ${height}`
+    const message = `the state is from height ${state.height}, but the record was anchored later, at height ${height}`
     throw new EtalonError('proof/too-old', message)
   }
   const named = namedKey(receipt)

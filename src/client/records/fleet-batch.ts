@@ -34,8 +34,8 @@ export interface FleetBatch {
  * breaks, so only the last field may contain one.
  */
 export function entryProblem({ instrument, key, record }: Partial<FleetEntry>): string | undefined {
-  if (typeof instrument !== 'string' || !isLine(instrument)) return 'the id of the instrument is not one line of text'
-  if (key === undefined || !Number.isSafeInteger(key) || key < 1) return 'the number of the key is not 1 or more'
+  if (typeof instrument !== 'string' || !isLine(instrument)) return 'the instrument id is not one line of text'
+  if (key === undefined || !Number.isSafeInteger(key) || key < 1) return 'the key number is not 1 or more'
   if (!isBareRecord(record)) return 'it is not a signed record'
   return record.signature === undefined || isLine(record.signature)
     ? undefined

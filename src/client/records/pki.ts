@@ -73,7 +73,7 @@ export function entitlementOf(
 ): Entitlement {
   if (!stateKey.startsWith(PREFIX)) {
     throw new EtalonError('proof/not-a-proof', `${stateKey} is not the record of an instrument`, {
-      remedy: 'name the proof of one',
+      remedy: 'use the proof of an instrument',
     })
   }
   const known = Math.min(knownAtHeight ?? height, height)

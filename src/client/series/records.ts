@@ -42,7 +42,7 @@ export function readShown({ keys, shown }: ProvenChain): readonly (SignatureChec
     // An entry without a time matches any record, because a later release may be able to parse a time that the gateway
     // could not.
     if (timeMs === 0 || timeMs === chainTimeOf(signed)) return { key, signed }
-    throw notProven('a record has another time than its entry in the chain')
+    throw notProven("a record's time differs from its entry in the chain")
   })
 }
 

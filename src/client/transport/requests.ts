@@ -339,6 +339,6 @@ const PASSING: ReadonlySet<string> = new Set([
 
 export function readJson(text: string): Record<string, unknown> {
   const document: unknown = JSON.parse(text)
-  if (typeof document !== 'object' || document === null) throw unproven('the answer is not a document')
+  if (typeof document !== 'object' || document === null) throw unproven('the response is not a JSON object')
   return document as Record<string, unknown>
 }

@@ -130,8 +130,11 @@ export class Abstaining {
   }
 
   audit(currentRegency: Regency): void {
-    assert((this.barredIn ?? 0) <= currentRegency, 'no bar is ahead of the regency')
-    assert(this.barHeight === undefined || this.barredIn !== undefined, 'only a bar has a height')
+    assert((this.barredIn ?? 0) <= currentRegency, 'the barred regency must not be above the current one')
+    assert(
+      this.barHeight === undefined || this.barredIn !== undefined,
+      'barHeight must be set only together with barredIn',
+    )
     assert(this.answers.size === 0 || this.lacksBounds(), 'answers are kept only while a bound is missing')
     assert(this.asking === undefined || !this.#lacksLostBounds(), 'a replica with a lost disk has no votes to compare')
   }

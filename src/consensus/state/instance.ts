@@ -183,7 +183,7 @@ export class OpenInstance {
     }
     if (ownAccept !== undefined) {
       const { regency, digest } = ownAccept.lock
-      assert(regency === ownAccept.regency && digest === ownAccept.digest, 'an ACCEPT rests on its lock')
+      assert(regency === ownAccept.regency && digest === ownAccept.digest, 'an ACCEPT must match its lock')
       assert(regency <= (lock?.regency ?? 0), 'an accepted height stays locked')
     }
     assert(executed === undefined || this.executing === undefined, 'a height is executed once')

@@ -132,6 +132,9 @@ export class CurrentRegency {
     )
     assert(installedBy.length === 0 || installers.size >= quorum.votes, 'a quorum of STOPs installs a regency')
     for (const { message } of this.stopData.values()) assert(message.regency >= number, 'old STOPDATA is dropped')
-    assert(this.mark === undefined || !this.isLogged, 'the mark ends with the first new record')
+    assert(
+      this.mark === undefined || !this.isLogged,
+      'the clean-shutdown record must be dropped once a regency is logged',
+    )
   }
 }

@@ -76,8 +76,14 @@ export class Requests {
 
   audit(currentRegency: Regency, members: ReadonlySet<ReplicaId>): void {
     const { own } = this
-    assert(own === undefined || own.regency > currentRegency, 'a request ends with its regency')
-    assert(own === undefined || own.regency <= this.highest, 'a request is sent at once')
+    assert(
+      own === undefined || own.regency > currentRegency,
+      'a pending request must be for a regency above the current one',
+    )
+    assert(
+      own === undefined || own.regency <= this.highest,
+      'a pending request must not be above the highest requested regency',
+    )
     for (const sender of this.heard.keys()) assert(members.has(sender), 'only STOPs of members are kept')
   }
 }

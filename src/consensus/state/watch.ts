@@ -152,6 +152,6 @@ export class LeaderWatch {
     assert(this.lateMs >= 0, 'lateness is not negative')
     const runs =
       this.turnSinceMs !== undefined || this.finish !== undefined || this.duties.size + this.unconfirmed.size > 0
-    assert(!runs || !isSyncing, 'no clock runs against a leader before its SYNC')
+    assert(!runs || !isSyncing, 'no timeout may run against a leader before its SYNC')
   }
 }

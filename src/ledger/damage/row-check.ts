@@ -81,7 +81,8 @@ export class RowCheck {
     const keyHash = stateKeyHash(this.#sha256, key)
     checkValue(this.#sha256, this.#stateTree(), key, value, keyHash)
     const indexed = readRow(this.#snapshot, stateHashKey(keyHash))
-    if (indexed?.toString('utf8') !== key) throw corrupt(`the state row "${key}" is not found by its hash.`)
+    if (indexed?.toString('utf8') !== key)
+      throw corrupt(`the state row "${key}" is missing from the index of key hashes.`)
   }
 
   #stateHash(key: string): void {

@@ -49,7 +49,7 @@ export function verifyStoredBlock(live: LiveLedger, height: Height, isQuick: boo
   const { problems, record, sealed, transactions } = checkBlock(blocks, sha256, height, undefined, isQuick || !isHeld)
   if (problems[0] !== undefined) throw problemError(problems[0])
   if (sealed?.hash !== chain.expectedHash(height))
-    throw corrupt(`the header at height ${height} is not the one that the next names.`)
+    throw corrupt(`the header at height ${height} does not match the hash in the next header.`)
   // If a later block is damaged, there is no way to tell yet whether a certificate covers this one. The check is
   // repeated later, because repairing that block re-verifies the blocks below it.
   const isProven = unlessDamaged(() => isCovered(blocks, height, chain.tip.header.height, live.recovered()))

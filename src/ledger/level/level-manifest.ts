@@ -53,7 +53,7 @@ export function readManifest(folder: string): LevelManifest {
   const tables = new Map<string, number>()
   const bounds = new Map<string, KeyBounds>()
   for (const record of recordsOf(bytes)) {
-    if (!applyEdit(record, tables, bounds)) throw corrupt(`${join(folder, name)} is not a manifest of LevelDB.`)
+    if (!applyEdit(record, tables, bounds)) throw corrupt(`${join(folder, name)} is not a LevelDB manifest.`)
   }
   return { name, bytes, tables, bounds }
 }

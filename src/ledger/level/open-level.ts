@@ -17,7 +17,7 @@ export async function openLevel(path: string, name: string, options: LevelOption
   // Without `CURRENT`, LevelDB would treat the folder as a new database and delete its tables.
   const files = await readdir(path).catch((): string[] => [])
   if (!files.includes('CURRENT') && files.some((file) => tableLink(file) !== undefined)) {
-    throw corrupt(`${name} has tables of LevelDB, but its file CURRENT is missing.`)
+    throw corrupt(`${name} has LevelDB tables, but its CURRENT file is missing.`)
   }
   const database = new Level<Buffer, Buffer>(path, { ...options, keyEncoding: 'buffer', valueEncoding: 'buffer' })
   try {

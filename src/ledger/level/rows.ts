@@ -37,7 +37,7 @@ export function isSealed(key: Buffer, value: Buffer): boolean {
  * @throws EtalonError `ledger/corrupt` if the checksum does not match
  */
 export function openRow(key: Buffer, value: Buffer): Buffer {
-  if (!isSealed(key, value)) throw corrupt(`the checksum of the ${describeKey(key).text} does not hold.`)
+  if (!isSealed(key, value)) throw corrupt(`the ${describeKey(key).text} fails its checksum.`)
   return value.subarray(0, -CHECKSUM_LENGTH)
 }
 

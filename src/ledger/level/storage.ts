@@ -193,7 +193,7 @@ async function openFolder(
     check?.(main)
     await orUnavailable(checkpoints.clear())
     const hasLostContents = existsSync(join(path, MARKER_FILE)) && !existsSync(join(path, CONTENTS_FOLDER, 'CURRENT'))
-    if (hasLostContents) marks.mark(ANY_BLOCK, corrupt('the database of contents is missing.').message)
+    if (hasLostContents) marks.mark(ANY_BLOCK, corrupt('the database of block contents is missing.').message)
     await orUnavailable(repair.replaceTables(CONTENTS_FOLDER))
     contents = await openRepairing(
       join(path, CONTENTS_FOLDER),
@@ -248,7 +248,7 @@ export async function markedNetwork(path: string): Promise<Digest | undefined> {
     throw unavailable(path, error)
   })
   if (text === undefined || /^[0-9a-f]{64}\n$/.test(text)) return text?.trimEnd()
-  throw new EtalonError('ledger/corrupt', `The ledger is damaged: ${marker} does not hold the id of a network.`, {
+  throw new EtalonError('ledger/corrupt', `The ledger is damaged: ${marker} does not contain a network id.`, {
     remedy:
       'Check the disk. Then delete this file and run `etalon ledger verify`, because other files may be damaged too. The next start creates the file again.',
   })

@@ -106,7 +106,7 @@ async function replaceState(database: Database, sha256: Sha256, manifest: Snapsh
   for (const space of ['state', 'stateHash', 'tree', 'journal'] as const) await clearSynced(database, spaceRange(space))
   const folded = foldChunks(sha256, manifest.chunks)
   if (folded === undefined || toHex(folded.root) !== manifest.sealed.header.stateRoot) {
-    throw corrupt('the chunks of the fetched snapshot do not make up its state root.')
+    throw corrupt('the chunks of the fetched snapshot do not match its state root.')
   }
   for (const root of manifest.chunks) {
     const row = readRow(database, chunkKey(chunkName(root)))

@@ -43,5 +43,5 @@ export function checkValue(
     value === undefined || expected === undefined
       ? value === expected
       : equalBytes(expected, stateValueHash(sha256, value))
-  if (!isSame) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
+  if (!isSame) throw corrupt(`the state row "${key}" does not match the state tree.`)
 }

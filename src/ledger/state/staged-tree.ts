@@ -68,7 +68,7 @@ export class StagedTree implements StagedState, StateRows {
   }
 
   #held(): StateRows {
-    assert(this.#rows !== undefined, 'the rows of a staged state are asked for after they were written')
+    assert(this.#rows !== undefined, "a staged state's rows must not be read after they were written")
     return this.#rows
   }
 

@@ -143,7 +143,10 @@ export class StateTree {
     const layers: StagedTree[] = []
     let base = on?.rootHash ?? this.#root
     for (let staged = on; !equalBytes(base, this.#root); staged = staged.below) {
-      assert(staged !== undefined && !staged.isReleased, 'a state is staged on one that left the chain')
+      assert(
+        staged !== undefined && !staged.isReleased,
+        'a state must be staged on one that still descends from the stored state',
+      )
       layers.push(staged)
       base = staged.baseHash
     }
@@ -315,7 +318,7 @@ export class StateTree {
     const page = bytes === undefined ? undefined : StatePage.decode(bytes)
     const name = path === '' ? 'the root page of the state tree' : `page ${path} of the state tree`
     if (page === undefined) throw corrupt(`${name} is ${bytes === undefined ? 'missing' : 'malformed'}.`)
-    if (!equalBytes(page.hash(this.#sha256), hash)) throw corrupt(`${name} has not the hash that it must have.`)
+    if (!equalBytes(page.hash(this.#sha256), hash)) throw corrupt(`${name} does not have the expected hash.`)
     this.#cacheOf(path).set(path, page)
     return page
   }

@@ -89,7 +89,10 @@ export function checkBlock(
   const { header } = sealed
   if (header.height !== height) report('ledger/broken-link', `the header names height ${header.height}`)
   if (previous !== undefined && header.previous !== previous) {
-    report('ledger/broken-link', `the header names ${header.previous} as the one below, which has hash ${previous}`)
+    report(
+      'ledger/broken-link',
+      `the header has the previous hash ${header.previous}, but the previous header's hash is ${previous}`,
+    )
   }
   if (height === 0) return { sealed, record: undefined, certificate: undefined, transactions: [], problems }
 
@@ -149,7 +152,7 @@ export function* checkReceipts(
   }
   const root = toHex(MerkleTree.ofData(sha256, receipts).root)
   if (root !== header.receiptRoot) {
-    const detail = `the receipts have root ${root}, the header names ${header.receiptRoot}`
+    const detail = `the receipts have root ${root}, but the header has ${header.receiptRoot}`
     yield { code: 'ledger/wrong-receipts', height, detail }
   }
   for (const [index, id] of transactions.entries()) {

@@ -29,7 +29,7 @@ export function checkRun({ tip, stateRoot, recovered }: RunBase, run: readonly N
     root = staged.rootHash
     return staged
   })
-  assert(run.at(-1)?.certificate !== undefined, 'a run ends without a certificate of its own')
+  assert(run.at(-1)?.certificate !== undefined, "a run's last block must have its own certificate")
   return stages
 }
 
@@ -38,11 +38,11 @@ function checkNext(below: SealedHeader, root: Uint8Array, block: NewBlock, recov
   const { header } = sealed
   const { height, transactions: count } = header
   const above = below.header.height + 1
-  assert(height === above, `block ${height} is appended where ${above} is next`)
+  assert(height === above, `cannot append block ${height}, because the next height is ${above}`)
   assert(header.previous === below.hash, `block ${height} does not follow the one below`)
-  assert(staged instanceof StagedTree && !staged.isReleased, `block ${height} brings a state that was not staged`)
-  assert(equalBytes(staged.baseHash, root), `block ${height} was staged on another state than that of the one below`)
-  assert(header.stateRoot === staged.root, `block ${height} has another state root than the one staged`)
+  assert(staged instanceof StagedTree && !staged.isReleased, `block ${height} must come with a staged state`)
+  assert(equalBytes(staged.baseHash, root), `block ${height} must be staged on the previous block's state`)
+  assert(header.stateRoot === staged.root, `block ${height} must have the state root that was staged`)
   assert(certificate === undefined || isCertificateOf(certificate, sealed), `block ${height} has another's certificate`)
   // A view's last header is what proves the next view, so that header needs its own certificate. A certificate from the
   // next view cannot cover it.

@@ -167,7 +167,7 @@ class Verification {
     this.#extent = this.#attempt(() => Extent.read(this.#database)) ?? Extent.WHOLE
     this.#attempt(() => {
       const interrupted = interruptedAdoption(this.#database, this.#options.suite.sha256)
-      if (interrupted !== undefined) throw corrupt('a snapshot is half adopted; the next start finishes that.')
+      if (interrupted !== undefined) throw corrupt('a snapshot is only partly installed; the next start completes it.')
     })
     this.#attempt(() => this.#options.onState?.({ get: (key) => readRow(this.#database, stateKey(key)) }))
     this.#recoveries()
@@ -180,7 +180,7 @@ class Verification {
     const stateKeys = await this.#state(tip)
     const hashes = rows.get('stateHash') ?? 0
     if (hashes !== stateKeys) {
-      const detail = `${hashes} state keys are listed by their hash, there are ${stateKeys}`
+      const detail = `the index of key hashes has ${hashes} entries, but the state has ${stateKeys} keys`
       this.#report({ code: 'ledger/wrong-state', detail })
     }
     const { oldest } = this.#extent
@@ -261,7 +261,7 @@ class Verification {
       return tip
     })
     if (named !== undefined && named.height !== last) {
-      const detail = `the newest header is at height ${last}, the tip at ${named.height}`
+      const detail = `the newest header is at height ${last}, but the tip is at ${named.height}`
       this.#report({ code: 'ledger/corrupt', detail })
     }
     const { blocks, headers, paged } = this.#extent
@@ -408,7 +408,7 @@ class Verification {
     add(changes)
     const root = toHex(tree.root())
     if (tip !== undefined && root !== tip.header.stateRoot) {
-      const detail = `the state rows have root ${root}, the tip names ${tip.header.stateRoot}`
+      const detail = `the state rows have root ${root}, but the tip has ${tip.header.stateRoot}`
       this.#report({ code: 'ledger/wrong-state', height: tip.header.height, detail })
     }
     await this.#comparePages(pages)
@@ -419,7 +419,10 @@ class Verification {
     const row = stateHashKey(stateKeyHash(this.#options.suite.sha256, key))
     const named = this.#attempt(() => readRow(this.#database, row))
     if (named === undefined || named.toString('utf8') === key) return
-    this.#report({ code: 'ledger/wrong-state', detail: `the ${describeKey(row).text} names another key than "${key}"` })
+    this.#report({
+      code: 'ledger/wrong-state',
+      detail: `the ${describeKey(row).text} points to a key other than "${key}"`,
+    })
   }
 
   async #comparePages(pages: ReadonlyMap<string, Uint8Array>): Promise<void> {
@@ -428,7 +431,7 @@ class Verification {
       const page = pages.get(path)
       if (page !== undefined && equalBytes(stored, page)) matched += 1
       else {
-        const detail = `the ${describeKey(treeKey(path)).text} does not follow from the state rows`
+        const detail = `the ${describeKey(treeKey(path)).text} does not match the state rows`
         this.#report({ code: 'ledger/wrong-state', detail })
       }
     }

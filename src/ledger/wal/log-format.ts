@@ -88,7 +88,7 @@ export function decodeLog(path: string, bytes: Uint8Array): LogContent {
   }
   const later = laterGroup(log, end, salt)
   if (later !== undefined) {
-    throw corrupt(path, `the record at byte ${end} is damaged, and a whole one follows at byte ${later}`)
+    throw corrupt(path, `the record at byte ${end} is damaged, but an intact one follows at byte ${later}`)
   }
   return { salt, records, end }
 }

@@ -68,7 +68,7 @@ async function openExisting(options: WriteAheadLogOptions, bytes: Uint8Array): P
     if (end < bytes.length) {
       logger?.warn(
         { path, bytes: bytes.length - end, records: records.length },
-        'torn end of the write-ahead log cut off',
+        'truncated a torn write at the end of the write-ahead log',
       )
       await file.truncate(end)
     }
@@ -158,7 +158,7 @@ class FileWriteAheadLog implements WriteAheadLog {
 
   /** Adds a record to the current group. The record is not copied, so it must not change until a sync has resolved. */
   append(record: Uint8Array): void {
-    assert(this.#state !== 'closed', 'a record is appended to a closed log')
+    assert(this.#state !== 'closed', 'a record must not be appended to a closed log')
     assertRecord(record)
     this.#survivors = []
     if (this.#state === 'broken') return // the next sync reports the error

@@ -28,6 +28,6 @@ export async function registerAccess(app: FastifyInstance, options: ApiOptions, 
     max: (request) => modules.quotaOf?.(clientNamed(modules, request.headers.authorization) ?? '') ?? requestsPerSecond,
     keyGenerator: (request) => clientNamed(modules, request.headers.authorization) ?? `address ${request.ip}`,
     errorResponseBuilder: (_request, { max, ttl }) =>
-      new ProblemError('api/too-many-requests', `more than ${max} requests in a second`, ttl),
+      new ProblemError('api/too-many-requests', `more than ${max} requests per second`, ttl),
   })
 }

@@ -60,7 +60,7 @@ export function boundForwarded(app: FastifyInstance, connectionsMax: number): vo
   app.addHook('onRequest', async ({ ip, socket }, reply) => {
     if (ip === socket.remoteAddress) return
     const isAdmitted = quota.take(ip, 1)
-    if (!isAdmitted) throw new ProblemError('replica/busy', 'too many requests at one time', BUSY_RETRY_MS)
+    if (!isAdmitted) throw new ProblemError('replica/busy', 'too many concurrent requests', BUSY_RETRY_MS)
     reply.raw.once('close', () => quota.release(ip, 1))
   })
 }
@@ -79,7 +79,7 @@ export function boundBodies(app: FastifyInstance): void {
     const isAdmitted = quota.take(ip, bytes)
     if (!isAdmitted) {
       reply.header('connection', 'close')
-      throw new ProblemError('replica/busy', 'too many large requests at one time', BUSY_RETRY_MS)
+      throw new ProblemError('replica/busy', 'too many concurrent large requests', BUSY_RETRY_MS)
     }
     reply.raw.once('close', () => quota.release(ip, bytes))
   })

@@ -153,7 +153,7 @@ class ServerChannel {
     const room = CHANNEL_PENDING_MAX - this.#pending
     const refs = submissions.map(({ ref }) => ref)
     for (const ref of refs.slice(room)) {
-      const detail = `at most ${CHANNEL_PENDING_MAX} transactions under way on one channel`
+      const detail = `a channel allows at most ${CHANNEL_PENDING_MAX} pending transactions`
       this.#refuse({ ref, code: 'replica/busy', detail, retryAfterMs: RETRY_AFTER_MS })
     }
     const transactions = submissions.slice(0, room).map(({ transaction }) => transaction)

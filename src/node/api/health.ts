@@ -54,7 +54,7 @@ function healthOf({ replica, context }: ApiModules): Health {
   const isFarBehind = observer === undefined && behind > context.genesis.parameters.window
   const isCatchingUp = isFarBehind && diskHung !== true
   const advice =
-    more.advice ?? (isCatchingUp ? `This replica catches up: it is ${behind} blocks behind the others.` : undefined)
+    more.advice ?? (isCatchingUp ? `This replica is catching up: it is ${behind} blocks behind the others.` : undefined)
   return {
     healthy: health === 'running' && more.quorum === 'present' && (problem ?? advice ?? stale) === undefined,
     health,

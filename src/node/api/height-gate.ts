@@ -100,7 +100,7 @@ export class HeightGate {
       const timer = setTimeout(() => {
         this.#waiting.delete(waiting)
         const detail = Number.isFinite(height)
-          ? `height ${height} is not final here yet, ${this.#height()} is`
+          ? `height ${height} is not final here yet; the newest final height is ${this.#height()}`
           : 'this replica cannot tell yet which blocks it has voted for'
         reject(new ProblemError(code, detail, RETRY_AFTER_MS))
       }, FINAL_WAIT_MS)

@@ -156,7 +156,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     id: 'getHealth',
     tag: 'Operation',
     schema: ref('Health'),
-    also: { 503: 'The replica does not work, is far behind, or too few replicas vote' },
+    also: { 503: 'The replica is not running, is far behind, or sees too few voting replicas' },
   },
   'get /v1/live': {
     id: 'getLive',

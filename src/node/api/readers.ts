@@ -42,7 +42,7 @@ export async function requireReader(
 export async function requireOwnReader(modules: RouteModules, request: FastifyRequest, path: string): Promise<void> {
   const { organization } = modules.context
   if ((await requireReader(modules, request, [path, ...signedPaths(request)])) !== organization) {
-    throw refusal(`the key is not one of ${organization}, whose replica this is`)
+    throw refusal(`the key does not belong to ${organization}, which runs this replica`)
   }
 }
 
@@ -67,11 +67,11 @@ function organizationOf(modules: RouteModules, authorization: string): string {
     throw refusal('this read needs a bearer token or the signature of a member')
   }
   const key = keyRecord(modules, read.publicKey)
-  if (key === undefined || key.keyType !== read.keyType) throw refusal('the key is not that of a member')
+  if (key === undefined || key.keyType !== read.keyType) throw refusal('the key does not belong to a member')
   if (key.retired) throw refusal('the key is retired')
   // Members of an expelled organization may still read from that organization's own replica.
   if (key.organization !== context.organization && expulsionOf(ledger, key.organization) !== undefined) {
-    throw refusal('the organization of the key was expelled')
+    throw refusal("the key's organization was expelled")
   }
   return key.organization
 }

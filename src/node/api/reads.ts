@@ -128,7 +128,7 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
       refusePruned(modules, height)
       const block = loadFinalBlock(ledger, context.sha256, height)
       if (height === 0)
-        throw new ProblemError('block/unknown', 'blocks begin at height 1; GET /v1/genesis comes before it')
+        throw new ProblemError('block/unknown', 'blocks begin at height 1; for the genesis, use GET /v1/genesis')
       if (block === undefined) throw new ProblemError('block/unknown', `no final block at height ${params.height}`)
       const { sealed, finality, receipts } = block
       if (params.height !== 'latest') {

@@ -69,7 +69,11 @@ export class Turns {
   admit(organization: string, bytes: number): () => void {
     const open = this.#open.get(organization) ?? { requests: 0, bytes: 0 }
     if (open.requests >= OPEN_REQUESTS_MAX || open.bytes + bytes > OPEN_BYTES_MAX)
-      throw new ProblemError('replica/busy', `too many measurements of ${organization} are open here`, RETRY_AFTER_MS)
+      throw new ProblemError(
+        'replica/busy',
+        `too many measurements from ${organization} are pending here`,
+        RETRY_AFTER_MS,
+      )
     if ([...this.#open.values()].reduce((sum, it) => sum + it.bytes, bytes) > ALL_OPEN_BYTES_MAX)
       throw new ProblemError('replica/busy', 'too much raw data is waiting here', RETRY_AFTER_MS)
     this.#open.set(organization, open)

@@ -240,7 +240,7 @@ class Host {
    * @throws RangeError if the range is outside the memory
    */
   #bytes(at: number, length: number): Uint8Array {
-    if (this.memory === undefined) throw new RangeError('it called WASI before its start')
+    if (this.memory === undefined) throw new RangeError('it called WASI before `_start`')
     return new Uint8Array(this.memory.buffer, at >>> 0, length >>> 0)
   }
 

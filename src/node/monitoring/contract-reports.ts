@@ -14,7 +14,7 @@ export const contractReports = (
   },
   onWarning: (warning) => logger.warn({ ...warning }, 'a contract may be wrong'),
   onQuery(contract, method, ended) {
-    const problem = `the query has awaited something for ${RETURN_MS_MAX} ms`
+    const problem = `the query has been waiting on a promise for ${RETURN_MS_MAX} ms`
     const timer = setTimeout(
       () => logger.warn({ contract, method, problem }, 'a contract does not return'),
       RETURN_MS_MAX,

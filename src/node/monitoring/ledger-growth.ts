@@ -81,7 +81,7 @@ export class LedgerGrowth {
     } catch (error) {
       this.#logger.warn(
         { path: this.#path, problem: String(error) },
-        'the bytes that organizations added were not saved',
+        'could not save the ledger growth per organization',
       )
     }
   }

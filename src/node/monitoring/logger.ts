@@ -25,7 +25,7 @@ export function adjustableLogger(level: string, fields: Readonly<Record<string, 
   return pino({ level, base: fields }, sinkOf('stderr'))
 }
 
-const LOGGER_FAILED = 'the logger of the program failed. Its further errors are only counted'
+const LOGGER_FAILED = "the embedding program's logger failed; further failures are only counted"
 
 /**
  * Wraps an embedding program's logger so that it never throws. The first failure is reported to that logger, or to

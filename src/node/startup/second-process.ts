@@ -20,5 +20,8 @@ export async function refuseSecondProcess(
   const addresses = config.peers?.[self] ?? known
   const address = await findKeyOwner({ ...search, addresses, security: config.security ?? DEFAULTS.security })
   if (address === undefined) return
-  throw new EtalonError('node/key-in-use', `another process uses the key of replica ${self}, and answers at ${address}`)
+  throw new EtalonError(
+    'node/key-in-use',
+    `another process is using the key of replica ${self}, and answers at ${address}`,
+  )
 }

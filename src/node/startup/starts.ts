@@ -53,7 +53,7 @@ export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
   const voted = isPresumed ? 'counts as used because `firstStartBefore` has passed' : 'has voted before'
   throw new EtalonError(
     'node/votes-lost',
-    `the key ${config.keys} ${voted}, but ${config.data} does not hold its last votes`,
+    `the key ${config.keys} ${voted}, but ${config.data} does not have its latest votes`,
   )
 }
 

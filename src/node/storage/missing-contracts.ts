@@ -78,7 +78,7 @@ export async function missingContractsText(data: string, ledger: Ledger, runtime
   const added = addedVersions(runtime).map(({ name, version }) => `${name} ${version}`)
   return added.length === 0
     ? 'the ledger needs a contract that is not built in, and its module is missing'
-    : `the ledger was made with other contracts than ${added.join(', ')}: one is missing, changed, in another order, or new and not marked byVotes`
+    : `the ledger was created with contracts other than ${added.join(', ')}: one is missing, changed, in another order, or new and not marked byVotes`
 }
 
 /** Returns the approved contract versions that have taken effect by the ledger's newest block. */

@@ -192,7 +192,8 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   }
 
   #onHeader(): void {
-    if (this.#unsentControls > UNSENT_CONTROLS_MAX) throw new Error('the peer causes answers and does not read them')
+    if (this.#unsentControls > UNSENT_CONTROLS_MAX)
+      throw new Error('the peer is not reading the control messages sent to it')
     this.#headerBytes = 0
     const kind = KINDS[this.#header.readUInt8()]
     const number = this.#header.readUIntBE(1, 3)

@@ -67,13 +67,13 @@ export async function certificateOwner(der: Uint8Array): Promise<PeerId> {
   const certificate = new X509Certificate(der)
   const { subject, issuer, subjectPublicKeyInfo, extensions } = AsnConvert.parse(der, asn.Certificate).tbsCertificate
   if (!derOf(subject).equals(derOf(issuer)) || !certificate.verify(certificate.publicKey)) {
-    throw new Error('the certificate of the peer is not self-signed')
+    throw new Error("the peer's certificate is not self-signed")
   }
   const extension = extensions?.find(({ extnID }) => extnID === EXTENSION)
   const hasUnknown = extensions?.some(({ critical, extnID }) => critical && extnID !== EXTENSION)
-  if (extension === undefined || hasUnknown) throw new Error('the certificate of the peer names no transport key')
+  if (extension === undefined || hasUnknown) throw new Error("the peer's certificate contains no transport key")
   const [key, signature] = octetStrings(extension.extnValue.buffer)
-  if (key === undefined || signature === undefined) throw new Error('the transport key of the peer cannot be read')
+  if (key === undefined || signature === undefined) throw new Error("the peer's transport key cannot be read")
   const publicKey = publicKeyFromProtobuf(key)
   const signed = concatBytes(PREFIX, derOf(subjectPublicKeyInfo))
   if (!(await publicKey.verify(signed, signature))) throw new Error('the transport key did not sign the certificate')

@@ -22,7 +22,7 @@ export type VoteVerifier = (certificate: Certificate, replica: ReplicaId, signat
  * one encoding. Signatures are not verified.
  */
 export function certificateProblem(certificate: Certificate, kind: VoteKind, view: View): string | undefined {
-  if (certificate.kind !== kind) return `a certificate of kind ${certificate.kind}, not ${kind}`
+  if (certificate.kind !== kind) return `the certificate has kind ${certificate.kind}, not ${kind}`
   if (certificate.view !== view.id) return `of view ${certificate.view}, not ${view.id}`
   if (certificate.cid < 1 || certificate.regency < 1) return 'instances and regencies count from 1'
   // Reject a fractional regency. The signed statement contains only its integer part, so the signatures would still
@@ -82,7 +82,7 @@ export const isCertificateOf = (
  * there is none. Does not verify the certificate's signatures.
  */
 export function chainProblem(sealed: SealedHeader, { headers, certificate }: Finality): string | undefined {
-  if (headers.length > LIMITS.windowMax) return `${headers.length} headers lead to the certificate, too many`
+  if (headers.length > LIMITS.windowMax) return `too many headers (${headers.length}) lead to the certificate`
   let below = sealed
   for (const above of headers) {
     if (above.header.height !== below.header.height + 1 || above.header.previous !== below.hash) {
@@ -90,5 +90,5 @@ export function chainProblem(sealed: SealedHeader, { headers, certificate }: Fin
     }
     below = above
   }
-  return isCertificateOf(certificate, below) ? undefined : 'the certificate is of another block'
+  return isCertificateOf(certificate, below) ? undefined : 'the certificate is for another block'
 }

@@ -86,9 +86,9 @@ export function statementProblem(link: RecoveryLink, old: OldView, checks: Recov
  */
 function baseProblem({ sealed, certificate }: RecoveryLink, { view, from, hash, below }: OldView): string | undefined {
   const { height } = sealed.header
-  if (height === 0) return 'its base is the genesis: nothing was final'
+  if (height === 0) return 'its base is the genesis, so no block was final'
   if (height < from - 1) return `its base ${height} is below view ${view.id}, which begins at ${from}`
-  if (!isCertificateOf(certificate, sealed)) return 'the certificate is of another block'
+  if (!isCertificateOf(certificate, sealed)) return 'the certificate is for another block'
   if (height >= from) return sealed.header.view === hash ? undefined : `the header of its base ends view ${view.id}`
   return below === undefined || below === sealed.hash ? undefined : `view ${view.id} begins above another header`
 }
@@ -105,7 +105,7 @@ function membersProblem({ replicas }: View, old: View, { isKnownKey }: RecoveryC
   }
   for (const field of ['id', 'consensusKey', 'peerId'] as const) {
     if (new Set(replicas.map((replica) => replica[field])).size < replicas.length)
-      return `two replicas have one ${field}`
+      return `two replicas have the same ${field}`
   }
   return undefined
 }
@@ -114,9 +114,9 @@ function signersProblem(link: RecoveryLink, old: OldView, checks: RecoveryChecks
   const { signatures } = link.recovery
   const organizations = signatures.map(({ organization }) => organization)
   const isAscending = organizations.every((name, i) => i === 0 || (organizations[i - 1] as string) < name)
-  if (!isAscending) return 'the signatures are not in order, each organization once'
+  if (!isAscending) return 'the signatures are not sorted by organization, or an organization signed twice'
   const { votes } = quorumOf(old.view.replicas.length)
-  if (signatures.length < votes) return `${signatures.length} organizations signed, ${votes} are needed`
+  if (signatures.length < votes) return `${signatures.length} organizations signed, but ${votes} are needed`
   for (const signature of signatures) {
     const problem = signatureProblem(link, signature, old.view, checks)
     if (problem !== undefined) return problem
@@ -161,7 +161,7 @@ export function administratorProblem(
   if (!isProven(`organizations/${organization}`, standing)) return `${organization} is not proven to be in the state`
   const member = readJson(key)
   const isAdmin = member.organization === organization && member.kind === 'admin' && member.keyType === keyType
-  if (!isAdmin) return `the key is not of an administrator of ${organization}`
+  if (!isAdmin) return `the key does not belong to an administrator of ${organization}`
   if (member.retired !== false) return `the key of ${organization} is retired`
   return readJson(standing).ended === undefined ? undefined : `${organization} was expelled`
 }

@@ -15,8 +15,8 @@ export function linkProblem(link: ViewLink, hash: Digest, old: OldView, checks: 
     const problem = recoveryProblem(link, old, checks)
     return problem && `the recovery that begins view ${next}: ${problem}`
   }
-  if (certificate.view !== old.view.id) return `the link to view ${next} is not proven by the view before`
+  if (certificate.view !== old.view.id) return `the link to view ${next} is not proven by the previous view`
   const problem = chainProblem(sealed, { certificate, headers: [] }) ?? checks.certificateProblem(certificate)
   if (problem !== undefined) return `the link to view ${next}: ${problem}`
-  return sealed.header.view === hash ? undefined : `the header names another view than ${next}`
+  return sealed.header.view === hash ? undefined : `the header names a view other than ${next}`
 }

@@ -103,7 +103,7 @@ export function format2Statement(networkId: Uint8Array, statement: Format2Statem
  * @param what names the network or its ledger, and becomes the subject of the error message
  */
 export function oldProtocol(what: string): EtalonError {
-  const message = `${what} is of release 138621a, whose blocks were signed under another protocol; this release reads them, but cannot continue them`
+  const message = `${what} is from release 138621a, whose blocks were signed under another protocol; this release reads them, but cannot continue them`
   return new EtalonError('release/old-protocol', message)
 }
 

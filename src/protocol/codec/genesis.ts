@@ -137,13 +137,13 @@ function inconsistency(genesis: Genesis): string | undefined {
   let previous = -1
   for (const replica of genesis.replicas) {
     if (!organizations.has(replica.organization))
-      return `replica ${replica.id} is of the unknown ${replica.organization}`
-    if (replica.id <= previous) return 'replicas must ascend by id'
+      return `replica ${replica.id} belongs to the unknown organization ${replica.organization}`
+    if (replica.id <= previous) return 'replicas must be sorted by id'
     previous = replica.id
   }
   for (const field of ['organization', 'consensusKey', 'peerId'] as const) {
     const values = genesis.replicas.map((replica) => replica[field])
-    if (new Set(values).size !== values.length) return `two replicas share their ${field}`
+    if (new Set(values).size !== values.length) return `two replicas have the same ${field}`
   }
   return undefined
 }

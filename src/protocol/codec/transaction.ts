@@ -184,7 +184,7 @@ export function nonceOf({ bytes }: Transaction): Uint8Array {
 }
 
 const inexact = (): Refused<TransactionCode> =>
-  refuse('transaction/malformed', 'not a protobuf message in its only encoding; encode it with the SDK')
+  refuse('transaction/malformed', 'not a canonically encoded protobuf message; encode it with the SDK')
 
 function authenticationOf(
   keyNumber: number,
@@ -194,7 +194,7 @@ function authenticationOf(
 ): Authentication | Refused<TransactionCode> {
   if (keyNumber === 0) {
     if (signature.length !== 0 || publicKey.length !== 0) {
-      return refuse('transaction/malformed', 'a vouched transaction carries neither key nor signature')
+      return refuse('transaction/malformed', 'a vouched transaction must not have a key or a signature')
     }
     if (!isName(client)) return refuse('transaction/malformed', nameProblem('client', client))
     return { mode: 'vouched', client }
@@ -205,7 +205,7 @@ function authenticationOf(
     return refuse('transaction/malformed', `a public key of type ${keyType} has ${KEY_LENGTHS[keyType]} bytes`)
   }
   if (signature.length !== 64) return refuse('transaction/bad-signature', 'a signature has 64 bytes')
-  if (client !== '') return refuse('transaction/malformed', 'a signed transaction names no client')
+  if (client !== '') return refuse('transaction/malformed', 'a signed transaction must not name a client')
   return { mode: 'signed', keyType, publicKey: toHex(publicKey) }
 }
 

@@ -63,7 +63,7 @@ export class Diverged extends EtalonError {
     const { height } = certified.header
     super(
       Diverged.code,
-      `This replica computed the header ${own.sealed.hash} for height ${height}; a quorum holds ${certified.hash}.`,
+      `This replica computed the header ${own.sealed.hash} for height ${height}, but a quorum certified ${certified.hash}.`,
       options,
     )
     this.height = height

@@ -71,7 +71,7 @@ export class StagedBlocks {
   makeFinal(certificate: FinalityCertificate): void {
     const { cid: top, header } = certificate
     assert(top > this.#final, 'the final height must rise')
-    assert(this.at(top)?.sealed.hash === header, `height ${top} became final with another block than the one executed`)
+    assert(this.at(top)?.sealed.hash === header, `the final block at height ${top} must be the one that was executed`)
     this.#certificates.set(top, certificate)
     this.#final = top
   }

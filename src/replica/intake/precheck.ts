@@ -38,7 +38,7 @@ export function precheck(
   if (validUntilMs > nowMs + dedupWindowMs + clockDriftMsMax) {
     return {
       code: 'transaction/valid-too-long',
-      detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the time of the network, ${timeText(nowMs)}`,
+      detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the network's time, ${timeText(nowMs)}`,
     }
   }
   if (modules.observing.isObserver) return unforwardable(context, modules, transaction, submitter)

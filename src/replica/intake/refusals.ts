@@ -17,7 +17,7 @@ export function stopping(): OwnRefusal {
 }
 
 export function diskFull(): OwnRefusal {
-  const detail = 'the disk of this replica is full; use another one'
+  const detail = "this replica's disk is full; use another replica"
   return { code: 'replica/disk-full', detail, retryAfterMs: DISK_RETRY_AFTER_MS }
 }
 
@@ -26,7 +26,7 @@ export function busy(): OwnRefusal {
 }
 
 export function badSignature(): OwnRefusal {
-  return { code: 'transaction/bad-signature', detail: 'the signature does not match key and content' }
+  return { code: 'transaction/bad-signature', detail: 'the signature does not match the key and the content' }
 }
 
 /**

@@ -179,7 +179,7 @@ export class Submissions {
 
   #refuseFailed(listener: Listener, error: unknown): void {
     this.#modules.logger.error({ problem: problemText(error) }, 'a submission failed')
-    const detail = 'the transaction could not be checked; the log of the replica says why'
+    const detail = "the transaction could not be checked; the replica's log says why"
     this.#refuse(
       listener,
       isDamage(error) ? { code: 'ledger/corrupt', detail: damageText(error) } : { code: 'api/internal', detail },
@@ -394,8 +394,8 @@ export class Submissions {
       if (waiting !== undefined && waiting.budgetBytes > 0) this.#modules.dailyBudget.addSkipped(waiting.transaction)
       const detail =
         reason === 'over-cost'
-          ? 'its cost exceeded the rest of the block'
-          : 'it was ordered outside its time of validity'
+          ? "its cost exceeded the block's remaining budget"
+          : 'it was ordered outside its validity period'
       this.#abandon(id, { code: `transaction/${reason}`, detail })
     }
   }

@@ -90,14 +90,14 @@ export class ClockWatch {
       return
     }
     counters.add('clock-wrong')
-    logger.warn({ aheadMs }, `the clock of this machine is ${differenceText(aheadMs)} those of the other replicas`)
+    logger.warn({ aheadMs }, `this machine's clock is ${differenceText(aheadMs)} the other replicas' clocks`)
   }
 
   /** An error if the clock is so far off that peers reject this replica's proposals. */
   get problem(): EtalonError | undefined {
     const { aheadMs } = this
     if (Math.abs(aheadMs) < this.#driftMsMax) return undefined
-    const text = `The clock of this machine is ${differenceText(aheadMs)} those of the other replicas, which reject its proposals.`
+    const text = `This machine's clock is ${differenceText(aheadMs)} the other replicas' clocks, so they reject its proposals.`
     return new EtalonError('replica/clock-wrong', text)
   }
 }

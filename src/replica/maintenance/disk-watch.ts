@@ -74,7 +74,7 @@ export class DiskWatch {
     if (isShort) {
       counters.add('disk-short')
       logger.error({ freeBytes, needed: this.#freeBytesMin }, 'disk nearly full: clients refused')
-    } else logger.info({ freeBytes }, 'disk space available again: clients served')
+    } else logger.info({ freeBytes }, 'disk space is available again; resumed serving clients')
   }
 
   /** Describes the problem for the operator. @param cause the failed write, if there was one */
@@ -82,8 +82,8 @@ export class DiskWatch {
     const needed = `${Math.ceil(this.#freeBytesMin / 1024 / 1024)} MiB`
     return new EtalonError(
       'replica/disk-full',
-      cause === undefined ? `Less than ${needed} of disk space are free.` : `The disk is full: ${String(cause)}`,
-      { remedy: `Free disk space. The replica resumes by itself when ${needed} are free.`, cause },
+      cause === undefined ? `Less than ${needed} of disk space is free.` : `The disk is full: ${String(cause)}`,
+      { remedy: `Free disk space. The replica resumes by itself when ${needed} is free.`, cause },
     )
   }
 }

@@ -51,7 +51,7 @@ export class OldKeys {
     const { cores, logger, submissions } = this.#modules
     const all = this.#read() ?? []
     for (const { organization, proposal, dueMs } of all.filter((it) => !this.#known.includes(idOf(it))))
-      logger.warn({ organization, proposal, due: timeText(dueMs) }, 'votes gave an organization a new admin')
+      logger.warn({ organization, proposal, due: timeText(dueMs) }, 'a vote approved a new admin for an organization')
     this.#known = all.map(idOf)
     const due = all.find(
       (it) => it.dueMs <= submissions.timeMs && !it.confirmations.includes(this.#context.organization),

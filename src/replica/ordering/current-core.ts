@@ -259,7 +259,7 @@ export class CurrentCore {
     const missing = reached - height
     logger.warn(
       { height, reached, missing },
-      `ledger is older than the log beside it: at least ${missing} blocks are missing and are fetched from other replicas`,
+      `the ledger is older than its write-ahead log: at least ${missing} blocks are missing, and will be fetched from other replicas`,
     )
   }
 

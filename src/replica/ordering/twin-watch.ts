@@ -23,7 +23,7 @@ export const DEAD_LINK_MS = 15_000
 
 /** Advice for the operator when the peers appear to be talking to another process with this key. */
 export const SHADOWED =
-  'The other replicas accept connections of this process but send nothing to it. Probably another process uses its key at the address that they know: stop both, find the data folder that was used last, and start that one alone.'
+  "The other replicas accept this process's connections but send it nothing. Another process is probably using its key at the address they know: stop both, find the data folder that was used last, and start that one alone."
 
 interface Seen {
   /** The peer's recent process ids, oldest first. The last one is current. */
@@ -99,7 +99,7 @@ export class TwinWatch {
     counters.add('twins-noticed')
     logger.error(
       { replica },
-      'two processes use the key of this replica: its operator must stop both and start the right one',
+      "two processes are using this replica's key: its operator must stop both and start the right one",
     )
   }
 

@@ -3,7 +3,7 @@ import type { Counters, Logger } from '../../protocol/ports.js'
 
 /** What an operator must do if two processes use one key (rule T5). */
 export const TWIN_REMEDY =
-  'Another process uses the key of this replica, so it votes no more: stop both, find the data folder that was used last, and start that one alone.'
+  "Another process is using this replica's key, so this one has stopped voting: stop both, find the data folder that was used last, and start that one alone."
 
 /** Logs why this replica abstains, or that it votes again. */
 export function reportAbstention(
@@ -16,7 +16,7 @@ export function reportAbstention(
     counters.add('unknown-votes')
     logger.error(
       { message, regency, ...height },
-      'the log lacks a vote of this replica: the data folder is an old copy, or another process uses the key',
+      "the log is missing one of this replica's votes: the data folder is an old copy, or another process is using the key",
     )
     return
   }

@@ -243,7 +243,8 @@ export class BlockDownload {
     const { clock, counters, logger } = this.#modules
     const nowMs = clock.monotonicMs()
     counters.add('catch-up.peers-avoided')
-    if (nowMs >= source.avoidedUntilMs) logger.info({ peer: source.peer, reply }, 'peer avoided as a source of blocks')
+    if (nowMs >= source.avoidedUntilMs)
+      logger.info({ peer: source.peer, reply }, 'stopped downloading blocks from a peer for a while')
     source.avoidedUntilMs = nowMs + AVOID_MS
   }
 

@@ -25,7 +25,7 @@ export async function* snapshotReplies(
     const reply = await server.answer({ height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request })
     if (reply !== undefined && reply.manifest.length + reply.chunks.length + reply.blocks.length > 0) return reply
     throw new EtalonError('ledger/corrupt', `a part of the snapshot at height ${height} cannot be read`, {
-      remedy: 'Check that the disk of the data folder has free space. Then run `etalon ledger verify`.',
+      remedy: "Check that the data folder's disk has free space. Then run `etalon ledger verify`.",
     })
   }
   try {

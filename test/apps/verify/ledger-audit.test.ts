@@ -35,6 +35,6 @@ it.each(['aa', 'bb'])(
     const problemWith = (refused: string) =>
       replay.problem({ ...block, receipts: receiptsWith(refused).map(encodeReceipt) } as unknown as SelectedBlock)
     expect(problemWith('')).toBeUndefined()
-    expect(problemWith(changed)).toBe(`executed again, transaction ${changed} has another receipt`)
+    expect(problemWith(changed)).toBe(`re-executing transaction ${changed} gives a different receipt`)
   },
 )

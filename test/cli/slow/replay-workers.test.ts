@@ -58,7 +58,7 @@ describe('etalon ledger verify --replay', () => {
     const { exit, problems } = await replayOn(2)
     expect([exit, (problems as unknown[])[0]]).toMatchObject([
       1,
-      { height, detail: expect.stringMatching(/has another receipt$/) },
+      { height, detail: expect.stringMatching(/gives a different receipt$/) },
     ])
   })
 })

@@ -326,7 +326,7 @@ describe('pruning', () => {
     expect(again.oldest()).toBe(5)
     await again.prune(9)
     expect(await problemsOf(database)).toEqual([])
-    await expect(again.prune(10)).rejects.toThrow('would take the tip')
+    await expect(again.prune(10)).rejects.toThrow('must not remove the tip')
   })
 
   it('does not hide a missing block above the oldest retained block', async () => {

@@ -13,7 +13,7 @@ import { decide } from '../../support/deploy.js'
 import { InProcessNetwork, silent, until } from '../../support/in-process.js'
 import { RealNode } from '../../support/real-node.js'
 
-const CAUSE = 'the engine of the sandbox is missing'
+const CAUSE = 'the sandbox engine is missing'
 
 describe.concurrent('the sandbox self-test', () => {
   /** Returns the lines that a script prints in a new process with a limited address space. */

@@ -84,7 +84,7 @@ describe('V5: after the founders have left and a recovery has changed a transpor
     const endless = await serve(' '.repeat(VIEWS_ANSWER_BYTES_MAX + 1))
     const forwardTo = [liar, stale, broken, endless]
     await observer.configure({ observer: { forwardTo } }).start()
-    await says(observer, `${liar}: its view links are invalid (the header names another view than 2)`)
+    await says(observer, `${liar}: its view links are invalid (the header names a view other than 2)`)
     await says(observer, `${broken}: its answer is malformed`)
     await says(observer, `${endless}: its answer is too long`)
     await says(observer, 'the network has reached view 1.')

@@ -54,12 +54,14 @@ it('if two processes use the same key, both processes and a peer report it, and 
   writeFileSync(join(folder, 'twin/config.json'), JSON.stringify(document))
   await terminal.run('cp maker/keys.json genesis.json twin; start twin')
   const [first, twin, other] = ['8003', '8008', '8001'].map((port) => `--url http://127.0.0.1:${port}`)
-  await expectOutput(`etalon why ${first}`, /Another process uses the key of this replica/)
+  await expectOutput(`etalon why ${first}`, /Another process is using this replica's key/)
   await expectOutput(`etalon why ${other}`, /Replica 2 of maker is not voting: two processes are using its key/)
-  await expectOutput(`etalon why ${twin}`, /Probably another\s+process\s+uses\s+its\s+key/)
+  await expectOutput(`etalon why ${twin}`, /Another\s+process\s+is\s+probably\s+using\s+its\s+key/)
   await expectOutput(`etalon status ${first} ${twin}`, /^2 +maker +abstains .*\n2 +maker +(abstains|follows) /m)
   for (const name of ['maker', 'twin', 'nmi']) {
-    expect(readFileSync(join(folder, name, 'log'), 'utf8'), name).toMatch(/(nother process uses|two processes use)/)
+    expect(readFileSync(join(folder, name, 'log'), 'utf8'), name).toMatch(
+      /(nother process is using|two processes are using)/,
+    )
   }
   await terminal.run('stop twin; stop maker; start maker')
   await expectOutput(`etalon status ${first} --wait 3m`, /^2 +maker +running/m)

@@ -23,7 +23,7 @@ describe("if one replica's clock is ten minutes ahead,", () => {
   it('that replica detects the skew, warns its operator, and fails its health check', async () => {
     await eventually(async () => {
       const { clockAheadMs, problem = '' } = await clockOf(WRONG)
-      const isTold = /^replica\/clock-wrong: .* ahead of those of the other replicas/.test(problem)
+      const isTold = /^replica\/clock-wrong: .* ahead of the other replicas' clocks/.test(problem)
       return isTold && Math.abs(clockAheadMs - AHEAD_MS) < 5_000
     }, 'the difference')
     expect((await fetch(`${processes.url(WRONG)}/v1/health`)).status).toBe(503)

@@ -44,15 +44,15 @@ describe('V2: a link to the next view', () => {
     [
       'with a certificate of another view',
       { certificate: { ...CERTIFICATE, view: 1 } },
-      'not proven by the view before',
+      'not proven by the previous view',
     ],
-    ['with a certificate of another block', { certificate: { ...CERTIFICATE, cid: 21 } }, 'of another block'],
+    ['with a certificate of another block', { certificate: { ...CERTIFICATE, cid: 21 } }, 'for another block'],
   ])('is invalid %s', (_, changes, words) => {
     expect(linkProblem({ ...LINK, ...changes }, NEXT_HASH, OLD, checks())).toContain(words)
   })
 
   it("is invalid if the header contains another view's hash, or the certificate is not valid", () => {
-    expect(linkProblem(LINK, digestOf('another'), OLD, checks())).toContain('names another view')
+    expect(linkProblem(LINK, digestOf('another'), OLD, checks())).toContain('names a view other than')
     expect(linkProblem(LINK, NEXT_HASH, OLD, checks('two signatures'))).toContain('two signatures')
   })
 })

@@ -55,7 +55,7 @@ describe('a data folder restored from an old copy', () => {
     const errors: string[] = []
     await network.start(3, { error: (_, text) => void errors.push(text ?? '') })
     await until(() => status().silent === 'lost', 'the others have told')
-    expect(errors.join()).toMatch(/the data folder is an old copy, or another process uses the key/)
+    expect(errors.join()).toMatch(/the data folder is an old copy, or another process is using the key/)
     const at = tip(0)
     const { window } = network.get(0).context.genesis.parameters
     // Empty blocks lead it past the heights at which it may have voted. Then it votes again.

@@ -113,7 +113,10 @@ describe('two processes with the same replica key', () => {
     await until(() => status(3).silent === 'twin', 'the first one is silent')
     expect(twin.replica.status().silent).toBeDefined()
     // The others dial the address in the view, so the second process hears nothing from them.
-    await until(() => /another process uses its key/.test(twin.replica.network().advice ?? ''), 'it is told')
+    await until(
+      () => /Another process is probably using its key/.test(twin.replica.network().advice ?? ''),
+      'it is told',
+    )
     await until(() => [0, 1, 2].filter((id) => status(id).twins.includes(3)).length >= 2, 'the others report it')
     expect((await health(3)).status).toBe(503)
     expect(await (await health(3)).text()).toMatch(/start that one alone/)

@@ -71,7 +71,7 @@ it('an admin takeover retires all 232 old members of an organization, even while
   expect((await administratorsOf(ledger, ['org3'])).map(({ name }) => name)).toEqual(['new-admin'])
   const retirement = await network.call(1, { organization: 'org3', signer }, 'identity', 'retire', { name: 'client' })
   expect(retirement.code).toBe('identity/already-retired')
-  const warnings = warn.mock.calls.filter(([, text]) => text === 'votes gave an organization a new admin')
+  const warnings = warn.mock.calls.filter(([, text]) => text === 'a vote approved a new admin for an organization')
   expect(warnings).toEqual([[{ organization: 'org3', proposal: 1, due: expect.any(String) }, expect.any(String)]])
 })
 

@@ -74,7 +74,9 @@ describe.each(OPENED)('the files of %s', (release) => {
     const checked = await etalon(at, 'meter check /files/meter.proof.json --at 2025-01-07T00:00:00Z G')
     expect(checked).toMatchObject({ exit: 0, json: { entitled: true } })
     const changed = textOf(at('files/meter.proof.json')).replace(/"value": ?"./, '"value":"A')
-    expect(() => readStateFile(new LightClient(genesis), sha256, changed)).toThrow('the state proof does not fit')
+    expect(() => readStateFile(new LightClient(genesis), sha256, changed)).toThrow(
+      'the state proof does not match the state root',
+    )
   })
 
   it('include a proof that a record belongs to a batch, which still verifies', async () => {

@@ -70,7 +70,7 @@ def judge_anchored(state: State, event: LedgerEvent) -> KeyVerdict:
     named = signer or event.data
     instrument, number, height = named["instrument"], named["key"], event.position.height
     if state.height < height:
-        message = f"the state is of height {state.height}, and the record was anchored later, at height {height}"
+        message = f"the state is from height {state.height}, but the record was anchored later, at height {height}"
         raise EtalonError("proof/too-old", message)
     if state.key != f"pki/instruments/{instrument}" or not state.exists:
         raise EtalonError("proof/not-proven", f"{state.key} does not contain key {number} of {instrument}")

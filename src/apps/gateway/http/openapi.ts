@@ -23,7 +23,7 @@ import { FINDING_CODES } from '../store/rows.js'
 const TAGS = {
   Records: 'Deliver records, and read them with their proofs',
   Archive: 'Closings, series, erasures and holds',
-  Operation: 'State of this gateway, and what needs the attention of its operator',
+  Operation: "State of this gateway, and what needs its operator's attention",
 } as const
 
 interface Route extends Answer<keyof typeof TAGS> {
@@ -40,11 +40,11 @@ const PARAMETERS = {
   counter: 'Counter of a record',
   number: 'Number of an entry that was set aside',
   from: `Start of the period: ${TIME}`,
-  to: `End of the period, which it excludes: ${TIME}`,
+  to: `End of the period (exclusive): ${TIME}`,
   wait: 'With `false`, the answer is 202 as soon as the body is stored',
-  key: 'Selects by the number of the key',
-  stream: 'Selects by the stream of counters',
-  user: 'Shows the records with this id of a user, and hides others',
+  key: 'Filters by key number',
+  stream: 'Filters by counter stream',
+  user: 'Shows the records with this user id, and hides others',
   counters: 'Shows the records with these counters, separated by commas, and hides others',
   replace: 'Number of the archive that ends',
   code: 'Selects by the code',
@@ -167,7 +167,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   'post /v1/archive': {
     id: 'replaceArchive',
     tag: 'Archive',
-    summary: 'Ends the archive of the organization, and opens the next one',
+    summary: "Ends the organization's archive, and opens the next one",
     needs: ['replace'],
     schema: object({ archive: count }),
     problems: NOT_CLOSED,
@@ -296,7 +296,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   'get /metrics': {
     id: 'getMetrics',
     tag: 'Operation',
-    summary: 'Returns metrics in the format of Prometheus',
+    summary: 'Returns metrics in the Prometheus text format',
     schema: text,
     type: 'text/plain',
   },

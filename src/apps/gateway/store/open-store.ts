@@ -125,7 +125,10 @@ function readMarker(path: string, network?: string): Marker {
   const marker = parseMarker(text)
   if (marker === undefined) throw failed(`${path} is damaged`)
   if (network === undefined || marker.network === network) return marker
-  throw new EtalonError('gateway/other-network', `${path} names network ${marker.network}, the genesis ${network}`)
+  throw new EtalonError(
+    'gateway/other-network',
+    `${path} belongs to network ${marker.network}, but the genesis to ${network}`,
+  )
 }
 
 function parseMarker(text: string): Marker | undefined {

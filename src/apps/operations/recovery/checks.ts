@@ -42,7 +42,7 @@ export function checkLedger(ledger: Ledger, link: RecoveryLink): void {
   if (header.height !== base || hash === link.sealed.hash) return
   throw new EtalonError(
     'recovery/other-block',
-    `the ledger has block ${hash} at height ${base}, the statement's base is ${link.sealed.hash}`,
+    `the ledger has block ${hash} at height ${base}, but the statement's base is ${link.sealed.hash}`,
   )
 }
 

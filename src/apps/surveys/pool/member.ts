@@ -60,7 +60,7 @@ async function attempt<T>(problems: EtalonError[], step: () => T | Promise<T>): 
     if (!(error instanceof EtalonError)) throw error
     // Replace a remedy that mentions `--part` or `--column`, because those options belong to other commands.
     const isForeign = /--(?:part|column)/.test(error.remedy)
-    const remedy = 'Hand in each table as a CSV file of its own, with one column for each quantity.'
+    const remedy = 'Provide each table as a separate CSV file, with one column for each quantity.'
     problems.push(isForeign ? badTable(error.message, remedy) : error)
     return undefined
   }

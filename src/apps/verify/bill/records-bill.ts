@@ -60,7 +60,8 @@ export function energiesIn(
     const ofCounters = all.filter(({ code }) => !code.endsWith('-unproven') && (isCounted || code !== 'counter-gap'))
     const question = { ...line, asked: ALWAYS, inPlace: ALWAYS, scope }
     const registers = registersOf(streams, question).filter(({ basis }) => basis === 'transactions')
-    if (registers.length === 0) return { problem: 'The records have no transaction with its begin and its end.' }
+    if (registers.length === 0)
+      return { problem: 'The records contain no transaction with both its start and its end.' }
     const before = [...(line.session === undefined ? ofCounters : ofCounters.filter(isConflict))]
     before.push(...partyFindings([], streams, registers, line.serial))
     const { energy, findings } = billedEnergy(registers, before, line, billed)

@@ -133,9 +133,9 @@ describe('V5: a light client', () => {
     expect(light().follow([one, two])).toBeUndefined()
     expect(light().follow([two])).toMatch(/no link to view 1/)
     expect(light().follow([{ ...one, view: two.view }])).toMatch(/no link/)
-    expect(light().follow([{ ...one, view: { ...two.view, id: 1 } }])).toMatch(/names another view/)
-    expect(light().follow([one, { ...two, certificate: one.certificate }])).toMatch(/not proven by the view before/)
-    expect(light().follow([{ ...one, sealed: two.sealed }])).toMatch(/certificate is of another block/)
+    expect(light().follow([{ ...one, view: { ...two.view, id: 1 } }])).toMatch(/names a view other than/)
+    expect(light().follow([one, { ...two, certificate: one.certificate }])).toMatch(/not proven by the previous view/)
+    expect(light().follow([{ ...one, sealed: two.sealed }])).toMatch(/certificate is for another block/)
   })
 
   it("rejects a view's certificate for a block after that view has ended", async () => {

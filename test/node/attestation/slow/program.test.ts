@@ -182,11 +182,11 @@ describe('the scheduler for program runs', () => {
   it('limits the number of pending requests and the size of their raw data for each organization', () => {
     const { turns } = turnsOf(1)
     const [release] = Array.from({ length: 32 }, () => turns.admit('a', 1))
-    expect(() => turns.admit('a', 1)).toThrow('too many measurements of a')
+    expect(() => turns.admit('a', 1)).toThrow('too many measurements from a')
     release()
     turns.admit('a', 1)
     for (const organization of ['b', 'c', 'd']) turns.admit(organization, 8 * MIB + 32)
-    expect(() => turns.admit('b', MIB)).toThrow('too many measurements of b')
+    expect(() => turns.admit('b', MIB)).toThrow('too many measurements from b')
     expect(() => turns.admit('e', 8 * MIB)).toThrow('too much raw data is waiting')
     turns.admit('e', MIB)
   })
