@@ -46,7 +46,7 @@ export function stopDataProblem(
   if (base.height > viewBase && (base.regency < 1 || base.regency >= regency)) return `base of regency ${base.regency}`
   let previous = base.height
   for (const lock of locks) {
-    if (lock.height <= previous) return `lock ${lock.height}: heights must ascend from above the base`
+    if (lock.height <= previous) return `lock ${lock.height}: heights must be ascending and above the base`
     if (lock.height > base.height + window) return `lock ${lock.height}: beyond the window`
     if (lock.regency < 1 || lock.regency >= regency) return `lock ${lock.height}: regency ${lock.regency}`
     previous = lock.height

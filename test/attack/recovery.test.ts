@@ -150,7 +150,7 @@ describe('a recovery', () => {
     const keys = keysOf([0, 1, 2, 3])
     const old = network.genesis.replicas[1]?.consensusKey ?? ''
     expect(problem(await make([0, 1, 2], new Map([...keys, [1, old]])))).toMatch(/key of replica 1 is not new/)
-    expect(problem(await make([0, 1, 2], new Map([...keys, [1, keys.get(0) ?? '']])))).toMatch(/one consensusKey/)
+    expect(problem(await make([0, 1, 2], new Map([...keys, [1, keys.get(0) ?? '']])))).toMatch(/the same consensusKey/)
     expect(problem(await make([0, 1, 2], new Map([...keys, [1, '00'.repeat(32)]])))).toMatch(/malformed/)
     expect(problem(await make([0, 1, 2], new Map()))).toMatch(/no replica/)
     const replicas = good.view.replicas.map((info) => (info.id === 3 ? { ...info, organization: 'org4' } : info))
@@ -158,7 +158,9 @@ describe('a recovery', () => {
     const twice = good.view.replicas.map((info) =>
       info.id === 3 ? { ...info, peerId: good.view.replicas[0]?.peerId ?? '' } : info,
     )
-    expect(problem(await resigned((link) => ({ ...link, view: { id: 1, replicas: twice } })))).toMatch(/one peerId/)
+    expect(problem(await resigned((link) => ({ ...link, view: { id: 1, replicas: twice } })))).toMatch(
+      /the same peerId/,
+    )
   })
 
   it('must start the next view, without skipping a view number', async () => {

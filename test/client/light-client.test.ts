@@ -124,7 +124,7 @@ describe('the finality proof of a block header', () => {
   it('cannot be a certificate of WRITE votes', () => {
     const { kind: _, ...rest } = certificate
     const write = { kind: 'write', ...rest } as unknown as FinalityCertificate
-    expect(light().headerProblem(SEALED, { headers: ABOVE, certificate: write })).toMatch(/of kind write/)
+    expect(light().headerProblem(SEALED, { headers: ABOVE, certificate: write })).toMatch(/has kind write/)
   })
 })
 
