@@ -37,7 +37,7 @@ console.log(`signature   ${cryptographic.verdict}`)
 console.log(`key         ${legal === null ? 'unknown' : `${legal.verdict}, as known at height ${found.knownAtHeight}`}`)
 if (legal !== null) console.log(`reason      ${keyReasonText(legal)}`)
 console.log(`findings    ${quality.findings.join(', ') || 'none'}`)
-if (isOfFleet) console.log('counter     not checked by the ledger, so a replayed or missing record cannot be ruled out')
+if (isOfFleet) console.log('counter     not checked by the ledger, so a replayed or missing record is not excluded')
 process.exitCode = isValid ? 0 : 1
 
 /** @param {import('etalon/client').SignedTime | null} time */

@@ -147,7 +147,7 @@ describe('a fleet record proof', () => {
         organization: 'org0',
         cryptographic: { verdict: 'good' },
         legal: { verdict: 'entitled' },
-        counter: { checked: false, note: expect.stringContaining('replayed or missing record cannot be ruled out') },
+        counter: { checked: false, note: expect.stringContaining('replayed or missing record is not excluded') },
       })
     }
   })
@@ -228,9 +228,7 @@ describe('a fleet record proof', () => {
     }
     const { exit, stdout } = await verify(files[0], '--page', at('page.html'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/^valid: a record of m-1\n.*by org0.*record 1 of 5/)])
-    expect(stdout).toContain(
-      'the ledger did not check the counter, so a replayed or missing record cannot be ruled out',
-    )
+    expect(stdout).toContain('the ledger did not check the counter, so a replayed or missing record is not excluded')
     expect(readFileSync(at('page.html'), 'utf8')).toContain('etalon-fleet-record-1')
     const bad = await verify(files[4], '--json')
     expect([bad.exit, lastJson(bad)]).toMatchObject([

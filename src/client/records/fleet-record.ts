@@ -42,7 +42,7 @@ export interface FleetRecordVerdict extends BatchRecordVerdict {
 
 const COUNTER = {
   checked: false,
-  note: 'the ledger did not check the counter, so a replayed or missing record cannot be ruled out',
+  note: 'the ledger did not check the counter, so a replayed or missing record is not excluded',
 } as const
 
 /** The proofs for an entry in a fleet batch. */

@@ -60,7 +60,7 @@ it('if two processes use the same key, both processes and a peer report it, and 
   await expectOutput(`etalon status ${first} ${twin}`, /^2 +maker +abstains .*\n2 +maker +(abstains|follows) /m)
   for (const name of ['maker', 'twin', 'nmi']) {
     expect(readFileSync(join(folder, name, 'log'), 'utf8'), name).toMatch(
-      /(nother process is using|two processes are using)/,
+      /(nother process is (probably )?using|two processes are using)/,
     )
   }
   await terminal.run('stop twin; stop maker; start maker')
