@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LOADS, PAIRS, ROUNDS } from '../steady/loads.js'
+import { LOADS, ROUNDS } from '../steady/loads.js'
 import { measureSteady, steadyText } from '../steady/steady.js'
 import { BenchError } from './bench-error.js'
 import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
@@ -9,8 +9,14 @@ import { spreadOf } from './figures.js'
 import { runScenario } from './run.js'
 import { scenario } from './scenarios.js'
 
-/** It lies halfway to the loss of 3 % that must show, and above the noise of the steady measure. */
+/** Halfway to 3 %, the smallest regression that the check must detect. */
 const REPLICA_RATIO_MAX = 1.015
+/** Maximum number of pairs per load. It is odd, so that the pairs cannot end in a tie. */
+const REPLICA_PAIRS_MAX = 9
+/** Measuring stops once the pairs within the limit outnumber the others by this many. */
+const LEAD_TO_PASS = 2
+/** Measuring also stops once the pairs over the limit lead by this many. A false alarm on any load fails the check. */
+const LEAD_TO_FAIL = 3
 /** The steady measure has no clients, so their cost is measured with real processes, which is less exact. */
 const CLIENT_RATIO_MAX = 1.1
 /** Noise can exceed that ratio in one pair of runs, so the median of several counts. */
@@ -54,9 +60,9 @@ async function check(
     const [other, own] = [otherCheckout(version, folder, say), ownCheckout()]
     const rise = (name: string, cost: string): BenchError =>
       new BenchError(`${name}: the CPU time of ${cost} since ${other.name}. If this is intended, ${remedy}.`)
-    const isEnough = (ratios: readonly number[]): boolean => isMedianWithin(ratios, PAIRS, REPLICA_RATIO_MAX)
+    const options = { rounds: ROUNDS, pairs: REPLICA_PAIRS_MAX, isEnough: isConclusive }
     for (const load of Object.values(LOADS).filter(({ name }) => isChecked(name))) {
-      const result = await measureSteady([other, own], load, { rounds: ROUNDS, pairs: PAIRS, isEnough }, say)
+      const result = await measureSteady([other, own], load, options, say)
       for (const line of steadyText(result).split('\n')) say(line)
       if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 1.5 %')
     }
@@ -76,9 +82,15 @@ async function check(
   }
 }
 
-/** Returns whether the median of all pairs is within a limit, whatever the remaining pairs would measure. */
-export const isMedianWithin = (ratios: readonly number[], pairs: number, limit: number): boolean =>
-  ratios.filter((ratio) => ratio <= limit).length > pairs / 2
+/**
+ * Returns whether the ratios so far settle which side of the limit their median is on. Noise alone can put a pair over
+ * the limit, so pairs that disagree call for more pairs.
+ */
+export function isConclusive(ratios: readonly number[]): boolean {
+  const within = ratios.filter((ratio) => ratio <= REPLICA_RATIO_MAX).length
+  const over = ratios.length - within
+  return within - over >= LEAD_TO_PASS || over - within >= LEAD_TO_FAIL || ratios.length >= REPLICA_PAIRS_MAX
+}
 
 /** Returns whether the median ratio is too high. A pair that measured nothing counts as too slow. */
 export async function isClientSlower(ratioOfPair: () => Promise<number>): Promise<boolean> {

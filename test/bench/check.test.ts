@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { isAnnounced, isClientSlower, isMedianWithin } from '../../bench/report/check.js'
+import { isAnnounced, isClientSlower, isConclusive } from '../../bench/report/check.js'
+import { spreadOf } from '../../bench/report/figures.js'
 
 it.each([
   ['accepts an increase of 10 %', [110, 110, 110, 110, 110], false],
@@ -22,14 +23,29 @@ it("the performance check treats a scenario's slowdown as announced only if the 
 })
 
 it.each([
+  [[], false],
   [[1], false],
   [[1, 1.015], true],
   [[1, 1.02], false],
-  [[1.02, 1, 1], true],
+  [[1.02, 1, 1], false],
+  [[1.02, 1, 1, 1], true],
+  [[1.02, 1.02], false],
+  [[1.02, 1.02, 1], false],
+  [[1.02, 1.02, 1.02], true],
   [[1, Number.NaN], false],
-])(
-  'isMedianWithin, given the ratios %j from up to three benchmark comparisons and a limit of 1.015, returns %s',
-  (ratios, expected) => {
-    expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
-  },
-)
+  [[1, 1.02, 1, 1.02, 1, 1.02, 1, 1.02, 1], true],
+])('given the CPU time ratios %j, the replica check stops measuring: %s', (ratios, expected) => {
+  expect(isConclusive(ratios)).toBe(expected)
+})
+
+/** Returns the probability that a load fails the check, if each pair exceeds the limit with probability `over`. */
+function failureProbability(over: number, ratios: number[] = []): number {
+  if (isConclusive(ratios)) return spreadOf(ratios).median > 1.015 ? 1 : 0
+  return over * failureProbability(over, [...ratios, 1.03]) + (1 - over) * failureProbability(over, [...ratios, 1])
+}
+
+it('the replica check rarely errs if noise puts one pair in ten on the wrong side of the limit', () => {
+  // The median of three pairs would err in 2.8 % of cases, in both directions.
+  expect(failureProbability(0.1)).toBeLessThan(0.005)
+  expect(failureProbability(0.9)).toBeGreaterThan(0.98)
+})
