@@ -164,6 +164,8 @@ links() {
 }
 
 cpu() {
+  # The gateway's benchmark needs Mosquitto.
+  programs
   step 'CPU time against the last report'
   node dist/bench/main.js check
 
