@@ -40,6 +40,7 @@ import { TwinWatch } from './ordering/twin-watch.js'
 import { FreshReads } from './reads/fresh-reads.js'
 import { Recoveries } from './recovery/recoveries.js'
 import { Ages } from './status/ages.js'
+import { Bridges } from './status/bridges.js'
 import { Health } from './status/health.js'
 import { LeaderChanges } from './status/leader-changes.js'
 import { LinkWatch } from './status/link-watch.js'
@@ -117,6 +118,7 @@ export function wire(
     roles,
     observing: new Observing(context, { ...base, chain, roles }, options),
     links: new LinkWatch(self, base),
+    bridges: new Bridges(context, { ...base, chain }),
     uplink,
     lane: new Lane(context, { ...base, chain, uplink }, options.lane, options.start),
     dailyBudget: new DailyBudget({ ...modules, chain }, options.today),

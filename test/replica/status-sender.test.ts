@@ -7,6 +7,7 @@ import { statusOf } from '../consensus/specification/one-replica.js'
 it('T2: a status sent as a ping reports the current final height and requested regency, not those of the previous status', () => {
   const sent = []
   const modules = {
+    bridges: { witnessed: () => [] },
     chain: { final: 9 },
     cores: { core: { requestedRegency: () => 5 } },
     counters: { add: () => undefined },

@@ -185,12 +185,19 @@ function Observers({ status: { observer, observers = [] } }: { readonly status: 
 
 function Voting({ status, member }: { readonly status: NodeStatus; readonly member: OperatedReplica }) {
   const silent = status.silentMembers.find(({ replica }) => replica === member.replica)
-  return <Mark isGood={silent === undefined}>{silent === undefined ? t('votes') : silenceText(status, silent)}</Mark>
+  return (
+    <Mark isGood={silent === undefined}>
+      {silent === undefined ? votingText(status, member) : silenceText(status, silent)}
+    </Mark>
+  )
 }
+
+const votingText = ({ relayed = [] }: NodeStatus, member: OperatedReplica): string =>
+  t(relayed.some(({ replica }) => replica === member.replica) ? 'votesThroughRelay' : 'votes')
 
 function savedState(status: NodeStatus, member: OperatedReplica): string {
   const silent = status.silentMembers.find(({ replica }) => replica === member.replica)
-  return silent === undefined ? t('votes') : silenceText(status, silent, isoTime)
+  return silent === undefined ? votingText(status, member) : silenceText(status, silent, isoTime)
 }
 
 function roundTripText(peer: PeerSummary | undefined): string {

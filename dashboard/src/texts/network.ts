@@ -193,6 +193,7 @@ export const NETWORK = {
   otherNetwork: ['runs a different network or release', 'anderes Netz oder Release', 'outra rede ou versão'],
   barred: ['not voting after a restart', 'enthält sich nach einem Neustart', 'abstém-se após reinício'],
   diskHung: ['has a hung disk', 'hat einen hängenden Datenträger', 'está com o disco travado'],
+  votesThroughRelay: ['voting through a relay', 'stimmt über eine Weiterleitung ab', 'vota por retransmissão'],
   missingLink: [
     'Missing link: {organization} does not hear {peers}',
     'Fehlende Verbindung: {organization} hört {peers} nicht',

@@ -35,12 +35,15 @@ const ownSandbox = ({ sandboxProblem, contractVersions = [] }: ReplicaState): re
  * Checks the peer connections as the running replica reports them. This is more accurate than dialling the peers,
  * because the replica has the current view, and some peers may only connect inbound.
  */
-function connections({ observer, peers, votesNeeded }: ReplicaState): Finding {
+function connections({ observer, peers, relayed = [], votesNeeded }: ReplicaState): Finding {
   const missing = peers.filter(({ connected }) => !connected).map(({ organization }) => organization)
-  return peerFinding('are connected', missing, {
-    others: peers.length,
-    needed: observer === undefined ? votesNeeded - 1 : votesNeeded,
-  })
+  const needed = observer === undefined ? votesNeeded - 1 : votesNeeded
+  const direct = peerFinding('are connected', missing, { others: peers.length, needed })
+  if (relayed.length === 0) return direct
+  const reached = peers.filter(({ connected, replica }) => connected || relayed.some((it) => it.replica === replica))
+  const names = relayed.map(({ organization }) => organization).join(', ')
+  const isGood = reached.length >= needed
+  return { ...direct, isGood, isWarning: isGood, text: `${direct.text}; reached through a relay: ${names}` }
 }
 
 function replicaFindings({

@@ -150,6 +150,8 @@ function problemOf(
 ): string | undefined {
   const { connected, finalized = 0, written = finalized, silentForMs = Infinity, view = state.view } = peer
   const why = state.silentMembers.find(({ replica }) => replica === peer.replica)?.why
+  const via = state.relayed?.find(({ replica }) => replica === peer.replica)?.via
+  if (via !== undefined) return `reaches replica ${state.replica} only through a relay, replica ${via}`
   if (!connected || silentForMs > STATUS_MS_MAX) return `is down, or cut off from replica ${state.replica}`
   if (why === 'disk-hung') return 'has a hung disk'
   if (why !== undefined) return `is not voting (${why})`

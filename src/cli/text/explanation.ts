@@ -59,7 +59,7 @@ export function explain(rows: readonly Row[]): Explanation {
   )
   const { advice = [] } = best
   const troubles = [...problems, ...silentUrls, ...reports].concat(advice)
-  const links = linkSentences(states)
+  const links = [...relaySentences(best), ...linkSentences(states)]
   if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...links, ...troubles] }
   const told = areAway(unanswered.length, best, states) ? silentUrls : []
   const silentMembers = best.silentMembers.filter(
@@ -111,7 +111,8 @@ function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): Repl
   const silentMembers = [...others, ...twins.map((twin) => ({ ...twin, why: 'twin' as const }))]
   const voting = state.voting + state.silentMembers.length - silentMembers.length
   const quorum = state.quorum === 'present' && voting < state.votesNeeded ? 'forming' : state.quorum
-  return { ...state, silentMembers, voting, quorum }
+  const relayed = (state.relayed ?? []).filter((member) => !isTwin(member))
+  return { ...state, silentMembers, relayed, voting, quorum }
 }
 
 /**
@@ -128,6 +129,13 @@ const explainsItself = ({ replica, why }: AbstainingMember, states: readonly Rep
 const isOnlyUnlinked = ({ replica, why }: AbstainingMember, { missingLinks = [] }: ReplicaState): boolean =>
   why === 'away' && missingLinks.some(({ unheard }) => unheard.some((peer) => peer.replica === replica))
 
+/** Names the voters that count only thanks to a relay, because stopping the relay may cost the quorum. */
+const relaySentences = ({ relayed = [], replica }: ReplicaState): readonly string[] =>
+  relayed.map(
+    (it) =>
+      `Replica ${it.replica} of ${it.organization} is voting, and reaches replica ${replica} through replica ${it.via}.`,
+  )
+
 function verdict(
   { finalized, noQuorumSinceMs, observer, peers, queued = 0, quorum, voting, votesNeeded, waiting }: ReplicaState,
   isHealthy: boolean,
@@ -143,13 +151,14 @@ function verdict(
   return `No quorum${since}: ${votes} No blocks can be finalized after height ${finalized}.`
 }
 
-function silence({ replica, organization, why, until }: AbstainingMember, { quorum }: ReplicaState): string {
+function silence({ replica, organization, why, until, via }: AbstainingMember, { quorum }: ReplicaState): string {
   const [reason, end] = SILENCE[why] ?? [why, 'see its status']
+  const fact = `Replica ${replica} of ${organization} is not voting${via === undefined ? '' : `, according to replica ${via}`}`
   // Do not promise that the replica will vote again. Its lost votes stop mattering only at a later height, which the
   // network cannot reach without a quorum.
-  if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} is not voting: ${reason}.`
+  if (quorum === 'lost' && why === 'lost') return `${fact}: ${reason}.`
   const height = until === undefined ? '' : `, at the latest when height ${until + 1} is final`
-  return `Replica ${replica} of ${organization} is not voting: ${reason}; ${end}${height}.`
+  return `${fact}: ${reason}; ${end}${height}.`
 }
 
 function leadership({ leader, organization, peers, regency, replica }: ReplicaState): string {

@@ -48,6 +48,8 @@ export interface ReportedStatus extends Record<string, unknown> {
     why: string
     /** The member votes again once a height above this one is final. Absent if unknown. */
     until?: number
+    /** The peer that reports this, if this replica does not hear the member itself. */
+    via?: number
     /** A replica's id, assigned when it is admitted and never reused. */
     replica: number
     /** Id of the organization that runs the replica. */
@@ -424,8 +426,17 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** Organizations whose replicas have confirmed that no old keys remain. */
     confirmations: string[]
   }[]
-  /** Number of members that are currently voting. */
+  /** Number of members that are currently voting, including those in `relayed`. */
   voting: number
+  /** The voting members that this replica reaches only through a relay. Absent if there are none. */
+  relayed?: {
+    /** A peer that hears the member. */
+    via: number
+    /** A replica's id, assigned when it is admitted and never reused. */
+    replica: number
+    /** Id of the organization that runs the replica. */
+    organization: string
+  }[]
   /** Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members may return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so the network needs a recovery. */
   quorum: string
   /** When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell. */

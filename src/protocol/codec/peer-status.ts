@@ -45,6 +45,19 @@ export interface Status extends PeerStatus {
    * Set while a disk operation on the sender is hanging. It only informs operators, and no protocol rule depends on it.
    */
   readonly diskHung?: boolean
+  /**
+   * The members that the sender hears and another member does not (rule T4). Absent if there are none, or if the sender
+   * runs a release up to 0.8.0.
+   */
+  readonly witnessed?: readonly WitnessedMember[]
+}
+
+/** Whether a member votes, as a peer repeats it from that member's last status. Unverified. */
+export interface WitnessedMember {
+  readonly replica: ReplicaId
+  readonly abstention: Abstention | undefined
+  readonly abstainsUntil: Height
+  readonly diskHung: boolean
 }
 
 /** Maximum number of ranges of missing blocks that a status message may list. */
@@ -95,6 +108,7 @@ export function statusToWire(status: Status): wire.Status.$Properties {
     history: history === undefined ? null : { ...history, gaps: history.gaps as HeightRange[] },
     links: links === undefined ? null : { broken: links.broken as BrokenLink[] },
     diskHung: status.diskHung ?? null,
+    witnessed: (status.witnessed ?? []).map((it) => ({ ...it, abstention: ABSTENTIONS.indexOf(it.abstention) })),
     instance: status.instance,
     lanes: status.lanes as HeldLane[],
     twins: status.twins as Twin[],
@@ -136,6 +150,8 @@ export function statusFromWire(carried: wire.Status): Status | undefined {
   if (carried.history && history === undefined) return undefined
   const broken = (carried.links?.broken ?? []) as readonly BrokenLink[]
   if (broken.length > LIMITS.replicasMax) return undefined
+  const witnessed = decodeWitnessed(carried.witnessed as readonly wire.WitnessedMember[])
+  if (witnessed === undefined) return undefined
   const status: Writable<Status> = {
     view,
     regency,
@@ -160,8 +176,20 @@ export function statusFromWire(carried: wire.Status): Status | undefined {
   if (release !== undefined) status.release = release
   if (history !== undefined) status.history = history
   if (carried.diskHung) status.diskHung = true
+  if (witnessed.length > 0) status.witnessed = witnessed
   if (carried.links) status.links = { broken: broken.map(({ replica, via }) => ({ replica, via })) }
   return status
+}
+
+function decodeWitnessed(carried: readonly wire.WitnessedMember[]): readonly WitnessedMember[] | undefined {
+  if (carried.length > LIMITS.replicasMax || !carried.every(({ abstainsUntil }) => isCount(abstainsUntil)))
+    return undefined
+  return carried.map(({ replica, abstention, abstainsUntil, diskHung }) => ({
+    replica,
+    abstention: ABSTENTIONS[abstention],
+    abstainsUntil,
+    diskHung,
+  }))
 }
 
 function decodeHistory({ isFull, floor, written, gaps: carried }: wire.History): HistoryClaim | undefined {

@@ -99,7 +99,7 @@ export class LinkWatch {
  * Returns whether a status shows that its sender receives messages from `peer`. Releases up to 0.7.0 do not list broken
  * links, but they stop reporting a round-trip time for a peer that no longer responds.
  */
-const hears = ({ links, roundTrips }: Status, peer: ReplicaId): boolean =>
+export const hears = ({ links, roundTrips }: Status, peer: ReplicaId): boolean =>
   links === undefined
     ? roundTrips.some(({ replica }) => replica === peer)
     : !links.broken.some(({ replica }) => replica === peer)

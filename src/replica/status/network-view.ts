@@ -3,13 +3,16 @@ import type { Abstention, Height, ReplicaId, View } from '../../protocol/types/i
 import { type BlockDifference, differenceText } from '../execution/block-difference.js'
 import { SHADOWED } from '../ordering/twin-watch.js'
 import { TWIN_REMEDY } from './abstention-report.js'
+import type { Bridged } from './bridges.js'
 import { type HeardStatus, STATUS_MS_MAX } from './peer-statuses.js'
 import { changedError, conflictError, problemText } from './problem-text.js'
-import type { AbstainingMember, NetworkView } from './status-types.js'
+import type { AbstainingMember, NetworkView, RelayedMember } from './status-types.js'
 
 /** This replica's information about its peers. */
 export interface Heard {
   readonly statuses: ReadonlyMap<ReplicaId, HeardStatus>
+  /** Members without a recent status, whose state is known through a peer. */
+  readonly bridged?: ReadonlyMap<ReplicaId, Bridged>
   /** Peers that run another network or protocol version. */
   readonly strangers?: readonly ReplicaId[]
   /** Peers whose key is in use by two processes, so that their statuses alternate (rule T5). */
@@ -39,27 +42,43 @@ export interface OwnState {
 
 export function networkView(view: View, own: OwnState, heard: Heard, nowMs: number): NetworkView {
   const abstaining: AbstainingMember[] = []
+  const relayed: RelayedMember[] = []
   for (const { id, organization } of view.replicas) {
     const state = id === own.id ? ownAbstention(own) : peerAbstention(id, heard, nowMs)
     if (state !== undefined) abstaining.push({ replica: id, organization, ...state })
+    const via = heard.bridged?.get(id)?.via
+    if (state === undefined && via !== undefined) relayed.push({ replica: id, organization, via })
   }
   const { n, votes } = quorumOf(view.replicas.length)
   const voting = n - abstaining.length
-  const lost = abstaining.filter(({ why }) => why === 'lost').length
+  // Only a member's own word counts here, or one liar could make the operators start a recovery.
+  const lost = abstaining.filter(({ why, via }) => why === 'lost' && via === undefined).length
   const quorum = voting >= votes ? 'present' : n - lost < votes ? 'lost' : 'forming'
   const advice = adviceOf({ voting, needed: votes, silent: abstaining, quorum }, own)
-  return { voting, needed: votes, silent: abstaining, quorum, ...(advice === undefined ? {} : { advice }) }
+  return {
+    voting,
+    needed: votes,
+    silent: abstaining,
+    ...(relayed.length === 0 ? {} : { relayed }),
+    quorum,
+    ...(advice === undefined ? {} : { advice }),
+  }
 }
 
-type State = Pick<AbstainingMember, 'why' | 'until'> | undefined
+type State = Pick<AbstainingMember, 'why' | 'until' | 'via'> | undefined
 
 const ownAbstention = ({ isDiskHung, silent, silentUntil }: OwnState): State => stateOf(silent, silentUntil, isDiskHung)
 
-function peerAbstention(peer: ReplicaId, { statuses, strangers = [], twins = [] }: Heard, nowMs: number): State {
+function peerAbstention(peer: ReplicaId, heard: Heard, nowMs: number): State {
+  const { bridged, statuses, strangers = [], twins = [] } = heard
   if (twins.includes(peer)) return { why: 'twin' }
   const last = statuses.get(peer)
   if (last === undefined || nowMs - last.atMs > STATUS_MS_MAX) {
-    return { why: strangers.includes(peer) ? 'other-network' : 'away' }
+    if (strangers.includes(peer)) return { why: 'other-network' }
+    const report = bridged?.get(peer)
+    if (report === undefined) return { why: 'away' }
+    const state = stateOf(report.abstention, report.abstainsUntil, report.diskHung)
+    return state && { ...state, via: report.via }
   }
   const { abstention, abstainsUntil, diskHung } = last.status
   return stateOf(abstention, abstainsUntil, diskHung)

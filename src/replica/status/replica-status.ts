@@ -115,7 +115,12 @@ export function networkOf(parts: ReplicaParts): NetworkView {
     ...(difference === undefined ? {} : { difference }),
   }
   const nowMs = measures.nowMs()
-  const heard = { statuses: peers.all, strangers: transport.strangers(), twins: twins.replicas(nowMs) }
+  const heard = {
+    statuses: peers.all,
+    bridged: parts.bridges.members(),
+    strangers: transport.strangers(),
+    twins: twins.replicas(nowMs),
+  }
   const seen = networkView(views.current.view, own, heard, nowMs)
   const cutOff = parts.search?.problem
   const view =

@@ -13,6 +13,7 @@ import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import { sendFrame } from '../send-frame.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
+import type { Bridges } from './bridges.js'
 import type { PeerStatuses } from './peer-statuses.js'
 import { ownRelease } from './releases.js'
 
@@ -22,6 +23,7 @@ import { ownRelease } from './releases.js'
 const TELL_MS = 100
 
 export interface StatusSenderModules {
+  readonly bridges: Pick<Bridges, 'witnessed'>
   readonly chain: Chain
   readonly clock: Clock
   readonly cores: Pick<CurrentCore, 'core'>
@@ -127,7 +129,7 @@ export class StatusSender {
   }
 
   #complete(core: PeerStatus): Status {
-    const { history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
+    const { bridges, history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
     const ready = readiness.statement()
     // Ping more often while batches are pending, because pongs also show which batches are no longer in transit (rule
     // L9).
@@ -140,6 +142,7 @@ export class StatusSender {
       release: this.#release,
       twins: twins.twins(measures.nowMs()),
       roundTrips: measures.roundTrips(),
+      witnessed: bridges.witnessed(core),
       ...core,
       ...(watchdog.isHung ? { diskHung: true } : {}),
       ...(ready === undefined ? {} : { ready }),

@@ -21,15 +21,25 @@ export interface AbstainingMember extends OperatedReplica {
   readonly why: Abstention | 'away' | 'other-network' | 'disk-hung'
   /** The member votes again once a height above this one is final. Absent if unknown. */
   readonly until?: Height
+  /** The peer that reports this, if this replica does not hear the member itself. */
+  readonly via?: ReplicaId
+}
+
+/** A member that counts as voting, although this replica does not hear it directly. */
+export interface RelayedMember extends OperatedReplica {
+  /** A peer that hears the member. */
+  readonly via: ReplicaId
 }
 
 /** The quorum status as one replica sees it: how many members vote, and whether blocks can become final (rule T4). */
 export interface NetworkView {
-  /** Number of members that are currently voting. */
+  /** Number of members that are currently voting, including those in `relayed`. */
   readonly voting: number
   /** Q, the size of a quorum. */
   readonly needed: number
   readonly silent: readonly AbstainingMember[]
+  /** The voting members that this replica reaches only through a relay. Absent if there are none. */
+  readonly relayed?: readonly RelayedMember[]
   /**
    * Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members
    * may return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so the network needs a

@@ -424,7 +424,14 @@ describe('the frame and channel decoders', () => {
       decodeFrame(sha256, encodeFrame({ kind: 'installation', stops: many(length, () => Uint8Array.of(1)) }))
     expect(installation(LIMITS.replicasMax)).toBeDefined()
     expect(installation(LIMITS.replicasMax + 1)).toBeUndefined()
-    const status = (length: number, number = 1, twins = 0, roundTrips: readonly RoundTrip[] = []) =>
+    const status = (
+      length: number,
+      number = 1,
+      twins = 0,
+      roundTrips: readonly RoundTrip[] = [],
+      witnessed = 0,
+      until = 0,
+    ) =>
       decodeFrame(
         sha256,
         encodeFrame({
@@ -434,6 +441,12 @@ describe('the frame and channel decoders', () => {
             ...{ roundTripMs: 0, oldest: 1, snapshot: 0, instance: 0 },
             twins: many(twins, (instance) => ({ replica: 0, instance })),
             roundTrips,
+            witnessed: many(witnessed, (replica) => ({
+              replica,
+              abstention: undefined,
+              abstainsUntil: until,
+              diskHung: false,
+            })),
             lanes: many(length, (lane) => ({ lane, incarnation: 1, number })),
           },
         }),
@@ -443,6 +456,9 @@ describe('the frame and channel decoders', () => {
     expect(status(1, Number.MAX_SAFE_INTEGER + 1)).toBeUndefined()
     expect(status(0, 1, 2 * LIMITS.replicasMax)).toBeDefined()
     expect(status(0, 1, 2 * LIMITS.replicasMax + 1)).toBeUndefined()
+    expect(status(0, 1, 0, [], LIMITS.replicasMax)).toBeDefined()
+    expect(status(0, 1, 0, [], LIMITS.replicasMax + 1)).toBeUndefined()
+    expect(status(0, 1, 0, [], 1, Number.MAX_SAFE_INTEGER + 1)).toBeUndefined()
     const measured = (length: number, ms = 1) =>
       status(
         0,

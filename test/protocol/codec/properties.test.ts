@@ -172,6 +172,15 @@ const status: fc.Arbitrary<Status> = fc
       finality,
       ping: regency,
       links: fc.record({ broken: fc.array(fc.record({ replica: u32, via: u32 }), { maxLength: 4 }) }),
+      witnessed: fc.array(
+        fc.record({
+          replica: u32,
+          abstention: fc.constantFrom(undefined, 'barred' as const, 'twin' as const),
+          abstainsUntil: count,
+          diskHung: fc.boolean(),
+        }),
+        { minLength: 1, maxLength: 4 },
+      ),
       instance: count,
       twins: fc.array(fc.record({ replica: u32, instance: count }), { maxLength: 4 }),
       roundTrips: fc.uniqueArray(fc.record({ replica: u32, ms: fc.nat(ROUND_TRIP_MS_MAX) }), {

@@ -1226,6 +1226,9 @@ export namespace etalon {
         /** Status diskHung. */
         diskHung: boolean;
 
+        /** Status witnessed. */
+        witnessed: etalon.WitnessedMember.$Properties[];
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1316,12 +1319,90 @@ export namespace etalon {
             /** Status diskHung */
             diskHung?: (boolean|null);
 
+            /** Status witnessed */
+            witnessed?: (etalon.WitnessedMember.$Properties[]|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Status. */
         type $Shape = etalon.Status.$Properties;
+    }
+
+    /**
+     * Properties of a WitnessedMember.
+     * @deprecated Use etalon.WitnessedMember.$Properties instead.
+     */
+    interface IWitnessedMember extends etalon.WitnessedMember.$Properties {
+    }
+
+    /** Represents a WitnessedMember. */
+    class WitnessedMember {
+
+        /**
+         * Constructs a new WitnessedMember.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.WitnessedMember.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** WitnessedMember replica. */
+        replica: number;
+
+        /** WitnessedMember abstention. */
+        abstention: number;
+
+        /** WitnessedMember abstainsUntil. */
+        abstainsUntil: number;
+
+        /** WitnessedMember diskHung. */
+        diskHung: boolean;
+
+        /**
+         * Encodes the specified WitnessedMember message. Does not implicitly {@link etalon.WitnessedMember.verify|verify} messages.
+         * @param message WitnessedMember message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.WitnessedMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a WitnessedMember message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.WitnessedMember & etalon.WitnessedMember.$Shape} WitnessedMember
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.WitnessedMember & etalon.WitnessedMember.$Shape;
+    }
+
+    namespace WitnessedMember {
+
+        /** Properties of a WitnessedMember. */
+        interface $Properties {
+
+            /** WitnessedMember replica */
+            replica?: (number|null);
+
+            /** WitnessedMember abstention */
+            abstention?: (number|null);
+
+            /** WitnessedMember abstainsUntil */
+            abstainsUntil?: (number|null);
+
+            /** WitnessedMember diskHung */
+            diskHung?: (boolean|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a WitnessedMember. */
+        type $Shape = etalon.WitnessedMember.$Properties;
     }
 
     /**

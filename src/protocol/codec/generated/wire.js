@@ -1817,6 +1817,7 @@ export const etalon = $root.etalon = (() => {
             this.lanes = [];
             this.twins = [];
             this.roundTrips = [];
+            this.witnessed = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1845,6 +1846,7 @@ export const etalon = $root.etalon = (() => {
         Status.prototype.history = null;
         Status.prototype.links = null;
         Status.prototype.diskHung = false;
+        Status.prototype.witnessed = $util.emptyArray;
 
         Status.encode = function (message, writer, _depth) {
             if (!writer)
@@ -1900,6 +1902,9 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.Links.encode(message.links, writer.uint32(186).fork(), _depth + 1).ldelim();
             if (message.diskHung != null && $Object.hasOwnProperty.call(message, "diskHung") && message.diskHung !== false)
                 writer.uint32(192).bool(message.diskHung);
+            if (message.witnessed != null && message.witnessed.length)
+                for (let i = 0; i < message.witnessed.length; ++i)
+                    $root.etalon.WitnessedMember.encode(message.witnessed[i], writer.uint32(202).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2113,6 +2118,14 @@ export const etalon = $root.etalon = (() => {
                             delete message.diskHung;
                         continue;
                     }
+                case 25: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.witnessed && message.witnessed.length))
+                            message.witnessed = [];
+                        message.witnessed.push($root.etalon.WitnessedMember.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -2131,6 +2144,124 @@ export const etalon = $root.etalon = (() => {
         };
 
         return Status;
+    })();
+
+    etalon.WitnessedMember = (function() {
+
+        const WitnessedMember = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        WitnessedMember.prototype.replica = 0;
+        WitnessedMember.prototype.abstention = 0;
+        WitnessedMember.prototype.abstainsUntil = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        WitnessedMember.prototype.diskHung = false;
+
+        WitnessedMember.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.replica != null && $Object.hasOwnProperty.call(message, "replica") && message.replica !== 0)
+                writer.uint32(8).uint32(message.replica);
+            if (message.abstention != null && $Object.hasOwnProperty.call(message, "abstention") && message.abstention !== 0)
+                writer.uint32(16).uint32(message.abstention);
+            if (message.abstainsUntil != null && $Object.hasOwnProperty.call(message, "abstainsUntil") && (typeof message.abstainsUntil === "object" ? message.abstainsUntil.low || message.abstainsUntil.high : message.abstainsUntil !== 0))
+                writer.uint32(24).uint64(message.abstainsUntil);
+            if (message.diskHung != null && $Object.hasOwnProperty.call(message, "diskHung") && message.diskHung !== false)
+                writer.uint32(32).bool(message.diskHung);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        WitnessedMember.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.WitnessedMember();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.replica = value;
+                        else
+                            delete message.replica;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.abstention = value;
+                        else
+                            delete message.abstention;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.abstainsUntil = value;
+                        else
+                            delete message.abstainsUntil;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.diskHung = value;
+                        else
+                            delete message.diskHung;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return WitnessedMember;
     })();
 
     etalon.Links = (function() {
