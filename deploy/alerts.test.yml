@@ -15,6 +15,19 @@ tests:
           - exp_labels: { severity: critical, instance: nmi }
             exp_annotations:
               summary: "No quorum: only 2 replicas are voting. `etalon status` lists the missing organizations."
+  - name: block time is a day ahead, and one replica has too few peers to tell
+    interval: 30s
+    input_series:
+      - { series: 'etalon_block_time_ahead_seconds{instance="nmi"}', values: "0x4 86400x4" }
+      - { series: 'etalon_block_time_ahead_seconds{instance="lab"}', values: "0x9" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: EtalonBlockTimeAhead, exp_alerts: [] }
+      - eval_time: 4m
+        alertname: EtalonBlockTimeAhead
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: "Block time is 1d 0h 0m 0s ahead of the clocks, so new receipts are misdated and deadlines pass early. Run `etalon why`."
   - name: two replicas report the same missing link, and a disk hangs
     interval: 30s
     input_series:

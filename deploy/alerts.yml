@@ -82,6 +82,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from most of its peers by {{ $value }} s."
+      - alert: EtalonBlockTimeAhead
+        expr: max without (instance, pod) (etalon_block_time_ahead_seconds) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Block time is {{ $value | humanizeDuration }} ahead of the clocks, so new receipts are misdated and deadlines pass early. Run `etalon why`."
       - alert: EtalonUplinkLimited
         expr: avg_over_time(etalon_uplink_limited[5m]) > 0.5
         for: 10m

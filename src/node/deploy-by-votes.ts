@@ -5,7 +5,7 @@ import { uploadCalls } from '../contracts/code/store.js'
 import { type Change, GOVERNANCE } from '../contracts/governance/records.js'
 import type { ContractFile } from '../contracts/initial-state-check.js'
 import { remedyOf } from '../contracts/remedies.js'
-import type { Height } from '../protocol/types/index.js'
+import type { Height, TimeMs } from '../protocol/types/index.js'
 
 /** The `governance` calls that deploy a built contract, or pass another change on a development network. */
 
@@ -28,9 +28,21 @@ function resultOf({ status, code, detail, result }: VerifiedReceipt): Readonly<R
 }
 
 /** Uploads a contract, and returns the change that deploys it. @throws EtalonError with the code of a refusal */
-export async function upload(admin: Admin, { text, hash, declaration }: ContractFile): Promise<CodeChange> {
-  for (const part of uploadCalls(text, hash)) resultOf(await admin('upload', part))
-  return { kind: 'code', contract: declaration.name, version: declaration.version, code: hash }
+export const upload = async (admin: Admin, file: ContractFile): Promise<CodeChange> =>
+  (await timedUpload(admin, file)).change
+
+/** Like `upload`, but also returns the block time of the last receipt. */
+async function timedUpload(
+  admin: Admin,
+  { text, hash, declaration }: ContractFile,
+): Promise<{ readonly change: CodeChange; readonly blockMs: TimeMs }> {
+  let blockMs = 0
+  for (const part of uploadCalls(text, hash)) {
+    const receipt = await admin('upload', part)
+    resultOf(receipt)
+    blockMs = receipt.timeMs
+  }
+  return { change: { kind: 'code', contract: declaration.name, version: declaration.version, code: hash }, blockMs }
 }
 
 /**
@@ -46,8 +58,8 @@ export async function deployByVotes(
 ): Promise<{ readonly proposal: number; readonly readyHeight?: Height }> {
   const proposer = admins[0] as Admin
   const { name, version, genesis } = file.declaration
-  const changes = [await upload(proposer, file)]
-  const { proposal, approval } = await approveByVotes(admins, `deploy ${name} ${version}`, changes)
+  const { change, blockMs } = await timedUpload(proposer, file)
+  const { proposal, approval } = await approveByVotes(admins, `deploy ${name} ${version}`, [change], blockMs)
   if (approval === undefined) return { proposal }
   // The contract's initial state is written in the next block. Repeat a vote, which changes nothing, to make an idle
   // network produce that block.
@@ -57,6 +69,7 @@ export async function deployByVotes(
 
 /**
  * Proposes changes as the first admin, and then votes with each admin until they are approved.
+ * @param fromMs the start of the voting period, which must not be long before block time
  * @returns the proposal's id, and the receipt of the deciding vote. The receipt is absent if more votes are needed.
  * @throws EtalonError with the code of a refusal
  */
@@ -64,8 +77,9 @@ export async function approveByVotes(
   admins: readonly Admin[],
   title: string,
   changes: readonly object[],
+  fromMs: TimeMs,
 ): Promise<{ readonly proposal: number; readonly approval?: VerifiedReceipt }> {
-  const args = { title, changes, expiresMs: Date.now() + DEVELOPMENT_VOTE_MS }
+  const args = { title, changes, expiresMs: fromMs + DEVELOPMENT_VOTE_MS }
   const proposal = Number(resultOf(await (admins[0] as Admin)('propose', args)).proposal)
   for (const admin of admins) {
     const approval = await admin('vote', { proposal, approve: true })

@@ -11,6 +11,7 @@ import type { Genesis, Height } from '../protocol/types/index.js'
 import { observerId } from '../protocol/types/observer.js'
 import type { NodeConfigFile } from './config/config.js'
 import { createObserver } from './config/observer-files.js'
+import { contractTimeMs } from './contract-time.js'
 import { adminOf, approveByVotes } from './deploy-by-votes.js'
 
 /** Sets up observers for a development network, where one program holds all the admin keys. */
@@ -92,7 +93,12 @@ export async function admitObservers({ genesis, urls, adminKeys, observers }: Ad
   let height = await first.height()
   for (let from = 0; from < changes.length; from += CHANGES_MAX) {
     const part = changes.slice(from, from + CHANGES_MAX)
-    const { proposal, approval } = await approveByVotes(clients.map(adminOf), 'admit observers', part)
+    const { proposal, approval } = await approveByVotes(
+      clients.map(adminOf),
+      'admit observers',
+      part,
+      await contractTimeMs(first),
+    )
     if (approval === undefined) {
       const remedy = 'The voters have changed since the network was founded. Start with an empty folder.'
       throw new EtalonError('cluster/start-failed', `observers need more votes on proposal ${proposal}`, { remedy })

@@ -104,6 +104,11 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly timeMs: TimeMs
   /** How far this replica's clock is ahead of most peers' clocks, in ms. */
   readonly clockAheadMs: number
+  /**
+   * How far block time is ahead of this replica's and its peers' clocks, in ms. Absent up to five minutes, while too few
+   * peers respond to tell, and up to release 0.8.0.
+   */
+  readonly blockTimeAheadMs?: number
   /** Connected peers, apart from observers. */
   readonly connected: readonly ReplicaId[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */

@@ -40,6 +40,7 @@ import { TwinWatch } from './ordering/twin-watch.js'
 import { FreshReads } from './reads/fresh-reads.js'
 import { Recoveries } from './recovery/recoveries.js'
 import { Ages } from './status/ages.js'
+import { BlockTimeWatch } from './status/block-time-watch.js'
 import { Bridges } from './status/bridges.js'
 import { Health } from './status/health.js'
 import { LeaderChanges } from './status/leader-changes.js'
@@ -117,6 +118,7 @@ export function wire(
     chain,
     roles,
     observing: new Observing(context, { ...base, chain, roles }, options),
+    blockTime: new BlockTimeWatch(context, base),
     links: new LinkWatch(self, base),
     bridges: new Bridges(context, { ...base, chain }),
     uplink,

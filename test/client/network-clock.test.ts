@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { machineClock } from '../../src/client/transport/environment.js'
 import { NetworkClock } from '../../src/client/transport/network-clock.js'
 
 const BEHIND_MS = 60_000
@@ -33,4 +34,16 @@ it('the network clock falls back to the local clock while no replica responds', 
   const nowMs = await clock.nowMs()
   expect(nowMs).toBeGreaterThanOrEqual(beforeMs)
   expect(nowMs).toBeLessThanOrEqual(Date.now())
+})
+
+it("the network clock does not run on while block time is ahead and the network's time stands still", async () => {
+  const BLOCK_MS = 1_900_000_000_000
+  let passedMs = 0
+  const clock = new NetworkClock(['http://replica'], {
+    clock: { ...machineClock, nowMs: () => 1_800_000_000_000 + passedMs, monotonicMs: () => passedMs },
+    fetch: async () => Response.json({ timeMs: BLOCK_MS, blockTimeAheadMs: 100_000_000_000 - passedMs }),
+  })
+  expect(await clock.nowMs()).toBe(BLOCK_MS)
+  passedMs += 30_000
+  expect(await clock.nowMs()).toBe(BLOCK_MS)
 })

@@ -44,7 +44,7 @@ export const GovernancePage = ({ live }: { readonly live: Live }) => (
   <>
     <PendingChanges status={live.status} />
     <Members />
-    <Proposals />
+    <Proposals networkMs={live.status?.timeMs} />
     <Parameters />
   </>
 )
@@ -95,6 +95,8 @@ interface Voted {
   readonly votes: ReadonlyMap<string, string>
   /** Organizations whose votes count today. */
   readonly voters: readonly string[]
+  /** The network's time, which is later than the clock while block time is ahead. */
+  readonly networkMs?: number | undefined
 }
 
 async function loadVoters(): Promise<readonly string[]> {
@@ -190,8 +192,8 @@ const Status = ({ of }: { readonly of: ProposalStatus }) => (
 )
 
 /** Describes what an open proposal still needs. */
-function neededText({ proposal: { approvals, rejections, expiresMs }, voters }: Voted): string {
-  if (expiresMs < Date.now()) return t('proposalExpired')
+function neededText({ proposal: { approvals, rejections, expiresMs }, voters, networkMs = 0 }: Voted): string {
+  if (expiresMs < Math.max(Date.now(), networkMs)) return t('proposalExpired')
   const needed = quorumOf(voters.length).votes
   const given = voters.filter((voter) => approvals.includes(voter)).length
   if (given >= needed) return t('proposalWaits')
@@ -213,7 +215,7 @@ function Votes({ of, votes }: { readonly of: readonly string[]; readonly votes: 
   return <>{links}</>
 }
 
-function Proposals() {
+function Proposals({ networkMs }: Pick<Voted, 'networkMs'>) {
   const { filters } = useAddress()
   const proposals = useCurrent(loadProposals, '')
   const isShown = ({ status }: ProposalRecord): boolean => (filters.status ?? status) === status
@@ -235,7 +237,7 @@ function Proposals() {
           <Table
             label={t('proposals')}
             isFiltered={all.length > 0}
-            rows={all.filter(({ proposal }) => isShown(proposal))}
+            rows={all.filter(({ proposal }) => isShown(proposal)).map((voted) => ({ ...voted, networkMs }))}
             keyOf={({ proposal }) => proposal.id}
             columns={PROPOSALS}
             all={allProposals}

@@ -95,6 +95,7 @@ function Headline(properties: { readonly live: Live; readonly status: NodeStatus
           {t('missingLink', { organization, peers: unheard.map((peer) => peer.organization).join(', ') })}
         </p>
       ))}
+      {status.blockTimeAheadMs === undefined ? null : <p>{t('blockTimeAhead', { time: isoTime(status.timeMs) })}</p>}
       {advice === undefined ? null : <p>{advice}</p>}
     </div>
   )

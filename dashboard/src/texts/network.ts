@@ -193,6 +193,11 @@ export const NETWORK = {
   otherNetwork: ['runs a different network or release', 'anderes Netz oder Release', 'outra rede ou versão'],
   barred: ['not voting after a restart', 'enthält sich nach einem Neustart', 'abstém-se após reinício'],
   diskHung: ['has a hung disk', 'hat einen hängenden Datenträger', 'está com o disco travado'],
+  blockTimeAhead: [
+    'Block time is ahead of the clocks. New receipts are dated {time} until the clocks reach that time.',
+    'Die Blockzeit geht den Uhren voraus. Neue Belege tragen das Datum {time}, bis die Uhren es erreichen.',
+    'A hora dos blocos está à frente dos relógios. Novos recibos levam a data {time} até que os relógios a alcancem.',
+  ],
   votesThroughRelay: ['voting through a relay', 'stimmt über eine Weiterleitung ab', 'vota por retransmissão'],
   missingLink: [
     'Missing link: {organization} does not hear {peers}',

@@ -1,4 +1,5 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
+import { blockTimeFindings, confirmedBlockTimeFinding } from '../../node/checkup/block-time-checkup.js'
 import type { Finding } from '../../node/checkup/finding.js'
 import { forwardingFindings } from '../../node/checkup/forwarding-checkup.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
@@ -24,9 +25,19 @@ export const runningFindings = (status: ReplicaState | 'busy'): readonly Finding
         connections(status),
         ...forwardingFindings(status.observer?.forwardTo),
         ...replicaFindings(status),
+        ...blockTime(status),
         ...ownSandbox(status),
         ...releaseFindings(status),
       ]
+
+/**
+ * A replica that runs release 0.8.0 or older, or that hears too few peers, does not report a lead. Its `timeMs` still
+ * reveals one. If the replica knows that its clock is behind its peers', the `clock` finding reports that instead.
+ */
+const blockTime = ({ blockTimeAheadMs, clockAheadMs, timeMs }: ReplicaState): readonly Finding[] =>
+  blockTimeAheadMs === undefined
+    ? blockTimeFindings(timeMs, Date.now() - Math.min(0, clockAheadMs))
+    : [confirmedBlockTimeFinding(timeMs, blockTimeAheadMs)]
 
 const ownSandbox = ({ sandboxProblem, contractVersions = [] }: ReplicaState): readonly Finding[] =>
   sandboxFindings(sandboxProblem, contractVersions.some(isDeployed))

@@ -20,6 +20,7 @@ import { reading } from '../command.js'
 import { urlsOf } from '../network.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
 import { archivesOf } from '../status/archive-status.js'
+import { blockTimeSentences } from '../status/block-time-sentences.js'
 import { historyLines } from '../status/history-text.js'
 import { linkSentences } from '../status/link-text.js'
 import { checkSafeToStop } from '../status/safe-to-stop.js'
@@ -71,6 +72,7 @@ export const status = reading('status')
       ...statesIn(rows).flatMap(connectionWarnings),
       ...hungPeerWarnings(statesIn(rows)),
       ...linkSentences(statesIn(rows)),
+      ...blockTimeSentences(statesIn(rows)),
       ...limits,
       ...addedLines(rows),
       ...budgetLines(rows),

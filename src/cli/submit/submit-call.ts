@@ -7,6 +7,7 @@ import type { Ask } from '../../client/transport/ask.js'
 import { remedyOf } from '../../contracts/remedies.js'
 import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
 import { genesisHashOption } from '../../node/storage/genesis-block.js'
+import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/block-time-text.js'
 import type { NetworkOptions, SubmitOptions } from '../command.js'
 import { ConfirmingClient } from '../connect/confirming-client.js'
 import { askingAs } from '../connect/read-access.js'
@@ -145,6 +146,7 @@ function sayClock(aheadMs: number): void {
   if (aheadMs === 0) return
   const difference = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
   say(`this machine's clock is ${difference} the network; using the network's time`)
+  if (-aheadMs > BLOCK_TIME_AHEAD_MS_MAX) say('if this clock is right, block time is ahead: see `etalon why`')
 }
 
 /**

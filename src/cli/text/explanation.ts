@@ -2,6 +2,7 @@ import { type ReplicaState, type Row, statesIn, twinsIn } from '../../apps/opera
 import { timeText } from '../../base/time-text.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
 import type { AbstainingMember } from '../../replica/status/status-types.js'
+import { blockTimeSentences } from '../status/block-time-sentences.js'
 import { linkSentences } from '../status/link-text.js'
 import { uplinkSentences } from '../status/uplink-text.js'
 
@@ -60,16 +61,18 @@ export function explain(rows: readonly Row[]): Explanation {
   const { advice = [] } = best
   const troubles = [...problems, ...silentUrls, ...reports].concat(advice)
   const links = [...relaySentences(best), ...linkSentences(states)]
-  if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...links, ...troubles] }
+  const blockTime = blockTimeSentences(states)
+  if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...links, ...blockTime, ...troubles] }
   const told = areAway(unanswered.length, best, states) ? silentUrls : []
   const silentMembers = best.silentMembers.filter(
     (member) => !explainsItself(member, states) && !isOnlyUnlinked(member, best),
   )
   const isWell = best.quorum === 'present' && troubles.length === 0 && twins.length === 0
   const sentences = [
-    verdict(best, isWell && best.silentMembers.length === 0 && links.length === 0),
+    verdict(best, isWell && best.silentMembers.length === 0 && links.length === 0 && blockTime.length === 0),
     ...silentMembers.map((member) => silence(member, best)),
     ...links,
+    ...blockTime,
     leadership(best),
     ...uplinkSentences(states),
     ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),

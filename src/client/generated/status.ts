@@ -111,6 +111,8 @@ export interface ReportedStatus extends Record<string, unknown> {
   timeMs: number
   /** How far this replica's clock is ahead of most peers' clocks, in ms. */
   clockAheadMs: number
+  /** How far block time is ahead of this replica's and its peers' clocks, in ms. Absent up to five minutes, while too few peers respond to tell, and up to release 0.8.0. */
+  blockTimeAheadMs?: number
   /** Connected peers, apart from observers. */
   connected: number[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */

@@ -9,11 +9,18 @@ const TOLERANCE_MS = 1_000
 export const CLOCK_AGE_MS_MAX = 300_000
 /** How soon to measure again if the replicas did not agree, in ms. */
 const RETRY_MS = 5_000
+/**
+ * How often to measure while block time is ahead of the replicas' clocks, in ms. The network's time then stands still, so
+ * an older offset would put expiries further ahead than the replicas accept.
+ */
+const STANDSTILL_AGE_MS_MAX = 1_000
 
 /** How far this machine's clock is ahead of one replica's. */
 interface Reading {
   readonly ms: number
   readonly observer: object | undefined
+  /** Whether the replica reports that block time is ahead of the clocks. */
+  readonly standsStill: boolean
 }
 
 /**
@@ -88,9 +95,13 @@ export class NetworkClock {
   async #measure(): Promise<void> {
     const ask = async (base: string, signal: AbortSignal): Promise<Reading> => {
       const { text } = await fetchText(this.#environment, `${base}/v1/status`, { signal }, TIMEOUT_MS)
-      const { timeMs, observer } = JSON.parse(text) as { readonly timeMs: number; readonly observer?: object }
+      const { timeMs, observer, blockTimeAheadMs } = JSON.parse(text) as {
+        readonly timeMs: number
+        readonly observer?: object
+        readonly blockTimeAheadMs?: number
+      }
       if (!Number.isSafeInteger(timeMs)) throw new Error('no time')
-      return { ms: this.#clock.nowMs() - timeMs, observer }
+      return { ms: this.#clock.nowMs() - timeMs, observer, standsStill: blockTimeAheadMs !== undefined }
     }
     const askAll = (): Promise<readonly Reading[]> => gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
     let answers = await askAll()
@@ -106,6 +117,9 @@ export class NetworkClock {
     else this.#isAgreed = true
     const aheadMs = agreedMs ?? Math.max(this.#aheadMs, ...(this.#isAgreed ? [] : answers.map(({ ms }) => ms)))
     this.#aheadMs = Math.abs(aheadMs) < TOLERANCE_MS ? 0 : aheadMs
+    // Heed the claim only if the agreed time is ahead of this clock, so that one liar cannot cause constant requests.
+    if (this.#aheadMs < 0 && answers.some(({ standsStill }) => standsStill))
+      this.#dueMs = this.#clock.monotonicMs() + STANDSTILL_AGE_MS_MAX
   }
 
   /**

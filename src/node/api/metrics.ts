@@ -172,6 +172,11 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
     "How far this replica's clock is ahead of most peers; alert at 1 or more in either direction",
     () => status().clockAheadMs / 1_000,
   )
+  gauge(
+    'block_time_ahead_seconds',
+    "How far block time is ahead of the replicas' clocks; 0 up to five minutes, or while too few peers respond",
+    () => (status().blockTimeAheadMs ?? 0) / 1_000,
+  )
   gauge('disk_free_bytes', "Free space on the data folder's disk", () => status().diskFreeBytes)
   gauge('disk_hung', '1 while a disk operation has been pending for several seconds', () =>
     Number(status().diskHung === true),

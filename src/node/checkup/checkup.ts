@@ -19,6 +19,7 @@ import { replicaInfo } from '../startup/replica-info.js'
 import { refuseUnreadable } from '../startup/run-note.js'
 import { configuredRuntime, openConfiguredLedger } from '../storage/configured-ledger.js'
 import { checkVoter } from '../voter-reach.js'
+import { blockTimeFindings } from './block-time-checkup.js'
 import { checkCertificate } from './certificate-checkup.js'
 import { deploymentFindings } from './deployment-checkup.js'
 import type { Finding } from './finding.js'
@@ -64,13 +65,14 @@ export async function checkMachine(
 
 /** Runs all checks for a replica that is not running: machine, ledger, peers and ports. */
 export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
-  const { finding, views, isLocked, hasCode } = await readLedger(config)
+  const { finding, views, isLocked, hasCode, blockMs } = await readLedger(config)
   const machine = await checkMachine(config, freeBytesMin, views, hasCode)
   const { forwardTo = [] } = config.observer ?? {}
   const voters = await Promise.all(forwardTo.map((url) => checkVoter(url, config.genesisDocument.network)))
   const peers = [...(await checkPeers(config, views)), ...forwardingFindings(voters)]
+  const time = blockMs === undefined ? [] : blockTimeFindings(blockMs, Date.now())
   // Skip the port check if the ledger is locked, because the process that locked it is also using the ports.
-  return [...machine, finding, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
+  return [...machine, finding, ...time, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
 }
 
 interface LedgerCheck {
@@ -81,6 +83,8 @@ interface LedgerCheck {
   readonly isLocked: boolean
   /** Whether the ledger has a deployed contract. */
   readonly hasCode?: boolean
+  /** Time of the ledger's last block. */
+  readonly blockMs?: number
 }
 
 /** Opens the ledger, which checks that it belongs to the genesis, and loads its views. */
@@ -101,8 +105,9 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
     try {
       loadViews(views, ledger)
       const text = `belongs to this network, at height ${ledger.tip().header.height} in view ${views.current.view.id}`
-      const hasCode = wantedCode(ledger, ledger.tip().header.timeMs).some(({ approved }) => approved)
-      return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode }
+      const blockMs = ledger.tip().header.timeMs
+      const hasCode = wantedCode(ledger, blockMs).some(({ approved }) => approved)
+      return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode, blockMs }
     } finally {
       await ledger.close()
     }

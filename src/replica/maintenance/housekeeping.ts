@@ -48,6 +48,7 @@ export class Housekeeping {
     clocks.check()
     this.#parts.watchdog.check()
     this.#parts.bridges.check()
+    this.#parts.blockTime.check()
     // Only voters and caught-up observers check for a quorum. Other replicas may know only an outdated view.
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
     if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))

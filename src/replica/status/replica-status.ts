@@ -63,6 +63,8 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   if (observer !== undefined) status.observer = { ...observer, ...defined({ forwardingProblem, forwardTo }) }
   const stale = parts.observing.staleText()
   if (stale !== undefined) status.stale = stale
+  const blockTimeAheadMs = parts.blockTime.aheadMs
+  if (blockTimeAheadMs !== undefined) status.blockTimeAheadMs = blockTimeAheadMs
   if (latencyMs !== undefined) status.latencyMs = latencyMs
   if (parts.sandboxProblem !== undefined) status.sandboxProblem = parts.sandboxProblem
   if (pulling !== undefined) status.pulling = pulling

@@ -27,6 +27,8 @@ BUSY_ROUNDS_MAX = 4
 TIME_SECONDS_MAX = 2
 """Wait for the time of a replica. A slower answer would be too inexact."""
 TIME_TOLERANCE_MS = 1_000
+# While block time is ahead of the replicas' clocks, the network's time stands still, so an offset soon becomes wrong.
+STANDSTILL_SECONDS_MAX = 1
 """A smaller change of the clock offset is ignored."""
 READ_VALID_MS = 60_000
 
@@ -280,3 +282,5 @@ class Replicas:
             self._ahead_ms = found or 0.0
         self._clock_base = time.time() - time.monotonic()
         self._time_valid_until = time.monotonic() + (10 if found is None else 60)
+        if self._ahead_ms > 0 and any(answer.count("blockTimeAheadMs") for answer in answers):
+            self._time_valid_until = time.monotonic() + STANDSTILL_SECONDS_MAX

@@ -246,3 +246,16 @@ def test_a_plain_query_passes_a_result_that_is_nested_too_deeply(grown):
     depth = sys.getrecursionlimit()
     grown.faults[0] = lambda _: httpx.Response(200, text=f'{{"height":3,"value":{"[" * depth}{"]" * depth}}}')
     assert grown.client().query("c", "q") == ["truth"]
+
+
+def test_the_expiry_does_not_run_on_while_block_time_stands_still(grown):
+    block_ms = grown.clock.now_ms() + 86_400_000
+
+    def ahead(request):
+        return ok(timeMs=block_ms, blockTimeAheadMs=86_400_000) if request.url.path == "/v1/status" else None
+
+    grown.faults = dict.fromkeys(range(4), ahead)
+    client = grown.client()
+    assert client.prepare("c", "m").valid_until_ms == block_ms + 45_000
+    grown.clock.seconds += 30
+    assert client.prepare("c", "m").valid_until_ms == block_ms + 45_000

@@ -23,6 +23,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import { TAKEOVER_DELAY_MS_MAX, TAKEOVER_DELAY_MS_MIN } from '../../../contracts/governance/change-arguments.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
+import { contractTimeMs } from '../../../node/contract-time.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import type { ProposalBounds } from '../../../protocol/types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../protocol/types/proposal-bounds.js'
@@ -49,8 +50,10 @@ type ProposalOptions = OptionsOf<ReturnType<typeof proposing>> & OwnFields
 
 async function submitProposal(changes: readonly ProposedChange[], options: ProposalOptions): Promise<void> {
   const title = options.title ?? changes.map(changeText).join('; ').slice(0, TITLE_LENGTH_MAX).toWellFormed()
-  const expiresMs = Date.now() + readDuration(options.expires)
-  await sayTolerance(readerOf(options), changes, urlsOf(options), say)
+  const periodMs = readDuration(options.expires)
+  const reader = readerOf(options)
+  const expiresMs = (await contractTimeMs(reader)) + periodMs
+  await sayTolerance(reader, changes, urlsOf(options), say)
   await submitCall('governance', 'propose', { title, changes, expiresMs }, options, ({ result }) => {
     const { proposal, replicas } = result as { readonly proposal: number; readonly replicas: readonly number[] }
     const numbers = replicas.map((id) => `\nset this in the new replica's config: "replica": ${id}`).join('')

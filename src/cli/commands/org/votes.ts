@@ -7,6 +7,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../client/index.js'
 import type { Change, ProposalRecord } from '../../../contracts/governance/records.js'
+import { contractTimeMs } from '../../../node/contract-time.js'
 import { quorumOf } from '../../../protocol/types/quorum.js'
 import { reading, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
@@ -92,7 +93,7 @@ export const proposals = reading('proposals')
       (page) => client.query('governance', 'proposals', page),
       ({ id }) => id,
     )
-    const now = Date.now()
+    const now = await contractTimeMs(client)
     const open = all.filter((it) => it.status === 'open' && it.expiresMs >= now)
     const shown = options.open === true ? open : all
     const files: CodeFile[] = []

@@ -1,0 +1,24 @@
+import { timeText } from '../../base/time-text.js'
+import { DAY_MS, HOUR_MS } from '../../base/units.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+
+/** The wording that the log and the commands share for block time that is ahead of the clocks. */
+
+/**
+ * How far block time may be ahead of the clocks. Tolerated drift stays well below it: a proposal is at most 60 s ahead
+ * of a voter's clock (rule L7), and healthy clocks differ by at most another 60 s.
+ * @limit ms. Beyond the limit: The log, `etalon why` and `etalon doctor` warn. The replica stays healthy.
+ */
+export const BLOCK_TIME_AHEAD_MS_MAX = 300_000
+
+export const BLOCK_TIME_REMEDY =
+  'If the clocks are wrong, correct them. Otherwise leave them alone, because block time cannot be set back, and tell those who rely on the dates of receipts (docs/how-to/monitor.md).'
+
+/** @example aheadText(5_400_000) // '90 minutes' */
+export function aheadText(ms: number): string {
+  if (ms >= 2 * DAY_MS) return `${Math.round(ms / DAY_MS)} days`
+  return ms >= 2 * HOUR_MS ? `${Math.round(ms / HOUR_MS)} hours` : `${Math.round(ms / 60_000)} minutes`
+}
+
+export const blockTimeEffects = (blockMs: TimeMs): string =>
+  `Until the clocks reach ${timeText(blockMs)}, every new receipt carries that date, earlier deadlines count as passed, and waiting periods do not advance.`

@@ -1,0 +1,64 @@
+import { quorumOf } from '../../consensus/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { ClockWatch } from '../maintenance/clock-watch.js'
+import type { Measures } from '../ordering/measures.js'
+import { aheadText, BLOCK_TIME_AHEAD_MS_MAX, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.js'
+
+interface BlockTimeModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
+  readonly clocks: Pick<ClockWatch, 'networkMs'>
+  readonly measures: Pick<Measures, 'roundTripTo'>
+}
+
+/**
+ * Detects block time that is ahead of the clocks. Block time never decreases (rule L7), so after the voters' clocks were
+ * ahead together, it stands still until they reach it.
+ *
+ * Invariant: a lead is reported only if it holds against both this machine's clock and its peers'.
+ */
+export class BlockTimeWatch {
+  readonly #context: ReplicaContext
+  readonly #modules: BlockTimeModules
+  #isWarned = false
+
+  constructor(context: ReplicaContext, modules: BlockTimeModules) {
+    this.#context = context
+    this.#modules = modules
+  }
+
+  /**
+   * How far block time is ahead, in ms. It is `undefined` within `BLOCK_TIME_AHEAD_MS_MAX`, and while too few peers have
+   * responded to rule out that only this machine's clock is behind.
+   */
+  get aheadMs(): number | undefined {
+    const leadMs = this.#leadMs()
+    return leadMs > BLOCK_TIME_AHEAD_MS_MAX && this.#knowsClocks() ? leadMs : undefined
+  }
+
+  /** Logs when block time gets ahead, and when the clocks have caught up. Called periodically. */
+  check(): void {
+    const { ledger, logger } = this.#modules
+    const { aheadMs } = this
+    if (!this.#isWarned && aheadMs !== undefined) {
+      this.#isWarned = true
+      const advice = `${blockTimeEffects(ledger.tip().header.timeMs)} ${BLOCK_TIME_REMEDY}`
+      logger.warn({ aheadMs, advice }, `block time is ${aheadText(aheadMs)} ahead of the clocks`)
+    } else if (this.#isWarned && this.#leadMs() <= 0) {
+      this.#isWarned = false
+      logger.info({}, 'the clocks caught up with block time')
+    }
+  }
+
+  #leadMs(): number {
+    const { clock, clocks, ledger } = this.#modules
+    return Math.round(ledger.tip().header.timeMs - Math.max(clock.nowMs(), clocks.networkMs()))
+  }
+
+  /** Returns whether f + 1 other voters, or all if there are fewer, have sent a pong recently, and with it their time. */
+  #knowsClocks(): boolean {
+    const { self, views } = this.#context
+    const { replicas } = views.newest
+    const others = replicas.filter(({ id }) => id !== self)
+    const sampled = others.filter(({ id }) => this.#modules.measures.roundTripTo(id) !== undefined)
+    return sampled.length >= Math.min(others.length, quorumOf(replicas.length).join)
+  }
+}
