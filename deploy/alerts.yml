@@ -106,6 +106,25 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is hung. Check the device and the kernel log."
+      # Fires if the disk is full in 7 days at the pace of each of the last two days, or in 3 days at the pace of each of the
+      # last two 6-hour periods. Each period counts with its most free space, which hides compactions, and a one-off copy
+      # lowers only one of them. That maximum is up to one period old, so the factors are 7 + 1 and 12 + 1.
+      - alert: EtalonDiskFillingUp
+        expr: >
+          etalon_disk_free_bytes and (
+            max_over_time(etalon_disk_free_bytes[1d])
+              < 8 * (max_over_time(etalon_disk_free_bytes[1d] offset 1d) - max_over_time(etalon_disk_free_bytes[1d]))
+            and max_over_time(etalon_disk_free_bytes[1d])
+              < 8 * (max_over_time(etalon_disk_free_bytes[1d] offset 2d) - max_over_time(etalon_disk_free_bytes[1d] offset 1d))
+            or max_over_time(etalon_disk_free_bytes[6h])
+              < 13 * (max_over_time(etalon_disk_free_bytes[6h] offset 6h) - max_over_time(etalon_disk_free_bytes[6h]))
+            and max_over_time(etalon_disk_free_bytes[6h])
+              < 13 * (max_over_time(etalon_disk_free_bytes[6h] offset 12h) - max_over_time(etalon_disk_free_bytes[6h] offset 6h))
+          )
+        for: 3h
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will be full within a week at this pace. {{ $value | humanize1024 }}B is left. Prune the ledger, or enlarge the disk."
       - alert: EtalonDiskNearlyFull
         expr: etalon_disk_free_bytes < 1e9
         for: 1m

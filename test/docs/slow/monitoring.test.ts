@@ -32,7 +32,7 @@ describe('the Prometheus rules and dashboard', () => {
 
   it.skipIf(!hasPromtool)("pass promtool's syntax checks and alert tests", () => {
     promtool('check', 'config', 'prometheus.yml')
-    promtool('test', 'rules', 'alerts.test.yml')
+    promtool('test', 'rules', 'alerts.test.yml', 'alerts-trend.test.yml')
     const folder = mkdtempSync(join(tmpdir(), 'etalon-rules-'))
     try {
       const rules = expressions.map((expr, i) => ({ record: `panel:${i}`, expr }))
