@@ -13,6 +13,9 @@ const EARLIER_PLACES = [
   ['protocol/', ''],
 ]
 
+/** Modules that moved after 0.3.0, each with its place in the releases up to 0.7.0. */
+const MOVED = { 'ledger/state/state-tree.js': 'ledger/state-tree.js' }
+
 /**
  * Returns the file of a compiled module in a build, released or current.
  * @param {string} build
@@ -20,6 +23,7 @@ const EARLIER_PLACES = [
  */
 export function moduleIn(build, path) {
   const compiled = join(build, 'dist/src')
+  if (path in MOVED && !existsSync(join(compiled, path))) return join(compiled, MOVED[path])
   const moved = EARLIER_PLACES.find(([today]) => path.startsWith(today))
   if (moved === undefined || existsSync(join(compiled, 'apps'))) return join(compiled, path)
   const [today, earlier] = moved

@@ -8,7 +8,17 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** Oldest first. docs/reference/compatibility.md describes them. */
-export const RELEASES = ['138621a', '1e5742b', '33160e8', 'f2da1a4', '26fc2e1', '7129efe', '5a07349', '7b6623d']
+export const RELEASES = [
+  '138621a',
+  '1e5742b',
+  '33160e8',
+  'f2da1a4',
+  '26fc2e1',
+  '7129efe',
+  '5a07349',
+  '7b6623d',
+  '86d0d8d',
+]
 
 /**
  * Returns a release and all later ones.

@@ -34,7 +34,7 @@ const MODULES = [
   'contracts/index',
   'base/crypto/merkle',
   'base/crypto/native',
-  'ledger/state-tree',
+  'ledger/state/state-tree',
 ]
 
 /** Loads the same code from the folder of a built release. */

@@ -3,6 +3,7 @@ import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { Driver } from './driver.js'
 import { fileOf, writeHistory } from './files.js'
+import { datesCalibrations } from './generate/calibrations.js'
 import { generate, hasPrograms, storesCode } from './generate/generate.js'
 import { guardsTakeovers } from './generate/governance.js'
 import { genesisWith } from './generate/network.js'
@@ -18,6 +19,7 @@ import { measuringScenario } from './scenarios/measuring.js'
 import { measuringCodeScenario } from './scenarios/measuring-code.js'
 import { measuringDevicesScenario } from './scenarios/measuring-devices.js'
 import { measuringProgramsScenario } from './scenarios/measuring-programs.js'
+import { measuringRevisionsScenario } from './scenarios/measuring-revisions.js'
 import { pkiScenario } from './scenarios/pki.js'
 import { privacyScenario } from './scenarios/privacy.js'
 import { querySchemas, runtimeScenario } from './scenarios/runtime.js'
@@ -88,6 +90,8 @@ export async function record({ build, release, name, folder, captured }: Recordi
     await measuringProgramsScenario(await start('programs', genesisWith(1)))
   if (subject === 'measuring' && contract?.methods.calibrate !== undefined)
     await measuringDevicesScenario(await start('devices', genesisWith(1)))
+  if (subject === 'measuring' && datesCalibrations(driver))
+    await measuringRevisionsScenario(await start('revisions', genesisWith(1)))
   if (subject === 'governance' && guardsTakeovers(driver))
     await governanceTakeoverScenario(await start('takeover', genesisWith(1)))
   for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {

@@ -1,9 +1,15 @@
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { parametersHash } from '../../../src/contracts/engine/settings.js'
+import type { Driver } from '../driver.js'
 import { approval, ENDORSERS } from './algorithms.js'
+import { contractOf } from './generate.js'
 import { call } from './network.js'
 import { installProgram, measureAttested, PROGRAM, proposeProgram, resultOf, VECTOR } from './programs.js'
 import { sha256, type World } from './world.js'
+
+/** Returns whether a calibration applies from a counter, as it does from measuring 1.4.0 on. */
+export const datesCalibrations = (driver: Driver): boolean =>
+  JSON.stringify(contractOf(driver, 'measuring').methods.calibrate?.args ?? {}).includes('"fromCounter"')
 
 /** Measures with counters in any order while a device value changes, which measuring allows from version 1.3.0 on. */
 export async function runCalibrations(world: World, rounds: number): Promise<void> {
@@ -20,8 +26,10 @@ export async function runCalibrations(world: World, rounds: number): Promise<voi
     const gain = world.between(0, 12) - 6
     const from = round < 2 ? 'maker' : world.mostly('body', 'watch', 'maker', 'grid')
     const forged = { parametersHash: parametersHash(nativeSuite, { k: 4, gain }) }
+    const fromCounter = datesCalibrations(driver) ? world.maybe(0.4, world.between(0, 2 * rounds)) : undefined
+    const calibration = { ...subject, values: JSON.stringify({ gain }), reason: 'drift', fromCounter }
     await driver.block([
-      call('measuring.calibrate', from, { ...subject, values: JSON.stringify({ gain }), reason: 'drift' }),
+      call('measuring.calibrate', from, calibration),
       measureAttested(driver, { ...subject, counter: world.between(1, 2 * rounds), forged }),
     ])
   }

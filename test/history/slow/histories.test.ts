@@ -26,6 +26,7 @@ const PINNED: Readonly<Record<string, string>> = {
   'measuring@1.1.0': '2aad7dfa36abb3bc7c2aeb9dcc5012ef87e21061f20a8f7b0a5202049965ee97',
   'measuring@1.2.0': '41a0d09b25b63604ad36cf30bad080da4aa785bdcbd747707f7ccd8a7c2ac0cd',
   'measuring@1.3.0': 'd5bad979958d2dfdcdd5cedcd2c53d5058eadcd52b88f06076bf24b0ebc1df2a',
+  'measuring@1.4.0': '0a0c187b8bac88a1e9c34c3275fdc1573edfd0cdb969f6e40da0fedab7aad432',
   'pki@2.0.0': 'e3529eddb77cb4de122a6bed4fa894755582eb2ca582124c5e8e7f52a36329ab',
   'pki@2.1.0': '2c609e0f81325cbb18e150614b9420092cb4833fd7f139b1a9e8302a916dbc6f',
   'pki@2.2.0': '46c03393555e472f0ce1c87db51754ca0e10204459dca561f3b40fcae0925c97',
