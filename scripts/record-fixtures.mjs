@@ -10,10 +10,11 @@ import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, constants } from 'node:zlib'
 import { archives, bills, timestamps } from './fixtures/archives.mjs'
 import { codeFiles, deployExamples, lifeOfCode } from './fixtures/code.mjs'
+import { damage } from './fixtures/damage.mjs'
 import { gap } from './fixtures/gap.mjs'
 import { observers } from './fixtures/observers.mjs'
 import { profile } from './fixtures/profile.mjs'
-import { calibrations, programs } from './fixtures/programs.mjs'
+import { calibrations, expiredVerification, programs } from './fixtures/programs.mjs'
 import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
@@ -203,15 +204,29 @@ async function record5a07349(studio, added = []) {
   await record7129efe(studio, [() => programs(studio, FOUR), club, ...added])
 }
 
-/** Adds profile 1, a recalibrated instrument, and a network with a gap in one ledger. @type {Step} */
-async function record7b6623d(studio) {
+/**
+ * Adds profile 1, a recalibrated instrument, and a network with a gap in one ledger.
+ * @param {Studio} studio @param {Step[]} measuring the steps that calibrate instruments
+ */
+async function record7b6623d(studio, measuring = [() => calibrations(studio, FOUR)]) {
   // By default, this release keeps blocks for replicas that are offline.
   studio.pruning.pruneWaitMs = 0
   await profile(studio)
   await found(studio, 4)
   await gap(studio, FOUR, await appender(studio))
   studio.remove('network')
-  await record5a07349(studio, [() => calibrations(studio, FOUR)])
+  await record5a07349(studio, measuring)
+}
+
+/** Adds a network with a damaged ledger, a calibration from a counter, and a result with a finding. @type {Step} */
+async function record86d0d8d(studio) {
+  await found(studio, 4)
+  await damage(studio, FOUR, await appender(studio))
+  studio.remove('network')
+  await record7b6623d(studio, [
+    () => calibrations(studio, FOUR, ' --from-counter 3'),
+    () => expiredVerification(studio, FOUR),
+  ])
 }
 
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
@@ -287,6 +302,7 @@ const record = {
   '7129efe': record7129efe,
   '5a07349': record5a07349,
   '7b6623d': record7b6623d,
+  '86d0d8d': record86d0d8d,
 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))

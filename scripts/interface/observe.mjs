@@ -217,6 +217,21 @@ query --fresh: governance view {}
 verify home/export.xml: --billed 26kWh exit:1
 `
 
+/** Command lines that 0.8.0 added: calibrations from a counter, the instrument behind a result, and safe stops. */
+const COUNTER_COMMANDS = `
+measure propose platform-2: 1.0.0 {} --device-parameters {"tareGram":{"minimum":0,"maximum":500}} --device-values tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-5 as:maker
+measure approve platform-2: 1.0.0 --code net-mass.js as:notified
+measure register ramp: platform-2 --instrument scale-1 as:utility
+measure calibrate ramp: 1.0.0 {"tareGram":200} --reason factory as:maker
+measure calibrate --from-counter: 3 ramp 1.0.0 {"tareGram":210} --reason drift as:notified
+measure run ramp: 1.0.0 @gross.json --counter 2 --instrument-key scale.pem --out late.json as:utility
+measure log ramp:
+measure reevaluate late.json:
+meter proof: scale-1 --out scale.json
+verify --proof: scale.json late.json
+status --safe-to-stop: exit:1
+`
+
 const SMART_METER = fileURLToPath(new URL('../../examples/smart-meter.mjs', import.meta.url))
 /** Has an observer's evidence, which takes a faulty quorum to produce. */
 const OBSERVED = fileURLToPath(new URL('../../test/fixtures/5a07349/observed', import.meta.url))
@@ -407,6 +422,8 @@ export async function observe(load, main) {
     if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
     if (hasPrograms) answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
     if (await load('contracts/measuring/v1-3/contract.js')) answers.push(...(await deviceAnswers(run)))
+    if (await load('contracts/measuring/v1-4/contract.js'))
+      answers.push(...(await commandAnswers(run, COUNTER_COMMANDS)))
     if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {

@@ -16,8 +16,10 @@ const rowsOf = (path: string): readonly string[][] =>
     .split('\n')
     .map((line) => line.split(','))
 
-/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
-const OPENED = releasesSince('26fc2e1').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+/** These files have the same format as those of 86d0d8d, so only the campaigns open them. */
+const OPENED = releasesSince('26fc2e1').filter(
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d'].includes(release),
+)
 
 describe.each(OPENED)('the benchmark results of %s', (release) => {
   it('are left unchanged, because the benchmark refuses to mix results from two versions in one folder', async () => {

@@ -103,6 +103,18 @@ const KINDS = [
       'tables/parquet/measuring_calibrations',
     ],
   },
+  {
+    since: '86d0d8d',
+    snapshots: [],
+    stored: [
+      'damaged/network/utility/data/ledger/DAMAGE',
+      'damaged/interrupted/ledger/contents/damaged-tables',
+      'network/nmi/data/ledger/SCRUB',
+      'programs/expired.json',
+      'tables/parquet/measuring_calibration_counters',
+      'tables/parquet/measuring_findings',
+    ],
+  },
 ]
 
 describe('every release', () => {

@@ -41,6 +41,16 @@ export const describeFolder = (folder: string): readonly string[] =>
 export const textOf = (path: string): string => readFileSync(path, 'utf8')
 export const jsonOf = (path: string): Record<string, unknown> => JSON.parse(textOf(path)) as Record<string, unknown>
 
+/**
+ * Adapts what `measure reevaluate` printed online to an offline run, in which the key's legal verdict names the height
+ * of the receipt's proof. Releases before 0.8.0 printed no verdicts.
+ */
+export function judgedOffline(printed: Record<string, unknown>): Record<string, unknown> {
+  const verdicts = printed.verdicts as { readonly legal: object; readonly knownAtHeight: number } | undefined
+  if (verdicts === undefined) return printed
+  return { ...printed, verdicts: { ...verdicts, legal: { ...verdicts.legal, knownAtHeight: verdicts.knownAtHeight } } }
+}
+
 /** Replaces members of a JSON file. */
 export function changeJson(path: string, members: Readonly<Record<string, unknown>>): void {
   writeFileSync(path, `${JSON.stringify({ ...jsonOf(path), ...members }, undefined, 2)}\n`)

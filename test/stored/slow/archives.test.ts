@@ -30,8 +30,10 @@ async function exportedRows(folder: string): Promise<readonly object[]> {
   }
 }
 
-/** These archives have the same format as those of 7b6623d, so only the campaigns open them. */
-const RELEASES = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+/** These archives have the same format as those of 86d0d8d, so only the campaigns open them. */
+const RELEASES = releasesSince('f2da1a4').filter(
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d'].includes(release),
+)
 
 describe.each(RELEASES)('the gateway archives of %s', (release) => {
   it.each(NAMES)('include series that still verify, and fail verification if a value is changed: %s', async (name) => {

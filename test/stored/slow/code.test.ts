@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.js'
-import { etalon, fixtureCopies, jsonOf, sha256Of, textOf } from '../support.js'
+import { isLong } from '../../support/search.js'
+import { etalon, fixtureCopies, jsonOf, judgedOffline, sha256Of, textOf } from '../support.js'
 
 /** The release built these files and printed their outcomes. test/fixtures/README.md describes them. */
 
@@ -17,7 +18,10 @@ interface Runs {
   readonly taximeter: readonly { readonly trip: object; readonly run: object }[]
 }
 
-describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
+/** The files of 7b6623d have the same format as those of 86d0d8d, so only the campaigns run them. */
+const OPENED = releasesSince('7129efe').filter((release) => isLong || release !== '7b6623d')
+
+describe.each(OPENED)('the code files of %s', (release) => {
   const at = copy(release)
   const fileOf = (name: string): string => textOf(at(`code/${name}.js`))
   const runs = JSON.parse(textOf(at('printed/code-runs.json'))) as Runs
@@ -60,6 +64,9 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
     const files = '--code /code/taximeter.js --parameters /code/tariff.json --genesis /deployed/network/genesis.json'
     const { exit, json } = await etalon(at, `measure reevaluate /deployed/fare.json @${at('code/trip.json')} ${files}`)
     // The release read the approval from its network, which deployed.test.ts repeats.
-    expect([exit, json]).toMatchObject([0, { ...jsonOf(at('printed/fare.json')), approval: null, same: true }])
+    expect([exit, json]).toMatchObject([
+      0,
+      { ...judgedOffline(jsonOf(at('printed/fare.json'))), approval: null, same: true },
+    ])
   })
 })

@@ -12,7 +12,9 @@ const GENESIS = '--genesis /deployed/network/genesis.json'
 const configOf = (name: string): string => `--config /deployed/network/${name}/config.json`
 
 /** Later releases deployed the same code, so only the campaigns resume these ledgers. */
-const RELEASES = releasesSince('7129efe').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+const RELEASES = releasesSince('7129efe').filter(
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d'].includes(release),
+)
 
 describe.each(RELEASES)("release %s's ledger with deployed code", (release) => {
   it('passes verification and replay, and gives the same export as in that release', async () => {
@@ -48,7 +50,9 @@ describe.each(RELEASES)("release %s's ledger with deployed code", (release) => {
       const approval = printed.approval as { knownAtHeight: number } | undefined
       const knownAtHeight = expect.toSatisfy((it: number) => it > Number(approval?.knownAtHeight))
       const expected = approval === undefined ? printed : { ...printed, approval: { ...approval, knownAtHeight } }
-      expect(fare).toMatchObject({ exit: 0, json: expected })
+      // Since 0.8.0, so does the verdict on the instrument's key.
+      const verdicts = printed.verdicts === undefined ? {} : { verdicts: { ...printed.verdicts, knownAtHeight } }
+      expect(fare).toMatchObject({ exit: 0, json: { ...expected, ...verdicts } })
 
       const adminOf = (organization: string) => client.query('identity', 'member', { organization, name: 'admin' })
       for (const organization of ['utility', 'notified']) {

@@ -1,6 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { RELEASES } from '../../../scripts/releases.mjs'
+import { RELEASES, releasesSince } from '../../../scripts/releases.mjs'
 import { toHex } from '../../../src/base/bytes.js'
 import { nobleSuite } from '../../../src/base/crypto/index.js'
 import {
@@ -21,8 +21,8 @@ import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } 
 const copy = fixtureCopies()
 const { sha256 } = nobleSuite
 
-/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
-const OPENED = RELEASES.filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+/** These files have the same format as those of 86d0d8d, so only the campaigns open them. */
+const OPENED = RELEASES.filter((release) => isLong || !['7129efe', '5a07349', '7b6623d'].includes(release))
 
 describe.each(OPENED)('the files of %s', (release) => {
   const at = copy(release)
@@ -116,7 +116,7 @@ describe.each(OPENED)('the files of %s', (release) => {
     expect(config).toMatchObject({ replica: 0, data: at('network/nmi/data'), genesisDocument: genesis })
     expect((await etalon(at, 'config show --config /network/nmi/config.json')).exit).toBe(0)
     // In these releases, the replica had already prepared its next voting key.
-    const hasNextKey = ['7129efe', '5a07349', '7b6623d'].includes(release)
+    const hasNextKey = releasesSince('7129efe').includes(release)
     expect(readReplicaKeys(config.keys).consensusSeeds).toHaveLength(hasNextKey ? 2 : 1)
     expect((await etalon(at, 'keys show /network/nmi/keys.json')).json.peerId).toBe(genesis.replicas[0]?.peerId)
     const { consensusKey, peerId } = jsonOf(at('files/replica.json'))

@@ -31,11 +31,12 @@ const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stat
   '7129efe': { tip: 251, transactions: 546, stateKeys: 593, crashed: 6 },
   '5a07349': { tip: 231, transactions: 559, stateKeys: 643, crashed: 6 },
   '7b6623d': { tip: 264, transactions: 572, stateKeys: 655, crashed: 6 },
+  '86d0d8d': { tip: 271, transactions: 620, stateKeys: 663, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
-/** These ledgers have the same formats as those of 33160e8 and 7b6623d, so only the campaigns resume them. */
+/** These ledgers have the same formats as those of 33160e8 and 86d0d8d, so only the campaigns resume them. */
 const RESUMED = FIXTURES.filter(
-  ({ release }) => isLong || !['f2da1a4', '26fc2e1', '7129efe', '5a07349'].includes(release),
+  ({ release }) => isLong || !['f2da1a4', '26fc2e1', '7129efe', '5a07349', '7b6623d'].includes(release),
 )
 
 afterEach(() => {
@@ -157,7 +158,7 @@ describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, cr
       const { json } = await etalon(at, `ledger verify --config /crashed/${name}/config.json`)
       expect(json.holds).toBe(true)
       // The replicas of these releases had already written that block to their ledgers when they were killed.
-      if (['7129efe', '5a07349'].includes(release)) expect(json.blocks, name).toBe(last.height)
+      if (['7129efe', '5a07349', '86d0d8d'].includes(release)) expect(json.blocks, name).toBe(last.height)
       else expect(json.blocks, name).toBeLessThan(Number(last.height))
       expect(await formatOf(spare(`crashed/${name}/data/ledger`)), name).toBe(crashed)
     }

@@ -4,6 +4,7 @@ import { releasesSince } from '../../../scripts/releases.mjs'
 import { EtalonClient } from '../../../src/client/index.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { eventually } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { changeJson, etalon, fixtureCopies, formatOf, jsonOf } from '../support.js'
 
@@ -14,7 +15,10 @@ const CONFIG = '--config /gap/network/utility/config.json'
 const DATA = 'gap/network/utility/data'
 const WHOLE = { holds: true, replayed: true, oldest: 1, problems: [] }
 
-describe.each(releasesSince('7b6623d'))("release %s's ledger with a gap in its blocks", (release) => {
+/** The ledgers of 7b6623d have the same format as those of 86d0d8d, so only the campaigns open them. */
+const OPENED = releasesSince('7b6623d').filter((release) => isLong || release !== '7b6623d')
+
+describe.each(OPENED)("release %s's ledger with a gap in its blocks", (release) => {
   it('still verifies as before, and `ledger import` adds exactly the missing blocks', async () => {
     const at = copy(release)
     const verified = await etalon(at, `ledger verify ${CONFIG}`)

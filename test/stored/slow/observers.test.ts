@@ -21,8 +21,8 @@ function startObserver(at: Place, folder: string) {
   return startNode({ ...config, api: { ...config.api, port: 0 } }, { logger: silent })
 }
 
-/** The files of 5a07349 have the same format as those of 7b6623d, so only the campaigns open them. */
-const OPENED = releasesSince('5a07349').filter((release) => isLong || release !== '5a07349')
+/** These files have the same format as those of 86d0d8d, so only the campaigns open them. */
+const OPENED = releasesSince('5a07349').filter((release) => isLong || !['5a07349', '7b6623d'].includes(release))
 
 describe.each(OPENED)('the observers of %s', (release) => {
   it('wrote ledgers that still verify, and forwarded a transaction whose receipt still verifies', async () => {

@@ -2,8 +2,9 @@ import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { profileProblem } from '../../../src/node/attestation/profile.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
-import { changeJson, etalon, fixtureCopies, jsonOf, ORGANIZATIONS } from '../support.js'
+import { changeJson, etalon, fixtureCopies, jsonOf, judgedOffline, ORGANIZATIONS } from '../support.js'
 
 /** test/fixtures/README.md describes these files. */
 
@@ -21,6 +22,7 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
           ['calibrated', '10.23'],
           ['recalibrated', '10.24'],
         ]),
+    ...(releasesSince('86d0d8d').includes(release) ? [['expired', '10.23']] : []),
   ])('verify, and are recomputed offline from their saved files: %s', async (name, amount) => {
     const receipt = `/programs/${name}.json`
     const verified = await etalon(at, `verify ${receipt} G`)
@@ -30,7 +32,7 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
     // The release read the approval from its network. The saved proof is from the block before the result.
     const knownAtHeight = Number(verified.json.height) - 1
     const offline = printed.approval === undefined ? {} : { approval: { ...printed.approval, knownAtHeight } }
-    expect([exit, json]).toMatchObject([0, { ...printed, ...offline }])
+    expect([exit, json]).toMatchObject([0, { ...judgedOffline(printed), ...offline }])
     expect(json).toMatchObject({ same: true, again: { amounts: [{ amount }] }, attestation: { attesters: [{}, {}] } })
 
     appendFileSync(at(`programs/${name}.json.data/raw-data`), '\n')
@@ -40,7 +42,10 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
   })
 })
 
-describe.each(releasesSince('7b6623d'))('WebAssembly profile 1, as recorded by %s,', (release) => {
+/** The profile of 7b6623d is that of 86d0d8d, so only the campaigns check its recording. */
+const PROFILES = releasesSince('7b6623d').filter((release) => isLong || release !== '7b6623d')
+
+describe.each(PROFILES)('WebAssembly profile 1, as recorded by %s,', (release) => {
   const at = copy(release)
 
   it('still accepts and rejects the same modules', () => {
@@ -73,9 +78,11 @@ it.each(releasesSince('7b6623d'))(
       const measure = (counter: number) =>
         run(`measure run house-13 1.0.0 ${rawData} --counter ${counter} ${keys} --out /${counter}.json`)
       expect(JSON.stringify(await measure(1))).toContain('measuring/counter-used')
+      // Measuring 1.3.0 applies the newest values. Later recordings recalibrated from counter 3.
+      const [revision, volumePpm, amount] = release === '7b6623d' ? [2, 1_200, '10.24'] : [1, -350, '10.23']
       expect((await measure(2)).json.result).toMatchObject({
-        calibration: { revision: 2, values: { volumePpm: 1_200 } },
-        finding: { amounts: [{ amount: '10.24' }] },
+        calibration: { revision, values: { volumePpm } },
+        finding: { amounts: [{ amount }] },
       })
     })
   },

@@ -20,8 +20,10 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
-const OPENED = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+/** These files have the same format as those of 86d0d8d, so only the campaigns open them. */
+const OPENED = releasesSince('f2da1a4').filter(
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d'].includes(release),
+)
 
 describe.each(OPENED)('the time stamps of %s', (release) => {
   it('still prove the same `existedBy` time, even after the first authority certificate has expired', async () => {

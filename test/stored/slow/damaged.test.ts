@@ -1,0 +1,60 @@
+import { cpSync, rmSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { EtalonClient } from '../../../src/client/index.js'
+import type { NodeStatus } from '../../../src/node/api/responses.js'
+import { readConfig } from '../../../src/node/config/config.js'
+import { startNode } from '../../../src/node/create-node.js'
+import { silent } from '../../support/in-process.js'
+import { eventually } from '../../support/processes.js'
+import { resume } from '../resume.js'
+import { changeJson, etalon, fixtureCopies, jsonOf, type Place } from '../support.js'
+
+/** test/fixtures/README.md describes these folders. */
+
+const copy = fixtureCopies()
+const CONFIG = 'damaged/network/utility/config.json'
+const DATA = 'damaged/network/utility/data'
+const WHOLE = { holds: true, replayed: true, oldest: 1, problems: [] }
+
+function lostBlock(at: Place): readonly object[] {
+  const { height } = jsonOf(at('damaged/lost.json'))
+  return [{ from: height, to: height }]
+}
+
+describe.each(releasesSince('86d0d8d'))("release %s's ledger with a replaced table and damage marks", (release) => {
+  it('still lists the lost block, in the status of a replica without peers and in `ledger verify`', async () => {
+    const at = copy(release)
+    expect(jsonOf(at(`${DATA}/ledger/DAMAGE`)).blocks).toEqual(lostBlock(at))
+    const { api } = jsonOf(at(CONFIG)) as { api: object }
+    changeJson(at(CONFIG), { listen: [], api: { ...api, port: 0 } })
+    const node = await startNode(readConfig(at(CONFIG)), { logger: silent })
+    const { history } = node.replica.status()
+    await node.stop()
+    expect(history.damaged).toEqual(lostBlock(at))
+    const verified = await etalon(at, `ledger verify --config /${CONFIG}`)
+    expect(verified).toMatchObject({ exit: 1, json: jsonOf(at('printed/ledger-damaged.json')) })
+  })
+
+  it('keeps the intact blocks of the damaged page if that release crashed during the repair', async () => {
+    const at = copy(release)
+    rmSync(at(DATA), { recursive: true })
+    cpSync(at('damaged/interrupted'), at(DATA), { recursive: true })
+    expect(jsonOf(at(`${DATA}/ledger/DAMAGE`)).blocks).not.toEqual(lostBlock(at))
+    const imported = await etalon(at, `ledger import /damaged/network/nmi/data --config /${CONFIG}`)
+    expect(imported).toMatchObject({ exit: 0, json: { repaired: lostBlock(at) } })
+    expect((await etalon(at, `ledger verify --config /${CONFIG} --replay`)).json).toMatchObject(WHOLE)
+  })
+
+  it('is repaired from a peer, and then serves the lost receipt', async () => {
+    const at = copy(release)
+    await resume(at, 'damaged/network', async ({ light: { genesis } }, [, , , url]) => {
+      const status = async () => (await (await fetch(`${url}/v1/status`)).json()) as NodeStatus
+      await eventually(async () => ((await status()).history.damaged ?? []).length === 0, 'the block is repaired')
+      const client = new EtalonClient({ genesis, urls: [url], timeoutMs: 200_000 })
+      const { transaction, height, result } = jsonOf(at('damaged/lost.json'))
+      expect(await client.receipt(String(transaction))).toMatchObject({ height, result })
+    })
+    expect((await etalon(at, `ledger verify --config /${CONFIG} --replay`)).json).toMatchObject(WHOLE)
+  })
+})
