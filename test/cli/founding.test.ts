@@ -116,6 +116,37 @@ describe('the admin key in a genesis', () => {
   })
 })
 
+describe("a founder's replica id", () => {
+  /** Founds a network of one, and returns what each command says about ids that no vote can name. */
+  async function warningsFor(id: number, edited = id): Promise<readonly (readonly string[])[]> {
+    const name = `id-${edited}`
+    const organization = await init(name, '--replica-id', `${id}`, '--address', 'none')
+    const sent = at(name, 'public.json')
+    edit<{ replica: object }>(sent, (it) => ({ ...it, replica: { ...it.replica, id: edited } }))
+    const genesis = await inProcess('init', 'genesis', '--network', 'n', '--out', at(name, 'genesis.json'), sent)
+    expect([organization.exit, genesis.exit]).toEqual([0, 0])
+    const doctor = await inProcess('doctor', at(name, 'config.json'))
+    return [organization.stderr, genesis.stderr, doctor.stdout].map((text) =>
+      [...text.matchAll(/^(?:warning:|WARNING +genesis) +(.*no vote can name.*)/gm)].map(([, warning = '']) => warning),
+    )
+  }
+  const noJoin = (id: number) => `no replica can join later, because it would get the id ${id}, which no vote can name`
+  const noRemoval = expect.stringMatching(/^no vote can name the replica id 100000000, .* rotated$/)
+
+  it.each([
+    [99_999_998, []],
+    [99_999_999, [noJoin(100_000_000)]],
+    [100_000_000, [noRemoval, noJoin(100_000_001)]],
+  ])('gets a warning from init and doctor only if votes cannot name it or the next one: %d', async (id, warnings) => {
+    expect(await warningsFor(id)).toEqual([warnings, warnings, warnings])
+  })
+
+  it("gets a warning if an edited public file puts it among the observers' ids", async () => {
+    const [, genesis] = await warningsFor(0, 1_000_000_000)
+    expect(genesis?.[0]).toContain('an observer could get the same id')
+  })
+})
+
 describe("a founder's listen addresses", () => {
   it.each([
     ['/ip4/192.0.2.1/tcp/1', '/ip4/0.0.0.0/tcp/1'],

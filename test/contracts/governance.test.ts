@@ -47,6 +47,16 @@ describe('a proposal', () => {
     expect(vote(chain, 'body', 0).code).toBe('governance/not-open')
   })
 
+  it.each([
+    [99_999_998, ''],
+    [99_999_999, 'runtime/invalid-arguments'],
+  ])('can add a replica only if its id, which follows the founder %d, has at most eight digits', (id, code) => {
+    const replicas = VIEW.map((replica, i) => (i === 2 ? { ...replica, id } : replica))
+    const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas }))
+    expect(propose(chain, [{ kind: 'add', ...FOURTH }]).value).toEqual({ proposal: 0, replicas: [id + 1] })
+    expect(ready(chain, id + 1).code ?? '').toBe(code)
+  })
+
   it('accepts votes only from organizations that run a replica, and only one vote from each', () => {
     const chain = start()
     propose(chain, [{ kind: 'remove', replica: 2 }])

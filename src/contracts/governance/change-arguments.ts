@@ -33,9 +33,11 @@ export const TAKEOVER_DELAY_MS_MIN = 10_000
  * @limit ms. Beyond the limit: `runtime/invalid-arguments`
  */
 export const TAKEOVER_DELAY_MS_MAX = 90 * 24 * 3_600_000
+/** Highest replica id that a vote can name. A genesis accepts higher ones, so `etalon init` warns of them. */
+export const REPLICA_ID_MAX = 99_999_999
 
 export const ProposalId = Type.Integer({ minimum: 0, maximum: 99_999_999 })
-export const ReplicaId = Type.Integer({ minimum: 0, maximum: 99_999_999 })
+export const ReplicaId = Type.Integer({ minimum: 0, maximum: REPLICA_ID_MAX })
 export const PeerId = Type.String({ minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9]+$' })
 const Addresses = Type.Array(Type.String({ minLength: 1, maxLength: ADDRESS_LENGTH_MAX, pattern: '^/[!-~]+$' }), {
   maxItems: ADDRESSES_MAX,

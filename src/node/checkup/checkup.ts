@@ -27,6 +27,7 @@ import { forwardingFindings } from './forwarding-checkup.js'
 import { checkReads } from './open-reads.js'
 import { checkPeers } from './peer-checkup.js'
 import { platformFindings } from './platform-checkup.js'
+import { replicaIdFindings } from './replica-ids.js'
 import { sandboxFindings, sandboxProblem } from './sandbox-test.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
@@ -57,6 +58,7 @@ export async function checkMachine(
     ...platformFindings(),
     ...unknownPeers(config, views),
     ...foundingKeyFindings(config),
+    ...replicaIdFindings(config.genesisDocument.replicas),
     ...deploymentFindings(config),
     ...checkReads(config),
     ...checkCertificate(config),

@@ -1,7 +1,7 @@
 import type { ReplicaId, ReplicaInfo } from './view.js'
 
 /** Lowest observer id. Voters' ids count up from those in the genesis, and are expected to stay below it. */
-const FIRST_OBSERVER_ID = 1_000_000_000
+export const FIRST_OBSERVER_ID = 1_000_000_000
 
 /**
  * Derives an observer's id from its transport key, so that its configuration can be written before the vote that admits

@@ -6,9 +6,10 @@ import { collect, command, type OptionsOf } from '../../command.js'
 import { checkName, readRoles } from '../../options/names.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
+import { warnOfReplicaIds } from './replica-ids.js'
 
-/** Largest value of `--replica-id`. */
-const REPLICA_ID_MAX = 999_999_999
+/** Largest value of `--replica-id`. Observers' ids begin above it. */
+const GIVEN_ID_MAX = 999_999_999
 
 const declared = command('organization')
   .description("found a network, step 1: create one organization's keys and files")
@@ -44,6 +45,7 @@ export const organization = declared.action(async (options) => {
     settings,
   )
   report(options, files, settings !== undefined)
+  if (settings !== undefined) warnOfReplicaIds([settings])
 })
 
 /** @throws EtalonError `cli/usage` */
@@ -69,7 +71,7 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
 /** Returns `undefined` for an organization without a replica. @throws EtalonError `cli/usage` */
 function readSettings(options: Options): Settings | undefined {
   if (options.replicaId === undefined) return undefined
-  return { id: readInteger('--replica-id', options.replicaId, 0, REPLICA_ID_MAX), api: readApi(options) }
+  return { id: readInteger('--replica-id', options.replicaId, 0, GIVEN_ID_MAX), api: readApi(options) }
 }
 
 /** @throws EtalonError `cli/usage` */

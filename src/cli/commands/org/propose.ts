@@ -21,7 +21,11 @@ import {
 } from '../../../apps/operations/versions.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
-import { TAKEOVER_DELAY_MS_MAX, TAKEOVER_DELAY_MS_MIN } from '../../../contracts/governance/change-arguments.js'
+import {
+  REPLICA_ID_MAX,
+  TAKEOVER_DELAY_MS_MAX,
+  TAKEOVER_DELAY_MS_MIN,
+} from '../../../contracts/governance/change-arguments.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import { contractTimeMs } from '../../../node/contract-time.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
@@ -41,8 +45,6 @@ const proposing = (name: string) =>
     .option('--title <text>', 'title for the voters (default: a summary of the change)')
     .option('--expires <duration>', 'voting period, up to 90d', '7d')
 
-/** Largest replica id in a proposal. */
-const REPLICA_MAX = 99_999_999
 /** A generated title is truncated to this many characters. */
 const TITLE_LENGTH_MAX = 200
 
@@ -285,7 +287,7 @@ async function keyInFile(path: string, replica: number, options: NetworkOptions)
   throw badPublic(path, detail)
 }
 
-const readReplica = (text: string): number => readInteger('replica id', text, 0, REPLICA_MAX)
+const readReplica = (text: string): number => readInteger('replica id', text, 0, REPLICA_ID_MAX)
 
 export const propose = group('propose')
   .description('propose a change for the organizations to vote on')
