@@ -1,5 +1,11 @@
 /** Version of this release, as in package.json. */
 export const RELEASE = '0.9.0'
 
+/**
+ * Header for requests that would otherwise have no `User-Agent`, which web application firewalls commonly refuse. Unlike
+ * `fetch`, neither `ws` nor `node:http` sends one.
+ */
+export const USER_AGENT_HEADER = { 'user-agent': `etalon/${RELEASE}` } as const
+
 /** The only release whose replicas do not report their release number. */
 export const FIRST_RELEASE = '0.1.0'

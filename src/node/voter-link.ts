@@ -1,5 +1,6 @@
 import WebSocket from 'ws'
 import { EtalonError } from '../base/errors.js'
+import { USER_AGENT_HEADER } from '../base/release.js'
 import type { LightClient } from '../client/light-client.js'
 import { unproven } from '../client/reads/state-answer.js'
 import type { FailedAttempt } from '../client/transport/attempts.js'
@@ -114,7 +115,8 @@ export class VoterLink {
   #dial(): Promise<Channel | undefined> {
     const { light, requests, sha256 } = this.#modules
     const connect = async (): Promise<Channel> => {
-      const settings = { headers: HEADERS, perMessageDeflate: false, maxPayload: 4 * CHANNEL_MESSAGE_BYTES_MAX }
+      const headers = { ...USER_AGENT_HEADER, ...HEADERS }
+      const settings = { headers, perMessageDeflate: false, maxPayload: 4 * CHANNEL_MESSAGE_BYTES_MAX }
       const address = `${this.#url.replace(/^http/, 'ws')}/v1/channel`
       this.#socket = new WebSocket(address, { ...settings, ...socketOptions() })
       return await Channel.connect(this.#socket as unknown as WebSocketLike, this.#url, light, sha256, requests)

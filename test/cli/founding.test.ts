@@ -155,6 +155,8 @@ describe("a founder's listen addresses", () => {
     ['/ip6/0:0:0:0:0:0:0:1/tcp/1', '/ip6/::1/tcp/1'],
     ['/dns6/a.example/tcp/1', '/ip6/::/tcp/1'],
     ['/dns4/127.example/tcp/1', '/ip4/0.0.0.0/tcp/1'],
+    ['/dns4/a.example/tcp/443/wss/http-path/a%2Fb', '/ip4/127.0.0.1/tcp/4011/ws'],
+    ['/dns4/a.example/tcp/1/ws/http-path/a', '/ip4/0.0.0.0/tcp/1/ws'],
     ['/dns/a.example/tcp/1', '/ip4/0.0.0.0/tcp/1 /ip6/::/tcp/1'],
     ['/dns4/localhost/tcp/1', '/ip4/127.0.0.1/tcp/1'],
     ['/ip4/127.0.0.1/tcp/1 /dns4/a.example/tcp/1 /ip6/::1/tcp/1', '/ip4/0.0.0.0/tcp/1 /ip6/::1/tcp/1'],

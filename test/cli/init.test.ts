@@ -95,6 +95,7 @@ describe('etalon init organization', () => {
     ['an unknown role', ['--roles', 'nmi,king'], 'there is no role king'],
     ['a malformed address', ['--address', 'ptb.example:4001'], 'ptb.example:4001 is not an address'],
     ['an invalid port', ['--address', '/ip4/10.0.0.1/tcp/99999'], 'is not an address'],
+    ['a bad HTTP path', ['--address', '/dns4/a.example/tcp/443/wss/http-path/a/b'], 'must be written as %2F'],
     ['a replica without an address', ['--replica-id', '4'], '--replica-id needs --address'],
     ['an address without a replica', ['--address', '/ip4/10.0.0.1/tcp/1'], '--address and --listen need --replica-id'],
     ['a malformed id', ['--id', 'P T B'], '--id P T B is not a valid name'],

@@ -26,6 +26,12 @@ it('the config reader rejects an empty list of peer addresses, and addresses tha
   }
 })
 
+it('the config reader accepts a peer address with an HTTP path, and says what is wrong with a bad path', () => {
+  const address = '/dns4/b.example/tcp/443/wss/http-path/etalon'
+  expect(withPeers([`${address}%2Fpeers`])().peers).toEqual({ 1: [`${address}%2Fpeers`] })
+  expect(withPeers([`${address}/peers`])).toThrow('invalid value at /peers/1: each slash in the path must be written')
+})
+
 it('the config reader suggests the closest known field for an unknown field', () => {
   const config = JSON.parse(readFileSync(path, 'utf8')) as { readonly api: object }
   const reading = (changes: object) => {

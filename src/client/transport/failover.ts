@@ -1,4 +1,5 @@
 import { type CryptoSuite, nobleSuite } from '../../base/crypto/index.js'
+import { USER_AGENT_HEADER } from '../../base/release.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import type { LightClient } from '../light-client.js'
 import { errorOf } from './attempts.js'
@@ -65,6 +66,11 @@ async function socketOf(
   const { default: WebSocket } = await import('#web-socket')
   // Masking only exists to protect proxies from browser scripts. A zero mask saves both sides a pass over the bytes.
   const generateMask = (mask: Uint8Array): unknown => mask.fill(0)
-  const settings = { headers, perMessageDeflate: false, generateMask, ...socketOptions() }
+  const settings = {
+    headers: { ...USER_AGENT_HEADER, ...headers },
+    perMessageDeflate: false,
+    generateMask,
+    ...socketOptions(),
+  }
   return new WebSocket(url, settings) as unknown as WebSocketLike
 }

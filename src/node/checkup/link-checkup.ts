@@ -20,7 +20,7 @@ const REMEDIES: Readonly<Record<DialStep, string>> = {
   certificate:
     'If a private CA or a proxy that inspects TLS issued it, name that CA in NODE_EXTRA_CA_CERTS. Otherwise tell its operator.',
   upgrade:
-    "The reverse proxy must pass WebSocket upgrades at / to the replica's /ws address. Status 502 usually means that the replica is stopped.",
+    "The reverse proxy must pass WebSocket upgrades at / or at the address's /http-path to the replica's /ws address. Status 502 usually means that the replica is stopped.",
   'peer key':
     'Check that the address and the reverse proxy lead to this replica, and that both sides share a `security` setting.',
 }

@@ -9,7 +9,7 @@ import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
 import { parseTime } from '../../base/time-text.js'
-import { PEER_ADDRESS, webSocketAddress } from '../../net/peer-address.js'
+import { httpPathProblem, PEER_ADDRESS, parsePeerAddress, webSocketAddress } from '../../net/peer-address.js'
 import { isFormat2, refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { parseGenesis } from '../../protocol/codec/genesis.js'
 import { type Genesis, REPLICA_CLIENT } from '../../protocol/types/index.js'
@@ -20,7 +20,7 @@ const Closed = { additionalProperties: false } as const
 const RequestsPerSecond = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
 export const isPeerAddress = (value: unknown): value is string =>
-  typeof value === 'string' && value.length <= 300 && new RegExp(PEER_ADDRESS).test(value)
+  typeof value === 'string' && value.length <= 300 && parsePeerAddress(value) !== undefined
 /**
  * Maximum number of voter addresses to which an observer forwards transactions.
  * @limit addresses. Beyond the limit: `config/invalid`
@@ -275,6 +275,10 @@ export function readStoredConfig(path: string): NodeConfig {
   }
   if (document.listen.some((address) => webSocketAddress(address)?.scheme === 'wss')) {
     throw fail(path, 'invalid value at /listen: listen on a /ws address, and let a reverse proxy add TLS')
+  }
+  for (const [replica, addresses] of Object.entries(document.peers ?? {})) {
+    const problem = addresses.map(httpPathProblem).find((it) => it !== undefined)
+    if (problem !== undefined) throw fail(path, `invalid value at /peers/${replica}: ${problem}`)
   }
   if (document.firstStartBefore !== undefined && parseTime(document.firstStartBefore) === undefined) {
     throw fail(

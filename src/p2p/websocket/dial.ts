@@ -3,6 +3,7 @@ import { type IncomingMessage, request } from 'node:http'
 import { connect, isIP, isIPv6, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import WebSocket from 'ws'
+import { USER_AGENT_HEADER } from '../../base/release.js'
 import { hostAndPort } from '../../net/host-and-port.js'
 import { type Names, unresolved } from '../../net/names.js'
 import type { PeerAddress } from '../../net/peer-address.js'
@@ -54,9 +55,9 @@ export async function dialWebSocket(
     if (proxy === undefined) await dialStep('connection', target, once(tcp, 'connect', { signal }))
     else socket = await dialStep('proxy', authorityOf(proxy), tunnel(tcp, proxy, target, signal))
     if (address.scheme === 'wss') socket = await dialStep('certificate', target, secure(socket, address.host, signal))
-    const webSocket = new WebSocket(`${address.scheme}://${target}/`, {
+    const webSocket = new WebSocket(`${address.scheme}://${target}${address.path}`, {
       ...WEB_SOCKET_OPTIONS,
-      headers,
+      headers: { ...USER_AGENT_HEADER, ...headers },
       createConnection: () => socket,
     })
     const stream = new WebSocketStream(webSocket)
@@ -85,6 +86,7 @@ async function tunnel(tcp: Socket, proxy: ForwardProxy, target: string, signal: 
   const socket = proxy.isSecure ? await secure(tcp, proxy.host, signal) : tcp
   const headers = {
     host: target,
+    ...USER_AGENT_HEADER,
     ...(proxy.authorization !== undefined && { 'proxy-authorization': proxy.authorization }),
   }
   const sent = request({ method: 'CONNECT', path: target, headers, createConnection: () => socket }).on(

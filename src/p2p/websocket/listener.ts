@@ -25,7 +25,8 @@ export interface ListenerModules {
 }
 
 /**
- * Accepts plain WebSocket connections. Any outer TLS is terminated by a reverse proxy.
+ * Accepts plain WebSocket connections. Any outer TLS is terminated by a reverse proxy. The request's path is ignored, so
+ * that proxy may strip an `/http-path` or pass it on.
  *
  * Invariant: at most `UNUPGRADED_SOCKETS_MAX` sockets wait for their upgrade, each for at most `handshakeMsMax`.
  */

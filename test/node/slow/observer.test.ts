@@ -217,10 +217,12 @@ it.each([
 })
 
 it('an observer forwards over HTTP if WebSocket fails, and tries WebSocket again later', async () => {
-  const { url, paths } = await httpProxy()
+  const agents = []
+  const { url, paths } = await httpProxy(({ headers }) => void agents.push(headers['user-agent']))
   const { forward, clock } = forwarderTo([url])
   expect([await forward(), await forward()]).toEqual([undefined, undefined])
   expect(paths).toEqual(['/v1/channel', '/v1/transactions', '/v1/transactions'])
+  expect(agents).toEqual([expect.stringMatching(/^etalon\//), expect.any(String), expect.any(String)])
   clock.advance(5_000)
   expect(await forward()).toBeUndefined()
   await until(() => paths.lastIndexOf('/v1/channel') > 0, 'a second dial')

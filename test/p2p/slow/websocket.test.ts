@@ -5,6 +5,7 @@ import { connect } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import WebSocket, { WebSocketServer } from 'ws'
 import { listenAddresses } from '../../../src/apps/operations/founding/listen-addresses.js'
+import { RELEASE } from '../../../src/base/release.js'
 import { names } from '../../../src/net/names.js'
 import { webSocketAddress } from '../../../src/net/peer-address.js'
 import { TrustedProxies } from '../../../src/node/api/proxies.js'
@@ -65,12 +66,13 @@ async function serve(server) {
   return server.address().port
 }
 
-/** Starts a forward proxy that knows only the name `peer.test`, and uses it. */
+/** Starts a forward proxy that knows only the name `peer.test` and demands a `User-Agent`, and uses it. */
 async function useProxy(credentials) {
   const server = createServer().on('connect', ({ url, headers }, socket) => {
     const [host, port] = url.split(':')
     socket.on('error', () => {})
     if (headers['proxy-authorization'] !== `Basic ${btoa('user:a/b')}`) return socket.end('HTTP/1.1 407 No\r\n\r\n')
+    if (headers['user-agent'] !== `etalon/${RELEASE}`) return socket.end('HTTP/1.1 403 No\r\n\r\n')
     if (host !== 'peer.test') return socket.end('HTTP/1.1 503 No\r\nX-Squid-Error: ERR_DNS_FAIL 0\r\n\r\n')
     socket.write('HTTP/1.1 200 OK\r\n\r\n')
     socket.pipe(connect(port, '127.0.0.1').on('error', () => socket.destroy())).pipe(socket)
@@ -85,6 +87,23 @@ async function stranger(node, headers = {}) {
   await once(socket, 'open')
   return { socket, closed }
 }
+
+it.each([
+  ['', '/'],
+  ['/http-path/etalon%2Fpeers', '/etalon/peers'],
+])('a peer link and a probe of doctor send a User-Agent, and upgrade at the path of "%s"', async (suffix, path) => {
+  const requests = new Set()
+  const listener = await open(0, {
+    clientOf({ url, headers }) {
+      requests.add(`${url} ${headers['user-agent']}`)
+      return ''
+    },
+  })
+  const addresses = [`${local(portOf(listener))}${suffix}`]
+  await dial(listener, addresses[0])
+  expect((await checkLinks({}, [{ ...listener.info(), addresses }])).working).toEqual(addresses)
+  expect([...requests]).toEqual([`${path} etalon/${RELEASE}`])
+})
 
 describe('a forward proxy', () => {
   it("tunnels the connection, and resolves the peer's host name", async () => {

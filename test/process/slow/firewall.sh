@@ -82,7 +82,8 @@ append() { quietly at $1 log append note firewall "$2" --key org4/admin.key.json
 
 for n in 1 2 3 4; do
   address=/dns4/site$n.test/tcp/443/wss
-  [ $n != 3 ] || address=/dns4/site$n.test/tcp/443/tls/ws
+  [ $n != 1 ] || address+=/http-path/stripped
+  [ $n != 3 ] || address=/dns4/site$n.test/tcp/443/tls/ws/http-path/etalon%2Fpeers
   [ $n != 4 ] || address=none
   quietly at $n init organization --id org$n --name org$n --roles nmi --replica-id $n --address $address --out org$n
 done

@@ -14,7 +14,7 @@ const canRun =
 if (!canRun) console.warn('skipped: the firewall test needs nginx, Squid, nftables, user namespaces and Node 24')
 
 const PAGE = readFileSync('docs/how-to/run-behind-a-firewall.md', 'utf8')
-const shown = (language) => PAGE.split(`\`\`\`${language}\n`)[1].split('```')[0]
+const shown = (language, nth = 1) => PAGE.split(`\`\`\`${language}\n`)[nth].split('```')[0]
 const at = temporaryFolder()
 
 it.skipIf(!canRun)(
@@ -22,7 +22,15 @@ it.skipIf(!canRun)(
   { timeout: 900_000 },
   async () => {
     const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${at(name)};`)
-    const site = shown('nginx').replaceAll('/etc/ssl/etalon', at(''))
+    // Site 3 serves peers only under the guide's path. Site 1 has another path, which nginx strips.
+    const stripped = shown('nginx', 2).replace('/etalon/peers', '/stripped').replace(':4011', ':4011/')
+    const firewall = 'if ($http_user_agent = "") { return 403; }'
+    const site = shown('nginx')
+      .replace(
+        'location / {',
+        () => `${firewall}\n${shown('nginx', 2)}${stripped}location / { if ($host = site3.test) { return 404; }`,
+      )
+      .replaceAll('/etc/ssl/etalon', at(''))
     writeFileSync(at('nginx.conf'), `events {} http { access_log off; ${folders.join(' ')}\n${site} }`)
     writeFileSync(at('replica.json'), shown('json'))
     const env = { PATH, NODE_COMPILE_CACHE, NGINX_BIN, SQUID_ROOT, HOME: at(''), NODE: process.execPath, CLI: BUILT }

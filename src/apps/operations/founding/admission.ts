@@ -5,7 +5,7 @@ import type { Static } from '../../../contracts/engine/type.js'
 import type { DeployingChangeArgument } from '../../../contracts/governance/change-arguments.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import type { KeyType } from '../../../protocol/types/index.js'
-import { ADDRESS_EXAMPLE, type Founder, givenAddresses, portOfAddress, readFounder } from './founder.js'
+import { ADDRESS_EXAMPLE, addressProblem, type Founder, givenAddresses, readFounder } from './founder.js'
 import { readAdminPart } from './member-part.js'
 import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
 
@@ -71,8 +71,8 @@ function addition(path: string, { organization, replica }: Founder, addresses: r
 }
 
 function addressed(part: ReplicaPart, addresses: readonly string[]): ProposedChange {
-  const wrong = givenAddresses(addresses).find((address) => portOfAddress(address) === undefined)
-  if (wrong !== undefined) throw usage(`${wrong} is not an address`, `Use an address such as ${ADDRESS_EXAMPLE}.`)
+  const problem = addressProblem(givenAddresses(addresses))
+  if (problem !== undefined) throw usage(problem, `Use an address such as ${ADDRESS_EXAMPLE}.`)
   if (addresses.length === 0) throw usage('the replica has no address', `Use --address, such as ${ADDRESS_EXAMPLE}.`)
   return { kind: 'add', ...part, addresses: givenAddresses(addresses) }
 }

@@ -2,7 +2,7 @@ import { isIPv4, isIPv6 } from 'node:net'
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
-import { parsePeerAddress } from '../../../net/peer-address.js'
+import { httpPathProblem, parsePeerAddress } from '../../../net/peer-address.js'
 import { readDocument } from '../../../node/files/json-document.js'
 import { isTransportPeerId } from '../../../p2p/keys.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'
@@ -73,8 +73,7 @@ function founderProblem({ organization, replica }: Founder): string | undefined 
   const problem = keyProblem('ed25519', replica.consensusKey)
   if (problem !== undefined) return `the consensus key: ${problem}`
   if (!isTransportPeerId(replica.peerId)) return `${replica.peerId} is not the peer id of an Ed25519 key`
-  const wrong = replica.addresses.find((address) => portOfAddress(address) === undefined)
-  return wrong === undefined ? undefined : `${wrong} is not an address like ${ADDRESS_EXAMPLE}`
+  return addressProblem(replica.addresses, ` like ${ADDRESS_EXAMPLE}`)
 }
 
 export const ADDRESS_EXAMPLE = '/dns4/replica.example.org/tcp/4001'
@@ -83,9 +82,19 @@ export const ADDRESS_EXAMPLE = '/dns4/replica.example.org/tcp/4001'
 export const givenAddresses = (given: readonly string[]): string[] =>
   given.length === 1 && given[0] === 'none' ? [] : [...given]
 
-/** Returns the TCP port of a multiaddr that peers can dial, or `undefined` if the address is invalid. */
-export function portOfAddress(address: string): number | undefined {
+/**
+ * Describes the first of these multiaddrs that peers cannot dial, if any.
+ * @param ending completes the message if the address has no more specific problem
+ */
+export function addressProblem(addresses: readonly string[], ending = ''): string | undefined {
+  const wrong = addresses.find((address) => !isDiallable(address))
+  if (wrong === undefined) return undefined
+  const problem = httpPathProblem(wrong)
+  return `${wrong} is not an address${problem === undefined ? ending : `: ${problem}`}`
+}
+
+function isDiallable(address: string): boolean {
   const { protocol, host = '', port = 0 } = parsePeerAddress(address) ?? {}
-  if ((protocol === 'ip4' && !isIPv4(host)) || (protocol === 'ip6' && !isIPv6(host))) return undefined
-  return port >= 1 && port <= 65_535 ? port : undefined
+  if ((protocol === 'ip4' && !isIPv4(host)) || (protocol === 'ip6' && !isIPv6(host))) return false
+  return port >= 1 && port <= 65_535
 }

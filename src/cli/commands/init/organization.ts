@@ -1,4 +1,4 @@
-import { ADDRESS_EXAMPLE, givenAddresses, portOfAddress } from '../../../apps/operations/founding/founder.js'
+import { ADDRESS_EXAMPLE, addressProblem, givenAddresses } from '../../../apps/operations/founding/founder.js'
 import { createOrganization, type FounderFiles, type Settings } from '../../../apps/operations/founding/organization.js'
 import { webSocketAddress } from '../../../net/peer-address.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'
@@ -54,9 +54,9 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
   checkName('--admin', admin)
   if (name.length < 1 || name.length > 200)
     throw usage(`--name has ${name.length} characters`, 'Use a name of 1 to 200 characters.')
-  const wrong = [...givenAddresses(address), ...listen].find((candidate) => portOfAddress(candidate) === undefined)
-  if (wrong !== undefined)
-    throw usage(`${wrong} is not an address`, `Use an address such as ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)
+  const problem = addressProblem([...givenAddresses(address), ...listen])
+  if (problem !== undefined)
+    throw usage(problem, `Use an address such as ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)
   if (listen.some((it) => webSocketAddress(it)?.scheme === 'wss'))
     throw usage('--listen cannot use TLS', 'Listen on a /ws address, and let a reverse proxy add TLS.')
   if (replicaId === undefined && address.length + listen.length > 0) {
