@@ -5,23 +5,28 @@ import { WAITING_MAX } from '../replica/intake/admission.js'
 import { Coalition } from './adversary/coalition.js'
 import { corrupt } from './adversary/corrupt.js'
 import type { Acknowledged } from './checks/acknowledged.js'
+import { checkBridge } from './checks/bridge-check.js'
 import {
   Agreement,
   type Bounds,
   boundProblem,
   boundsOf,
   ChainCheck,
+  dateProblem,
   ExactlyOnce,
   leftoverProblem,
   type Problem,
 } from './checks/checkers.js'
 import { LedgerCheck } from './checks/ledger-check.js'
 import { LivenessCheck } from './checks/liveness-check.js'
+import { NextViewCheck } from './checks/next-view-check.js'
 import type { Violation, ViolationKind } from './checks/violation.js'
 import { Ballots } from './clients/ballots.js'
 import { Deployer } from './clients/deployer.js'
 import { addObservers, admitObservers } from './clients/observers.js'
+import { Operators } from './clients/operators.js'
 import { Programs } from './clients/programs.js'
+import { PATIENCE_MS_MAX } from './clients/proposals.js'
 import { Reconfiguration } from './clients/reconfiguration.js'
 import { type Submission, Workload } from './clients/workload.js'
 import { Congestion } from './faults/congestion.js'
@@ -30,8 +35,9 @@ import { Faults } from './faults/faults.js'
 import { leaveBlocksBehind } from './faults/left-behind.js'
 import { loseQuorum } from './faults/recovery.js'
 import { ViewEnds } from './faults/view-ends.js'
-import { isByzantine, type Machine } from './machine.js'
+import { isByzantine, type Machine, mayVote } from './machine.js'
 import type { Address } from './network.js'
+import { EPOCH_MS } from './process.js'
 import type { SimMs } from './scheduler.js'
 import { Coverage } from './search/coverage.js'
 import type { Plan } from './search/plan.js'
@@ -42,6 +48,8 @@ export const LIVENESS_MS_MAX = 120_000
 /** Interval between probe transactions while waiting for progress, in ms. */
 const PROBE_MS = 10_000
 const LOOK_MS = 4_000
+/** Time for the operators to give up on a proposal, and to succeed with the next one, in ms. */
+const OPERATORS_MS_MAX = 2 * PATIENCE_MS_MAX
 /**
  * Time after which every transaction has expired and been dropped, in ms. It covers the validity period, the clock
  * drift and the sweep interval.
@@ -81,6 +89,8 @@ export class History {
   readonly #faults: Faults
   readonly #congestion: Congestion
   readonly #reconfiguration: Reconfiguration
+  readonly #operators: Operators
+  readonly #nextView: NextViewCheck
   readonly #deployer: Deployer | undefined
   readonly #programs: Programs | undefined
   readonly #viewEnds: ViewEnds | undefined
@@ -94,6 +104,8 @@ export class History {
   readonly #faultCounts = new Map<string, number>()
   /** Transactions that the SDK reported as not executed. */
   readonly #denied: Digest[] = []
+  /** Cleared for the last view change, which every correct voter must survive unaided. */
+  #replacesKeys = true
 
   constructor(seed: number, plan: Plan) {
     this.seed = seed
@@ -111,6 +123,8 @@ export class History {
     this.#faults = new Faults(this.world)
     this.#congestion = new Congestion(this.world, this.#workload, plan.lines)
     this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload, plan.changePauseMs)
+    this.#operators = new Operators(this.world, this.#random, this.#workload)
+    this.#nextView = new NextViewCheck(this.world, this.#workload, this.#operators)
     this.#deployer = plan.deploysCode === true ? new Deployer(this.world, this.#random, this.#workload) : undefined
     this.#programs = plan.embeds === true ? new Programs(this.world, this.#random, this.#agreement) : undefined
     this.#viewEnds = plan.strikesViewEnds === true ? new ViewEnds(this.world, this.#workload) : undefined
@@ -157,6 +171,12 @@ export class History {
     return this.world.genesis.organizations.length > this.#plan.n
   }
 
+  /** Whether administrators open proposals, which makes the replicas announce keys, and may change the view. */
+  get #hasVotes(): boolean {
+    const isVote = ({ kind }: Fault): boolean => kind === 'proposal' || kind === 'key-rotation'
+    return this.#grows || this.#plan.rounds.some(({ faults }) => faults.some(isVote))
+  }
+
   #report(kind: ViolationKind, machine: Machine, problem: Problem): void {
     if (problem !== undefined) this.world.violate(kind, machine.address, problem)
   }
@@ -176,20 +196,34 @@ export class History {
     await scheduler.runUntil(healMs, this.#failed)
     if (this.#failed()) return
     await this.#heal()
-    if (round.lost !== undefined && !this.#grows && !this.#failed()) {
+    if (round.lost !== undefined && !this.#grows && (await this.#awaitOperators())) {
       const lost = round.lost.map((address) => this.world.machine(address))
       await loseQuorum(this.world, lost)
       await this.#heal()
     }
     if (round.leftBehind !== undefined && !this.#failed()) await this.#leaveBehind(round.leftBehind)
+    if (round.bridged !== undefined && !this.#grows && (await this.#awaitOperators())) {
+      await checkBridge(this.world, this.#workload, round.bridged, this.#failed)
+      await this.#heal()
+    }
     const restsMs = Math.min(scheduler.nowMs + round.restMs, endMs)
     // Skip this check if the network grows: the leader changes with every view, and removed replicas accept no
     // transactions.
-    if (round.served !== undefined && !this.#grows && !this.#failed()) {
+    if (round.served !== undefined && !this.#grows && (await this.#awaitOperators())) {
       await this.#liveness.serve(round.served, this.#failed)
     }
     await scheduler.runUntil(restsMs, this.#failed)
     if (!this.#failed()) this.#liveness.end()
+  }
+
+  /** Waits until the operators have finished their procedures. Returns whether the history can go on. */
+  async #awaitOperators(): Promise<boolean> {
+    const { scheduler } = this.world
+    const untilMs = scheduler.nowMs + OPERATORS_MS_MAX
+    const isBusy = (): boolean => !this.#failed() && !this.#operators.isIdle
+    while (isBusy() && scheduler.nowMs < untilMs) await scheduler.runUntil(scheduler.nowMs + LOOK_MS, this.#failed)
+    if (isBusy()) this.world.violate('stuck', -1, `the operators cannot finish: ${this.#standing()}`)
+    return !this.#failed()
   }
 
   async #leaveBehind(plan: LeftBehind): Promise<void> {
@@ -212,9 +246,14 @@ export class History {
     this.world.note(-1, 'fault', `${faultText(fault)} for ${until - at} ms`)
     this.#faultCounts.set(kind, (this.#faultCounts.get(kind) ?? 0) + 1)
     this.#faults.begin(fault)
+    this.#operators.begin(fault)
     if (kind === 'congestion') this.#congestion.begin(fault)
     if (kind === 'split' || kind === 'ambush') this.#workload.runAtSides(targets)
     if (kind === 'blackout' || kind === 'stalled-ledger') this.#workload.stream(STREAM_TRANSACTIONS, STREAM_PAUSE_MS)
+    if (kind !== 'time-server') return
+    // Some clients use the same time server, and others have the right time.
+    for (const machine of this.world.correct().filter(mayVote)) this.#workload.serve(machine, fault.parameters.errorMs)
+    this.#workload.runAtSides(targets)
   }
 
   /** Repairs everything, and then requires progress. */
@@ -262,6 +301,7 @@ export class History {
     if (this.#plan.changePauseMs !== undefined) await this.#awaitChange()
     this.#reconfiguration.stop()
     await this.#heal()
+    await this.#awaitOperators()
     await this.#outlastAbstention()
     await world.scheduler.runUntil(world.scheduler.nowMs + LAST_REST_MS, this.#failed)
     for (const { address } of this.#abstaining()) {
@@ -272,6 +312,10 @@ export class History {
     await this.#checkLeftovers()
     if (this.#failed()) return
     await this.#heal()
+    if (this.#hasVotes && (await this.#awaitOperators())) {
+      this.#replacesKeys = false
+      await this.#nextView.run(this.#failed)
+    }
     const receipts = [...this.#workload.acknowledged.values()]
     await this.#catchUp(Math.max(0, ...receipts.map(({ height }) => height)))
     if (!this.#failed()) this.#checkLedgers(receipts)
@@ -370,6 +414,7 @@ export class History {
     }
     this.#learn(machine, finality)
     this.#report('chain', machine, this.#chain.finalityProblem(sealed, finality))
+    this.#report('misdated', machine, dateProblem(sealed, EPOCH_MS + this.world.scheduler.nowMs))
     if (this.#programs !== undefined) this.world.scheduler.after(0, () => this.#programs?.read())
   }
 
@@ -401,6 +446,7 @@ export class History {
     const { world } = this
     world.scheduler.after(LOOK_MS, () => {
       world.recover(this.#agreement.height - 2 * world.genesis.parameters.window)
+      if (this.#replacesKeys) this.#operators.replaceLostKeys()
       for (const machine of world.machines) {
         const status = machine.running?.replica.status()
         if (!isByzantine(machine)) this.#coverage.look(machine, status)

@@ -2,7 +2,7 @@ import type { Adversary } from '../adversary/adversary.js'
 import type { Random } from '../base/random.js'
 import type { Runtime } from '../contracts/index.js'
 import type { Ledger } from '../protocol/ports.js'
-import type { Height, HeightRanges, ReplicaId } from '../protocol/types/index.js'
+import type { Height, HeightRanges, ReplicaId, View } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import { type DatabaseCopy, SimDatabase } from './adapters/database.js'
 import { type DiskCopy, SimDisk } from './adapters/disk.js'
@@ -63,7 +63,7 @@ export interface Machine {
   oldDisk: OldDisk | undefined
   /** Set if it runs a Byzantine strategy, which rewrites the messages that its replica sends. */
   adversary: Adversary | undefined
-  /** Set if its disk was emptied or replaced with an old copy. It counts as faulty until it has caught up. */
+  /** Set if its disk was emptied or replaced with an old copy. It counts as faulty until it votes again. */
   recovering: boolean
   /** Set if its ledger has blocks that a recovery abandoned, in which case it must halt. */
   leftBehind: boolean
@@ -120,6 +120,12 @@ export const isByzantine = ({ byzantine, adversary }: Machine): boolean => byzan
 
 /** Returns whether the machine is a past, present or future voter, as opposed to an observer. */
 export const mayVote = ({ observer }: Machine): boolean => observer === undefined
+
+/** Returns whether the machine is a member of a view whose key it does not hold. */
+export function lacksKey({ id, keys }: Machine, view: View | undefined): boolean {
+  const member = view?.replicas.find((replica) => replica.id === id)
+  return member !== undefined && keys.signer(member.consensusKey) === undefined
+}
 
 export const backupOf = ({ disk, database, startsOnDisk, faulty, running }: Machine): Backup => ({
   disk: disk.copy(),

@@ -23,6 +23,8 @@ export class SimProcess {
   /** The CPU is busy with earlier work until this time. */
   #busyUntilMs = 0
   #awaitsCpu = false
+  /** How far the wall clock has jumped while this process was running, on top of its machine's error, in ms. */
+  clockJumpMs = 0
 
   constructor(scheduler: Scheduler, clockErrorMs: () => number, onError: (error: unknown) => void) {
     this.#scheduler = scheduler
@@ -156,7 +158,7 @@ export class SimProcess {
   }
 
   readonly clock: Clock = {
-    nowMs: () => EPOCH_MS + this.#nowMs + this.#clockErrorMs(),
+    nowMs: () => EPOCH_MS + this.#nowMs + this.#clockErrorMs() + this.clockJumpMs,
     monotonicMs: () => this.#nowMs - this.#startMs,
     after: (afterMs, callback) => this.after(afterMs, callback),
     soon: (callback) => this.soon(callback),

@@ -25,7 +25,7 @@ import type { Violation, ViolationKind } from './checks/violation.js'
 import { Conformance } from './conformance/conformance.js'
 import { isVote, oldDiskOf } from './faults/old-disks.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
-import { type Backup, isByzantine, type Machine, mayHalt, mayVote, newMachine } from './machine.js'
+import { type Backup, isByzantine, lacksKey, type Machine, mayHalt, mayVote, newMachine } from './machine.js'
 import { type Address, type LinkQuality, SimNetwork } from './network.js'
 import { SimProcess } from './process.js'
 import { Scheduler } from './scheduler.js'
@@ -352,13 +352,14 @@ export class World {
   }
 
   /**
-   * Replaces the disk with an older copy. If the start counter does not reveal the replacement, only the other replicas
-   * can.
+   * Replaces the disk and the key file with older copies. If the start counter does not reveal the replacement, only
+   * the other replicas can.
    */
   restoreDisk(machine: Machine, backup: Backup): void {
     this.kill(machine)
     machine.database.restore(backup.database)
     machine.disk.restore(backup.disk)
+    machine.keys.restore()
     machine.startsOnDisk = backup.starts
     machine.faulty = true
     if (backup.starts === machine.starts) {
@@ -377,14 +378,14 @@ export class World {
     machine.startsOnDisk = machine.starts
   }
 
-  /**
-   * Marks recovering machines as correct again once they have finalized `height` and no longer abstain for lost votes.
-   */
+  /** Marks recovering machines as correct again once they have finalized `height`, and vote if they are members. */
   recover(height: Height): void {
     for (const machine of this.machines) {
       const status = machine.running?.replica.status()
       if (!machine.recovering || status === undefined || status.health !== 'running') continue
-      if (status.silent === 'lost' || status.finalized < height) continue
+      const views = machine.running?.context.views
+      const abstains = views?.isVoter(machine.id) ? status.silent !== undefined : status.silent === 'lost'
+      if (abstains || lacksKey(machine, views?.all.at(-1)?.view) || status.finalized < height) continue
       machine.recovering = false
       machine.faulty = false
       this.count('recovered')

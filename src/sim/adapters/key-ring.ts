@@ -9,12 +9,25 @@ export class SimKeyRing implements KeyRing {
   #made = 1
   #named: readonly string[] = []
   /** Keys that were created for a recovery, and that no view has used yet. */
-  readonly #unused = new Set<string>()
+  #unused = new Set<string>()
+  /** The operator's copy of the key file, which is renewed after each view change and each added key. */
+  #backup: { readonly keys: readonly SimKey[]; readonly unused: readonly string[] }
 
   constructor(crypto: SimCrypto, name: string) {
     this.#crypto = crypto
     this.#name = name
     this.#keys = [crypto.ed25519(name)]
+    this.#backup = { keys: this.#keys, unused: [] }
+  }
+
+  /** Replaces the keys with the operator's copy, which lacks any key that the replica has created in this view. */
+  restore(): void {
+    this.#keys = this.#backup.keys
+    this.#unused = new Set(this.#backup.unused)
+  }
+
+  #backUp(): void {
+    this.#backup = { keys: this.#keys, unused: [...this.#unused] }
   }
 
   signer(publicKey: string): Signer | undefined {
@@ -39,7 +52,13 @@ export class SimKeyRing implements KeyRing {
   forRecovery(): string {
     const made = this.#make()
     this.#unused.add(made)
+    this.#backUp()
     return made
+  }
+
+  /** Returns a key for a rotation, as `etalon keys add` does. */
+  unusedKey(): string {
+    return this.#keys.findLast(({ publicKey }) => this.#unused.has(publicKey))?.publicKey ?? this.forRecovery()
   }
 
   isUnused(publicKey: string): boolean {
@@ -47,12 +66,14 @@ export class SimKeyRing implements KeyRing {
   }
 
   use(publicKey: string): void {
-    this.#unused.delete(publicKey)
+    if (this.#unused.delete(publicKey)) this.#backUp()
   }
 
   retain(publicKeys: readonly string[]): void {
     this.#named = publicKeys
     const oldest = this.#keys.findIndex(({ publicKey }) => publicKeys.includes(publicKey))
-    if (oldest > 0) this.#keys = this.#keys.slice(oldest)
+    if (oldest <= 0) return
+    this.#keys = this.#keys.slice(oldest)
+    this.#backUp()
   }
 }

@@ -19,6 +19,7 @@ import {
   LIMITS,
   type SealedHeader,
   type Signed,
+  type TimeMs,
   type Transaction,
   type ViewId,
 } from '../../protocol/types/index.js'
@@ -84,6 +85,15 @@ export class ExactlyOnce {
     }
     return undefined
   }
+}
+
+/** How far a block's time may be ahead, in ms. It covers the drift bound, and the errors of the `wall-jump` fault. */
+const BLOCK_AHEAD_MS_MAX = 900_000
+
+/** Checks that a block is not dated in the future, which would misdate every later block until then (rule L7). */
+export function dateProblem({ header }: SealedHeader, trueMs: TimeMs): Problem {
+  const aheadMs = header.timeMs - trueMs
+  return aheadMs > BLOCK_AHEAD_MS_MAX ? `block ${header.height} is dated ${aheadMs} ms in the future` : undefined
 }
 
 /** Checks that a receipt given to a client is in a ledger, byte for byte. */

@@ -26,6 +26,12 @@ export type ViolationKind =
   | 'stale-read'
   /** A query to deployed code returned a wrong answer. */
   | 'code'
+  /** A block is dated far in the future. */
+  | 'misdated'
+  /** A correct voter does not vote in the next view. */
+  | 'voter-lost'
+  /** A replica reports that it has no quorum, although it has one. */
+  | 'false-alarm'
   /** Progress did not resume after all faults had been healed. */
   | 'stuck'
   /** In a stable network, a transaction that a correct replica accepted did not become final in time. */

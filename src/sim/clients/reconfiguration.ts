@@ -1,21 +1,15 @@
 import type { Random } from '../../base/random.js'
-import { governanceKeys, type ProposalRecord } from '../../contracts/index.js'
 import { SimKeyRing } from '../adapters/key-ring.js'
-import { resultOf } from '../checks/acknowledged.js'
 import { organizationName } from '../genesis.js'
 import { type Machine, mayVote } from '../machine.js'
-import { EPOCH_MS } from '../process.js'
 import type { SimMs } from '../scheduler.js'
 import type { World } from '../world.js'
+import { LOOK_MS, Proposals, type Proposed } from './proposals.js'
 import type { Workload } from './workload.js'
 
 /** Minimum pause before each view change, in ms. A random extra of up to `PAUSE_MS_SPREAD` is added. */
 const PAUSE_MS_MIN = 20_000
 const PAUSE_MS_SPREAD = 600_000
-/** Interval at which to poll for a vote's outcome or for the start of the new view, in ms. */
-const LOOK_MS = 2_000
-/** Time after which an incomplete change is abandoned, ms. */
-const PATIENCE_MS_MAX = 600_000
 const REPLICAS_MAX = 7
 const REPLICAS_MIN = 4
 /**
@@ -26,18 +20,6 @@ const BOUNDS_CHANCE = 0.3
 const COST_MIN = 2
 const COST_SPREAD = 8
 
-interface Proposed {
-  readonly proposal: number
-  /** Ids of the replicas that the proposal would add. */
-  readonly replicas: readonly number[]
-}
-
-interface Voted {
-  readonly status: string
-  readonly approvals: number
-  readonly needed: number
-}
-
 /**
  * Simulates operators who add and remove replicas and change the proposal bounds. They use ordinary votes, and keep
  * going during all faults.
@@ -45,12 +27,11 @@ interface Voted {
 export class Reconfiguration {
   readonly #world: World
   readonly #random: Random
-  readonly #workload: Workload
+  readonly #proposals: Proposals
   /** Maps each organization that has a replica to the machine that runs it. */
   readonly #members = new Map<number, Machine>()
   readonly #pauseMs: SimMs | undefined
   #joiners = 0
-  #stopped = false
   /** Number of changes that have been approved. */
   changes = 0
 
@@ -59,7 +40,7 @@ export class Reconfiguration {
     this.#pauseMs = pauseMs
     this.#world = world
     this.#random = random
-    this.#workload = workload
+    this.#proposals = new Proposals(world, workload)
     for (const machine of world.machines.filter(mayVote)) this.#members.set(machine.organization, machine)
   }
 
@@ -69,7 +50,7 @@ export class Reconfiguration {
 
   /** Stops proposing and voting. */
   stop(): void {
-    this.#stopped = true
+    this.#proposals.stop()
   }
 
   #later(): void {
@@ -78,7 +59,7 @@ export class Reconfiguration {
   }
 
   #change(): void {
-    if (this.#stopped) return
+    if (this.#proposals.isStopped) return
     if (this.#random.chance(BOUNDS_CHANCE)) {
       this.#changeBounds()
       return
@@ -97,8 +78,8 @@ export class Reconfiguration {
     const { proposalCostMax } = this.#world.genesis.parameters
     const costMax = this.#random.chance(0.3) ? proposalCostMax : COST_MIN + this.#random.below(COST_SPREAD)
     const proposer = this.#random.pick([...this.#members.keys()])
-    this.#propose(proposer, [{ kind: 'bounds', costMax }], ({ proposal }, untilMs) => {
-      this.#vote(proposal, untilMs, () => this.#world.count('bounds-changes'))
+    this.#propose(proposer, [{ kind: 'bounds', costMax }], (proposed) => {
+      this.#vote(proposed, () => this.#world.count('bounds-changes'))
     })
   }
 
@@ -108,12 +89,13 @@ export class Reconfiguration {
     const keys = new SimKeyRing(world.crypto, `joiner ${this.#joiners}`)
     const replica = { organization: organizationName(organization), consensusKey: keys.next(), addresses: [] }
     const change = { kind: 'add', ...replica, peerId: `joiner${this.#joiners}` }
-    this.#propose(organization, [change], ({ proposal, replicas: [id = 0] }, untilMs) => {
+    this.#propose(organization, [change], (proposed) => {
+      const [id = 0] = proposed.replicas
       // Start the machine only now, because the new replica's id comes from the proposal's receipt.
       const machine = world.addMachine(id, organization, keys)
       world.note(machine.address, 'operator', `wants to join for org${organization}`)
       world.start(machine)
-      this.#vote(proposal, untilMs, () => this.#members.set(organization, machine))
+      this.#vote(proposed, () => this.#members.set(organization, machine))
     })
   }
 
@@ -121,8 +103,8 @@ export class Reconfiguration {
     const machine = this.#members.get(organization)
     if (machine === undefined) return
     this.#world.note(machine.address, 'operator', `org${organization} is to leave`)
-    this.#propose(organization, [{ kind: 'remove', replica: machine.id }], ({ proposal }, untilMs) => {
-      this.#vote(proposal, untilMs, () => {
+    this.#propose(organization, [{ kind: 'remove', replica: machine.id }], (proposed) => {
+      this.#vote(proposed, () => {
         this.#members.delete(organization)
         if (machine.adversary === undefined) this.#retire(machine)
         else this.#world.count('adversaries-removed')
@@ -130,75 +112,23 @@ export class Reconfiguration {
     })
   }
 
-  #propose(
-    organization: number,
-    changes: readonly object[],
-    onProposed: (proposed: Proposed, untilMs: SimMs) => void,
-  ): void {
-    const untilMs = this.#world.scheduler.nowMs + PATIENCE_MS_MAX
-    const args = { title: 'change', changes, expiresMs: EPOCH_MS + untilMs }
-    this.#call(organization, 'propose', args, untilMs, (result) => {
-      if (result === undefined) this.#later()
-      else onProposed(result as Proposed, untilMs)
+  #propose(organization: number, changes: readonly object[], onProposed: (proposed: Proposed) => void): void {
+    this.#proposals.propose(organization, changes, (proposed) => {
+      if (proposed === undefined) this.#later()
+      else onProposed(proposed)
     })
   }
 
-  /** Has each organization that runs a replica vote in turn, until the proposal has enough approvals. */
-  #vote(proposal: number, untilMs: SimMs, onApproved: () => void, voters = [...this.#members.keys()]): void {
-    const [voter, ...others] = voters
-    if (voter === undefined) {
+  /** Has the organizations that run a replica approve a proposal, and then plans the next change. */
+  #vote(proposed: Proposed, onApproved: () => void): void {
+    this.#proposals.vote(proposed, [...this.#members.keys()], true, (isApproved) => {
+      if (isApproved) {
+        this.changes += 1
+        this.#world.note(-1, 'operator', `proposal ${proposed.proposal} is approved`)
+        onApproved()
+      }
       this.#later()
-      return
-    }
-    this.#call(voter, 'vote', { proposal, approve: true }, untilMs, (result) => {
-      const { approvals = 0, needed = 1, status } = (result ?? {}) as Partial<Voted>
-      if (status === 'approved') this.#approved(proposal, onApproved)
-      else if (status === 'open' && approvals >= needed) this.#awaitReady(proposal, untilMs, onApproved)
-      else this.#vote(proposal, untilMs, onApproved, others)
     })
-  }
-
-  #approved(proposal: number, onApproved: () => void): void {
-    this.changes += 1
-    this.#world.note(-1, 'operator', `proposal ${proposal} is approved`)
-    onApproved()
-    this.#later()
-  }
-
-  /** Polls a proposal that has enough votes, but is waiting for the new replica to catch up (rule V4). */
-  #awaitReady(proposal: number, untilMs: SimMs, onApproved: () => void): void {
-    const { scheduler } = this.#world
-    const statuses = this.#world.correct().flatMap(({ running }) => {
-      const record = running?.ledger.get(governanceKeys.proposal(proposal))
-      return record === undefined ? [] : [(JSON.parse(new TextDecoder().decode(record)) as ProposalRecord).status]
-    })
-    if (statuses.includes('approved')) this.#approved(proposal, onApproved)
-    else if (statuses.includes('void') || scheduler.nowMs >= untilMs) this.#later()
-    else scheduler.after(LOOK_MS, () => this.#awaitReady(proposal, untilMs, onApproved))
-  }
-
-  /**
-   * Calls a `governance` method, and retries until there is a receipt. `onResult` gets `undefined` if the call was
-   * refused. Gives up without calling `onResult` after `untilMs` or `stop()`.
-   */
-  #call(organization: number, method: string, args: object, untilMs: SimMs, onResult: (result: unknown) => void): void {
-    const { scheduler } = this.#world
-    if (this.#stopped) return
-    if (scheduler.nowMs >= untilMs) {
-      this.#later()
-      return
-    }
-    const call = { organization, who: 'admin', contract: 'governance', method, args } as const
-    const submission = this.#workload.submit(call)
-    const look = (): void => {
-      if (submission.acknowledged !== undefined) onResult(resultOf(submission.acknowledged))
-      else if (EPOCH_MS + scheduler.nowMs > submission.made.validUntilMs + LOOK_MS) {
-        // Retry, even though the expired call may have been executed. A duplicate proposal is harmless, and a duplicate
-        // vote is refused.
-        this.#call(organization, method, args, untilMs, onResult)
-      } else scheduler.after(LOOK_MS, look)
-    }
-    scheduler.after(LOOK_MS, look)
   }
 
   /** Switches off a removed replica once all other correct replicas have entered a view without it. */

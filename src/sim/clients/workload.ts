@@ -105,13 +105,16 @@ export class Workload {
     return submission
   }
 
-  /** Creates a transaction and submits it once, to this replica only. */
-  serve(machine: Machine): Served {
+  /**
+   * Creates a transaction and submits it once, to this replica only.
+   * @param clockErrorMs the error of the client's clock
+   */
+  serve(machine: Machine, clockErrorMs = 0): Served {
     const { scheduler } = this.#world
     const { organization } = machine
     const args = { category: 'sim', subject: `served ${this.submitted}`, payload: '' }
     const call: Call = { organization, who: 'client', contract: 'logbook', method: 'append', args }
-    const made = this.#make(EPOCH_MS + scheduler.nowMs + SERVED_VALID_FOR_MS, call)
+    const made = this.#make(EPOCH_MS + scheduler.nowMs + clockErrorMs + SERVED_VALID_FOR_MS, call)
     const submission = new Submission(made, scheduler.nowMs)
     const served: Served = { submission, machine, takenAt: scheduler.nowMs, outcome: undefined }
     this.submitted += 1

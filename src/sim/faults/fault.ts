@@ -49,21 +49,35 @@ export const FAULT_KINDS = [
   'rot-log',
   'rot-ledger',
   'lost-disk',
-  /** The disk is restored from an earlier copy. The replica counts as Byzantine until this is detected (rule T1). */
+  /**
+   * The disk and the key file are restored from an earlier copy. The replica counts as Byzantine until this is detected
+   * (rule T1).
+   */
   'old-disk',
+] as const
+
+/** Events that every network meets over the years, with nobody at fault. Only the `routine` scenario draws them. */
+export const ROUTINE_KINDS = [
+  /** A proposal is approved, rejected or withdrawn, or expires (operators.ts). */
+  'proposal',
+  'key-rotation',
+  /** A backup is taken, and later restored on a new machine as the manual says, unless f machines are faulty by then. */
+  'restore',
+  /** The clocks of all running replicas jump ahead by days or years, and return after a few seconds. */
+  'time-server',
 ] as const
 
 /**
  * `split` occurs only in Twins plans. It separates the targets from the other replicas, and replaces any earlier cuts.
  * Replicas in the bit mask `both` stay connected to everyone.
  */
-export type FaultKind = (typeof FAULT_KINDS)[number] | 'split'
+export type FaultKind = (typeof FAULT_KINDS)[number] | (typeof ROUTINE_KINDS)[number] | 'split'
 
 /**
- * Faults that make their target count as a faulty replica. Over a whole history they affect at most f replicas. A heal
- * repairs none of them except `jump`.
+ * Faults that make their target count as a faulty replica. At most f replicas are faulty at a time. A heal repairs
+ * none of these faults except `jump`.
  */
-export const LASTING: readonly FaultKind[] = ['rot-log', 'rot-ledger', 'lost-disk', 'old-disk', 'jump']
+export const LASTING: readonly FaultKind[] = ['rot-log', 'rot-ledger', 'lost-disk', 'old-disk', 'restore', 'jump']
 
 /** A fault that is active from `at` to `until` within its round. Most link faults last until the heal instead. */
 export interface Fault {
@@ -91,6 +105,13 @@ export interface Round {
   /** Replicas that lose their disks after the heal, so many that no quorum remains (recovery.ts). None by default. */
   readonly lost?: readonly Address[]
   readonly leftBehind?: LeftBehind
+  readonly bridged?: Bridged
+}
+
+/** A link that stays broken after the heal, while no voter can be spared (bridge-check.ts). */
+export interface Bridged {
+  /** The position among the voters of the link's first end. The next voter is its other end. */
+  readonly first: number
 }
 
 /** A recovery after the heal that abandons some final blocks (left-behind.ts). */

@@ -1,5 +1,7 @@
+import { quorumOf } from '../../consensus/index.js'
 import { type DiskStep, GOOD_DISK } from '../adapters/disk.js'
-import { type Backup, backupOf, type Machine, mayVote } from '../machine.js'
+import { newestOf } from '../checks/newest.js'
+import { type Backup, backupOf, isByzantine, type Machine, mayVote } from '../machine.js'
 import type { Address } from '../network.js'
 import type { World } from '../world.js'
 import { Ambush } from './ambush.js'
@@ -26,7 +28,7 @@ export class Faults {
   readonly #blackout: Blackout
   /** The machines that each active fault affects. */
   readonly #struck = new Map<Fault, readonly Machine[]>()
-  /** The disk copies that each active `old-disk` fault has made, to be restored when it ends. */
+  /** The disk copies that each active `old-disk` or `restore` fault has made, to be restored when it ends. */
   readonly #backups = new Map<Fault, ReadonlyMap<Machine, Backup>>()
 
   constructor(world: World) {
@@ -48,7 +50,8 @@ export class Faults {
     this.#links.begin(fault)
     if (fault.kind === 'ambush') this.#ambush.arm(fault)
     if (fault.kind === 'blackout') this.#blackout.arm(fault)
-    if (fault.kind === 'old-disk') this.#backUp(fault, targets)
+    if (fault.kind === 'old-disk' || fault.kind === 'restore') this.#backUp(fault, targets)
+    if (fault.kind === 'time-server') this.#setClocks(fault.parameters.errorMs ?? 0)
     for (const machine of targets) this.#strike(machine, fault)
   }
 
@@ -66,6 +69,7 @@ export class Faults {
   end(fault: Fault): void {
     this.#ambush.disarm(fault)
     this.#blackout.disarm(fault)
+    if (fault.kind === 'time-server') this.#setClocks(0)
     for (const machine of this.#struck.get(fault) ?? []) this.#mend(machine, fault)
     this.#struck.delete(fault)
     this.#backups.delete(fault)
@@ -93,6 +97,7 @@ export class Faults {
     const world = this.#world
     this.#ambush.heal()
     this.#blackout.heal()
+    this.#setClocks(0)
     for (const machine of world.machines) {
       Object.assign(machine.disk.health, GOOD_DISK)
       machine.disk.onStep = () => undefined
@@ -102,6 +107,14 @@ export class Faults {
       machine.process?.restoreSpeed()
       world.start(machine)
     }
+  }
+
+  /**
+   * Sets the error that the time server adds to the clocks of running replicas. Later starts get the right time, because
+   * a replica cannot tell a wrong clock at startup from a long downtime.
+   */
+  #setClocks(errorMs: number): void {
+    for (const { running } of this.#world.machines) if (running !== undefined) running.process.clockJumpMs = errorMs
   }
 
   #backUp(fault: Fault, machines: readonly Machine[]): void {
@@ -200,6 +213,9 @@ export class Faults {
       case 'old-disk':
         this.#putBack(machine, this.#backups.get(fault)?.get(machine))
         return
+      case 'restore':
+        this.#restore(machine, this.#backups.get(fault)?.get(machine))
+        return
       case 'compaction':
         machine.disk.onStep = () => undefined
         if (!machine.disk.health.failing) world.start(machine)
@@ -245,6 +261,22 @@ export class Faults {
       default:
         return
     }
+  }
+
+  /** Restores the ledger and the key file, but no log, as `etalon restore` does. */
+  #restore(machine: Machine, backup: Backup | undefined): void {
+    const world = this.#world
+    const views = newestOf(world)?.context.views
+    if (backup === undefined || views === undefined || machine.gone) return
+    const voters = Math.min(views.current.view.replicas.length, views.newest.replicas.length)
+    const faulty = world.machines.filter((other) => other !== machine && !other.gone && other.faulty)
+    if (faulty.length >= quorumOf(voters).f || isByzantine(machine)) return
+    world.loseDisk(machine)
+    machine.database.restore(backup.database)
+    machine.keys.restore()
+    world.count('operators.restores')
+    world.note(machine.address, 'operator', 'restores a backup')
+    if (!machine.disk.health.failing) world.start(machine)
   }
 
   #putBack(machine: Machine, backup: Backup | undefined): void {

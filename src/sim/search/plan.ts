@@ -7,6 +7,7 @@ import type { SimSnapshots } from '../boot.js'
 import { type Fault, LASTING, type Round } from '../faults/fault.js'
 import { type Address, GOOD_LINK, type LinkQuality } from '../network.js'
 import { Planner } from './planner.js'
+import { withRoutineEvents } from './routine.js'
 
 /** The plan of one history: its network, its settings and all its faults. */
 export interface Plan {
@@ -125,6 +126,8 @@ export const SCENARIOS = [
    * the end of each view (view-ends.ts).
    */
   'view-ends',
+  /** Operators vote, restore backups and rotate keys, a time server errs, and a link stays broken (routine.ts). */
+  'routine',
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
 /**
@@ -138,6 +141,7 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
     10: 'collusion',
     11: 'byzantine-change',
     12: 'left-behind',
+    13: 'routine',
     14: 'amnesia',
     15: 'embedded',
     16: 'view-ends',
@@ -425,6 +429,10 @@ function withScenario(
       const planner = new Planner(random, n, REST_MS_DENSE)
       const ambushed = rounds.map((round) => ({ ...steered(round), faults: planner.ambushes(STEERED_MS) }))
       return { ...plan, rounds: ambushed, adversaries: [{ target: first, strategy: 'botch-sync' }] }
+    }
+    case 'routine': {
+      const growing = random.chance(0.25) ? { organizations: 7, changePauseMs: 4 * changePauseMs } : {}
+      return { ...plan, ...growing, rounds: rounds.map((round) => withRoutineEvents(round, n, random)) }
     }
     case 'embedded': {
       const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }
