@@ -35,6 +35,8 @@ export type Timer = 'tick' | 'propose' | 'fetch'
 export interface Now {
   readonly monotonicMs: number
   readonly wallMs: TimeMs
+  /** Set while the wall clock has jumped far ahead. `wallMs` then continues the time from before the jump. */
+  readonly isWallInDoubt?: boolean
 }
 
 /** The parts of a block's execution result that the core needs. */

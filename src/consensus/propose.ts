@@ -29,6 +29,8 @@ const EMPTY_AGAIN_MS = 60_000
  */
 export function propose(state: CoreState, out: Effect[], waited = false): void {
   if (state.regency.phase !== 'normal' || !leads(state) || !mayVote(state)) return
+  // After a jump, either time could misdate the block: the old one is wrong if the machine was paused (rule L7).
+  if (state.time.isWallInDoubt) return
   forwardWithheld(state, out)
   let mayWait = !waited
   while (state.proposer.nextFree <= windowTop(state) && !isFullOfCode(state)) {

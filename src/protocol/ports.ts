@@ -27,6 +27,11 @@ export interface Clock {
   nowMs(): TimeMs
   monotonicMs(): number
   /**
+   * A counter that grows by the time for which the machine sleeps while `monotonicMs` stands still. If absent, such
+   * sleep looks like a jump of the wall clock.
+   */
+  sleptMs?(): number
+  /**
    * A clock for timing synchronous work, by subtracting two readings. If absent, such work is counted as taking no
    * time.
    */

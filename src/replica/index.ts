@@ -21,6 +21,7 @@ export type {
   Submitter,
 } from './interface.js'
 export { FREE_BYTES_MIN, ROOM_CHECK_MS } from './maintenance/disk-watch.js'
+export { GuardedClock } from './maintenance/guarded-clock.js'
 export {
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,

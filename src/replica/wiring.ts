@@ -23,6 +23,7 @@ import { Submissions } from './intake/submissions.js'
 import { ClockWatch } from './maintenance/clock-watch.js'
 import { DiskWatch } from './maintenance/disk-watch.js'
 import { DiskWatchdog } from './maintenance/disk-watchdog.js'
+import { GuardedClock } from './maintenance/guarded-clock.js'
 import { KeyAnnouncer } from './maintenance/key-announcer.js'
 import { OldKeys } from './maintenance/old-keys.js'
 import { Pruning } from './maintenance/pruning.js'
@@ -67,12 +68,13 @@ export type ReplicaParts = ReturnType<typeof wire>
  */
 export function wire(
   context: ReplicaContext,
-  modules: ReplicaModules,
+  ports: ReplicaModules,
   options: ReplicaOptions,
   log: RestoredLog,
   { report, rebase }: { readonly report: Report; readonly rebase: Rebase },
 ) {
   const { self, genesis, views } = context
+  const modules = { ...ports, clock: new GuardedClock(ports.clock, () => ports.ledger.tip().header.timeMs) }
   const { snapshots: { everyBlocks = SNAPSHOT_EVERY_BLOCKS, ...maintenanceOptions } = {} } = options
   const budgets = defaultBudgets(views.current.view.replicas.length, genesis.parameters.window)
   const peers = new PeerStatuses()

@@ -15,18 +15,21 @@ const PATIENCE_STEP_MS_MAX = 500
 export class Time {
   nowMs = 0
   wallMs: TimeMs = 0
+  isWallInDoubt = false
   /** The patience clock, on which leader timeouts run. It follows `nowMs`, but skips long pauses of this process. */
   patienceMs = 0
 
-  begin({ monotonicMs, wallMs }: Now): void {
+  begin({ monotonicMs, wallMs, isWallInDoubt }: Now): void {
     this.nowMs = monotonicMs
+    this.isWallInDoubt = isWallInDoubt === true
     this.wallMs = wallMs
   }
 
-  pass({ monotonicMs, wallMs }: Now): void {
+  pass({ monotonicMs, wallMs, isWallInDoubt }: Now): void {
     const passedMs = Math.max(0, monotonicMs - this.nowMs)
     this.nowMs += passedMs
     this.wallMs = wallMs
+    this.isWallInDoubt = isWallInDoubt === true
     this.patienceMs += Math.min(passedMs, PATIENCE_STEP_MS_MAX)
   }
 }

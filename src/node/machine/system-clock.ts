@@ -1,3 +1,4 @@
+import os from 'node:os'
 import type { Clock } from '../../protocol/ports.js'
 
 /** Intervals up to this many ms are assumed to be pure CPU time, which saves a system call. */
@@ -19,10 +20,23 @@ function busyMs(): number {
   return busy.ms
 }
 
+let lastSleptMs = 0
+
+/** The system's uptime includes sleep, whereas the monotonic clock leaves it out on Linux. */
+function sleptMs(): number {
+  try {
+    lastSleptMs = os.uptime() * 1_000 - performance.now()
+  } catch {
+    // Some sandboxes hide the uptime. Sleep then counts as a jump, which only delays the replica.
+  }
+  return lastSleptMs
+}
+
 /** The clock and timers of the machine. */
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
+  sleptMs,
   busyMs,
   after(afterMs, callback) {
     const timer = setTimeout(callback, afterMs)

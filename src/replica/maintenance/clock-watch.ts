@@ -1,7 +1,10 @@
 import { EtalonError } from '../../base/errors.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
-import type { Clock, Counters, Logger } from '../../protocol/ports.js'
+import { timeText } from '../../base/time-text.js'
+import { DAY_MS, MINUTE_MS } from '../../base/units.js'
+import type { Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import type { ClockJump, GuardedClock } from './guarded-clock.js'
 
 /**
  * Maximum difference between a replica's clock and the clocks of most of its peers.
@@ -12,7 +15,7 @@ export const CLOCK_WARN_MS = 1_000
 const CLOCK_SAMPLE_MS = 30_000
 
 interface ClockWatchModules {
-  readonly clock: Clock
+  readonly clock: GuardedClock
   readonly counters: Counters
   readonly logger: Logger
 }
@@ -30,6 +33,7 @@ export class ClockWatch {
   readonly #faultyMax: () => number
   readonly #samples = new Map<ReplicaId, { readonly aheadMs: number; readonly atMs: number }>()
   #isWarned = false
+  #hasJumped = false
 
   /**
    * @param driftMsMax the clock offset at which peers start rejecting this replica's proposals
@@ -78,8 +82,32 @@ export class ClockWatch {
     return this.#modules.clock.nowMs() - (Math.abs(aheadMs) < CLOCK_WARN_MS ? 0 : aheadMs)
   }
 
-  /** Warns once when the clock becomes wrong. Called periodically. */
+  /** Warns once when the clock jumps or becomes wrong. Called periodically. */
   check(): void {
+    this.#checkJump()
+    this.#checkOffset()
+  }
+
+  #checkJump(): void {
+    const { counters, logger } = this.#modules
+    const jump = this.#jump()
+    if ((jump !== undefined) === this.#hasJumped) return
+    this.#hasJumped = jump !== undefined
+    if (jump === undefined) {
+      logger.warn({ clock: timeText(this.#modules.clock.nowMs()) }, "the replica trusts this machine's clock again")
+      return
+    }
+    counters.add('clock-wrong')
+    logger.warn({ aheadMs: jump.aheadMs }, jumpText(jump))
+  }
+
+  #jump(): ClockJump | undefined {
+    const { clock } = this.#modules
+    clock.nowMs()
+    return clock.jump
+  }
+
+  #checkOffset(): void {
     const { counters, logger } = this.#modules
     const { aheadMs } = this
     const isWrong = Math.abs(aheadMs) >= CLOCK_WARN_MS
@@ -93,13 +121,24 @@ export class ClockWatch {
     logger.warn({ aheadMs }, `this machine's clock is ${differenceText(aheadMs)} the other replicas' clocks`)
   }
 
-  /** An error if the clock is so far off that peers reject this replica's proposals. */
+  /** An error if the clock has jumped, or is so far off that peers reject this replica's proposals. */
   get problem(): EtalonError | undefined {
+    const jump = this.#jump()
+    if (jump !== undefined) return new EtalonError('replica/clock-wrong', jumpText(jump), { remedy: JUMP_REMEDY })
     const { aheadMs } = this
     if (Math.abs(aheadMs) < this.#driftMsMax) return undefined
     const text = `This machine's clock is ${differenceText(aheadMs)} the other replicas' clocks, so they reject its proposals.`
     return new EtalonError('replica/clock-wrong', text)
   }
+}
+
+const JUMP_REMEDY =
+  'Correct the clock, and do not restart the replica before that. If the new time is right, wait, or restart the replica.'
+
+function jumpText({ aheadMs, leftMs }: ClockJump): string {
+  const days = (aheadMs / DAY_MS).toFixed(1)
+  const minutes = Math.ceil(leftMs / MINUTE_MS)
+  return `This machine's clock jumped ${days} days ahead. The replica proposes no blocks and rejects the new time until the clock returns, for at most ${minutes} min.`
 }
 
 const differenceText = (aheadMs: number): string =>

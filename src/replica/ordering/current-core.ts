@@ -14,6 +14,7 @@ import type { Signer } from '../../protocol/ports.js'
 import type { Batch, Height, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { readHeads } from '../execution/lane-heads.js'
+import type { GuardedClock } from '../maintenance/guarded-clock.js'
 import type { ReplicaOptions } from '../options.js'
 import { observersIn } from './admitted-peers.js'
 import type { RestoredLog } from './restored-log.js'
@@ -26,7 +27,9 @@ const LANE_BATCHES_MAX_FACTOR = 2
 const VOTES_LOST: WalRecord = { kind: 'lost' }
 const NO_EFFECTS: readonly Effect[] = []
 
-type Modules = Pick<ReplicaModules, 'clock' | 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'>
+interface Modules extends Pick<ReplicaModules, 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'> {
+  readonly clock: GuardedClock
+}
 
 /** Why the core is being replaced: its view ended, a snapshot replaced the state, or a recovery replaced the view. */
 export type CoreChange = 'view' | 'snapshot' | 'recovery'
@@ -164,7 +167,8 @@ export class CurrentCore {
 
   now(): Now {
     const { clock } = this.#modules
-    return { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() }
+    const wallMs = clock.nowMs()
+    return { monotonicMs: clock.monotonicMs(), wallMs, isWallInDoubt: clock.jump !== undefined }
   }
 
   start(): readonly Effect[] {

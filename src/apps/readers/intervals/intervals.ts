@@ -1,3 +1,4 @@
+import { MINUTE_MS } from '../../../base/units.js'
 import { byReason, type DroppedLines } from '../table/dropped.js'
 import { badTable, quoted } from '../table/records.js'
 import { type Annotation, cited, remarkAnnotations, rowAnnotations } from './annotations.js'
@@ -17,7 +18,7 @@ import { refuseMixedRows, refusePartialInterval, rowsInPeriod, startOf } from '.
 import { checkJumps, firstFall, isSurelyRegister, looksLikeRegister, looksLikeSolar } from './plausibility.js'
 import { type MarkedValues, markedValues } from './statuses.js'
 import { readRowTimes, timeColumnsOf } from './time-columns.js'
-import { coversWholeDays, edgeOf, inOrder, intervalMinutesOf, MINUTE_MS, stepOf, type TimedRow } from './timeline.js'
+import { coversWholeDays, edgeOf, inOrder, intervalMinutesOf, stepOf, type TimedRow } from './timeline.js'
 import { isPower, splitUnit, type Unit } from './units.js'
 import { type Direction, isRegisterText, LABELS, says } from './words.js'
 

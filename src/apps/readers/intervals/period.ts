@@ -1,8 +1,9 @@
+import { MINUTE_MS } from '../../../base/units.js'
 import { INTERVALS_MAX } from '../../../contracts/measuring/schemas.js'
 import { badTable, quoted } from '../table/records.js'
 import { titleList } from '../table/table.js'
 import type { ParsedOptions } from './options.js'
-import { type Edge, firstInstant, intervalMinutesOf, isoTime, MINUTE_MS, type TimedRow } from './timeline.js'
+import { type Edge, firstInstant, intervalMinutesOf, isoTime, type TimedRow } from './timeline.js'
 
 /**
  * Selects the rows between `--from` and `--until`, and checks that their intervals are consecutive and do not exceed

@@ -1,5 +1,6 @@
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { usage } from '../../../base/errors.js'
+import { MINUTE_MS } from '../../../base/units.js'
 import { LightClient } from '../../../client/light-client.js'
 import { readSeries } from '../../../client/series/verdict.js'
 import { decimalOf, parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
@@ -11,7 +12,7 @@ import { wattHoursOf } from './energies.js'
 import type { Intervals } from './intervals.js'
 import { type IntervalOptions, parseOptions } from './options.js'
 import { refusePartialInterval, refuseTooMany } from './period.js'
-import { intervalMinutesOf, isoTime, MINUTE_MS, STEP_MINUTES } from './timeline.js'
+import { intervalMinutesOf, isoTime, STEP_MINUTES } from './timeline.js'
 import { directionsIn } from './words.js'
 
 /** Converts the signed readings of a series to interval data. */

@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../../base/units.js'
+import { DAY_MS, MINUTE_MS } from '../../../base/units.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { instantsOf, type Zone } from '../table/zones.js'
 
@@ -24,7 +24,6 @@ export interface TimedRow extends Row {
   readonly end: WrittenTime | undefined
 }
 
-export const MINUTE_MS = 60_000
 export const STEP_MINUTES: readonly number[] = [1, 5, 10, 15, 30, 60]
 
 /** Returns the shortest interval length that the contract accepts and that is a multiple of `step`, in minutes. */
