@@ -19,6 +19,7 @@ import {
   contextOf,
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,
+  GuardedClock,
   type LaneOptions,
   type PeerBudgetOptions,
   Replica,
@@ -173,7 +174,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     checkIdentity(config, context.views, peerIdOf(privateKey))
     await refuseSecondProcess(config, context, { logger: options.logger, privateKey })
     const firstStart = isFirstStart(config, keyFile)
-    const start = countStart(config, keyFile)
+    const start = countStart(config, keyFile, votesLost)
     const { logger, live = new LiveOptions(config) } = options
     const { security = DEFAULTS.security } = config
     const prober = { privateKey, networkId: toHex(context.networkId), security, logger }
@@ -188,7 +189,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       views,
       clientOf: (request) => proxies.clientOf(request),
     })
-    const book = new AddressBook(transport, config, systemClock)
+    const book = new AddressBook(transport, config, new GuardedClock(systemClock, () => ledger.tip().header.timeMs))
     const createProber = (): Prober => new Prober(prober)
     const searching = { book, clock: systemClock, counters, createProber, ledger, live, logger, transport }
     const search = new VoterSearch(context, searching)
@@ -199,7 +200,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const verifier = workers ?? inlineVerifier(nativeSuite)
     opened.push(verifier)
     const growth = new LedgerGrowth(config.data, options.logger)
-    const keyRing = new FileKeyRing(config.keys, keys)
+    const keyRing = new FileKeyRing(config.keys, keys, () =>
+      options.logger.warn({ file: config.keys }, 'the key file changed and needs a new backup'),
+    )
     const { forwardTo = [] } = config.observer ?? {}
     const forwarder = new VoterForwarder(forwardTo, context, { ...options, clock: systemClock, counters })
     const replica: Replica = new Replica(

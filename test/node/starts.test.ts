@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, mkdirSync, rmSync, statSync } from 'node:fs'
+import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config/config.js'
 import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.js'
@@ -61,6 +61,20 @@ describe('the startup check for lost votes', () => {
     writeReplicaKeys(node.path('keys.json'), keys)
     expect(check()).toBe(false)
   })
+})
+
+it('R2: a replica that is restored with an old start counter continues above every start that its peers have seen', async () => {
+  const startNumber = () => Number.parseInt(readFileSync(node.path('keys.json.used'), 'utf8'), 10)
+  cpSync(node.path('keys.json.used'), node.path('backup.used'))
+  await node.stop()
+  await node.start()
+  const seen = startNumber()
+  await node.stop()
+  rmSync(node.path('data'), { recursive: true })
+  cpSync(node.path('backup.used'), node.path('keys.json.used'))
+  node.configure({ peers: { 1: ['/ip4/127.0.0.1/tcp/1'] } })
+  await node.start()
+  expect(startNumber()).toBeGreaterThan(seen)
 })
 
 it('startup makes an existing data folder inaccessible to other users', async () => {

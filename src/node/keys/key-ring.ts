@@ -20,10 +20,13 @@ export class FileKeyRing implements KeyRing {
   #erased: number
   #unused: readonly string[]
   readonly #started: boolean
+  readonly #onChange: () => void
   /** The keys that views already use. The next key must be a different one. */
   #named: ReadonlySet<string> = new Set()
 
-  constructor(path: string, keys: ReplicaKeys) {
+  /** @param onChange called after the file has been rewritten, which outdates its backups */
+  constructor(path: string, keys: ReplicaKeys, onChange: () => void = () => undefined) {
+    this.#onChange = onChange
     this.#path = path
     this.#transportSeed = keys.transportSeed
     this.#keys = keys.consensusSeeds.map(held)
@@ -93,6 +96,7 @@ export class FileKeyRing implements KeyRing {
     this.#keys = keys
     this.#unused = unused
     this.#erased = erased
+    this.#onChange()
   }
 }
 

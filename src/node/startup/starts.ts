@@ -59,14 +59,15 @@ export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
 
 /**
  * Counts a start, and marks the key file as started. Call it once the data folder is open.
- * @returns the start number. It is higher than all earlier ones, unless the counters were restored from a backup.
+ * @param votesLost the result of `areVotesLost`
+ * @returns the start number. It is higher than all earlier ones, unless the whole machine was reverted to a snapshot.
  */
-export function countStart(config: NodeConfig, keys: ReplicaKeys): number {
-  // Peers ignore requests with a lower start number than they have seen. If the count was lost, continue from the Unix
-  // time, which is sure to be higher.
+export function countStart(config: NodeConfig, keys: ReplicaKeys, votesLost = false): number {
+  // Peers ignore requests for a leader change with a lower start number than they have seen. If the count was lost, or
+  // may come from a backup, continue from the Unix time, which is sure to be higher.
   const mayHaveStarted = keys.started === true || config.firstStartBefore !== undefined
   const isCountLost = mayHaveStarted && !existsSync(markerOf(config)) && !existsSync(counterOf(config))
-  const start = count(config, isCountLost ? Math.floor(Date.now() / 1_000) : 0)
+  const start = count(config, isCountLost || votesLost ? Math.floor(Date.now() / 1_000) : 0)
   if (keys.started !== true) replaceReplicaKeys(config.keys, { ...keys, started: true })
   return start
 }

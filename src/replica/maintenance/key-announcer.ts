@@ -11,15 +11,25 @@ import type { CurrentCore } from '../ordering/current-core.js'
 import { governanceCall } from './governance-call.js'
 import { tipRecord } from './tip-record.js'
 
-interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger'> {
+/**
+ * Maximum number of announced keys that one process replaces. Without it, two processes with the same identity would
+ * keep replacing each other's keys until their key files overflowed.
+ * @limit keys. Beyond the limit: `etalon doctor` reports the missing key until the replica restarts.
+ */
+export const KEY_REPLACEMENTS_MAX = 4
+
+interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger' | 'logger'> {
   readonly cores: Pick<CurrentCore, 'signer'>
   readonly report: Report
   readonly submissions: Submissions
 }
 
 /**
- * Announces this replica's key for the next view while a view change is proposed, so that the current key can be erased
- * when the view ends. If the view changes first, the current key stays in use.
+ * Announces this replica's key for the next view while a proposal is open, so that the current key can be erased when
+ * the view ends. If the view changes first, the current key stays in use.
+ *
+ * An announcement outlives its proposal, so a key file from a backup may lack the announced key. The replica then
+ * announces another one immediately, because it could not vote in the next view (rule V3).
  *
  * Invariants: at most one announcement is in flight, and a key is stored in the key ring before it is announced.
  */
@@ -27,21 +37,49 @@ export class KeyAnnouncer {
   readonly #context: ReplicaContext
   readonly #modules: KeyAnnouncerModules
   readonly #register: () => RegisterRecord | undefined
+  readonly #announced: () => string | undefined
+  /** The keys that this process has announced in place of a missing one. */
+  readonly #replacements = new Set<string>()
   #waiting = false
 
   constructor(context: ReplicaContext, modules: KeyAnnouncerModules) {
     this.#context = context
     this.#modules = modules
     this.#register = tipRecord(modules.ledger, governanceKeys.register)
+    this.#announced = tipRecord(modules.ledger, governanceKeys.nextKey(context.self))
+  }
+
+  /** The key that the ledger names as this replica's next one. */
+  get announced(): string | undefined {
+    return this.#announced()
   }
 
   /** Announces a key if needed. Called after governance changes, and periodically to retry a failed submission. */
   check(): void {
+    const { cores, keys } = this.#modules
+    if (this.#waiting || cores.signer === undefined) return
+    const announced = this.#announced()
+    if (announced === undefined) {
+      if (this.#register()?.open.length) this.#announce(this.#nextKey())
+    } else if (keys.signer(announced) === undefined) this.#replace(announced)
+  }
+
+  #replace(missing: string): void {
+    const { logger } = this.#modules
+    // Once the limit is reached, only the last replacement may still be retried.
+    const isSpent = [...this.#replacements].every((key) => this.#isSpent(key))
+    if (this.#replacements.size >= KEY_REPLACEMENTS_MAX && isSpent) return
+    const key = this.#nextKey()
+    if (key !== undefined && !this.#replacements.has(key)) {
+      this.#replacements.add(key)
+      logger.warn({ missing, key }, 'the key file lacks the key announced for the next view; announcing another')
+    }
+    this.#announce(key)
+  }
+
+  #announce(consensusKey: string | undefined): void {
     const { self } = this.#context
-    const { cores, keys, ledger, submissions } = this.#modules
-    if (this.#waiting || cores.signer === undefined || !this.#register()?.open.length) return
-    if (ledger.get(governanceKeys.nextKey(self)) !== undefined) return
-    const consensusKey = this.#nextKey()
+    const { keys, submissions } = this.#modules
     if (consensusKey === undefined) return
     const signer = keys.signer(consensusKey)
     assert(signer !== undefined, 'the key ring must hold its next key')
@@ -55,14 +93,18 @@ export class KeyAnnouncer {
 
   /** Returns the key to announce. If the key cannot be stored, halts the replica and returns `undefined`. */
   #nextKey(): string | undefined {
-    const { keys, ledger, report } = this.#modules
+    const { keys, report } = this.#modules
     try {
       // Skip keys that the ledger has already seen, because a key cannot be announced twice. A rotation or a recovery
       // may have replaced a key that was announced earlier.
-      return keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
+      return keys.next((key) => this.#isSpent(key))
     } catch (error) {
       report({ kind: 'failed', error })
       return undefined
     }
+  }
+
+  #isSpent(key: string): boolean {
+    return this.#modules.ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined
   }
 }
