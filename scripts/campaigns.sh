@@ -58,6 +58,8 @@ simulate() {
     dist/src/sim/main.js --seeds 1 --first-seed 2 --hours 0.04 --voters 7 --observers 60 --dense --grows --brief --json
   expect 'violations === 0 && stuck === 0 && faults.congestion > 0' \
     dist/src/sim/main.js --seeds 20 --hours 0.1 --dense --limited-links --json
+  expect 'violations === 0 && stuck === 0 && counts["operators.restores"] > 0 && counts["bridges-checked"] > 0' \
+    dist/src/sim/main.js --seeds 40 --hours 0.05 --dense --scenario routine --json
   expect 'violations === 0 && scenarios === 60' dist/src/sim/main.js --twins 3 --sample 60 --json
   node scripts/model.mjs cores --first 1000 --size 20
   expect 'worlds.baseline.sensitivity === 1' dist/bench/worlds/main.js fuel --world baseline --seeds 1 --json

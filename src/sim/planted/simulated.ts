@@ -493,4 +493,28 @@ export const SIMULATED: readonly Mutant[] = [
     replace: '[...this.#gathered, ...$AGAIN.reverse()]',
     plans: { scenario: 'embedded' },
   },
+  {
+    name: 'lost-key-stays-announced',
+    rule: 'V3',
+    about: 'A replica whose key file lacks its announced key announces no other.',
+    in: 'KeyAnnouncer.#replace',
+    replace: 'return',
+    plans: { scenario: 'routine' },
+  },
+  {
+    name: 'clock-jump-believed',
+    rule: 'L7',
+    about: 'A replica believes its clock after any jump.',
+    in: 'CLOCK_DOUBT_MS_MAX',
+    replace: '0',
+    plans: { scenario: 'routine' },
+  },
+  {
+    name: 'relayed-voter-not-counted',
+    rule: 'T4',
+    about: 'Only the voters that a replica hears directly count towards its quorum.',
+    in: 'Bridges.members',
+    replace: 'return new Map()',
+    plans: { scenario: 'routine' },
+  },
 ]

@@ -432,7 +432,8 @@ function withScenario(
     }
     case 'routine': {
       const growing = random.chance(0.25) ? { organizations: 7, changePauseMs: 4 * changePauseMs } : {}
-      return { ...plan, ...growing, rounds: rounds.map((round) => withRoutineEvents(round, n, random)) }
+      const routine = { ...plan, ...growing, rounds: rounds.map((round) => withRoutineEvents(round, n, random)) }
+      return n >= 4 && random.chance(0.15) ? withAdversary(routine, random, random.pick(DRAWN_STRATEGIES)) : routine
     }
     case 'embedded': {
       const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }
