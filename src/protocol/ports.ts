@@ -61,8 +61,8 @@ export interface KeyRing {
    * @param isSpent whether a key can no longer be used, because it was announced for a view that started without it
    */
   next(isSpent?: (publicKey: string) => boolean): string | undefined
-  /** Permanently erases the keys that are older than the oldest of these. Newer keys are kept, even if not listed. */
-  retain(publicKeys: readonly string[]): void
+  /** Permanently erases the keys that `retainedKeys` leaves out. */
+  retain(inViews: readonly string[], proposed?: readonly string[]): void
   /**
    * Returns whether a key was created for a recovery or an urgent rotation, and this replica has never entered a view
    * that uses it. Such a key cannot have signed any votes (rule T3).

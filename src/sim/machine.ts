@@ -121,10 +121,10 @@ export const isByzantine = ({ byzantine, adversary }: Machine): boolean => byzan
 /** Returns whether the machine is a past, present or future voter, as opposed to an observer. */
 export const mayVote = ({ observer }: Machine): boolean => observer === undefined
 
-/** Returns whether the machine is a member of a view whose key it does not hold. */
-export function lacksKey({ id, keys }: Machine, view: View | undefined): boolean {
-  const member = view?.replicas.find((replica) => replica.id === id)
-  return member !== undefined && keys.signer(member.consensusKey) === undefined
+/** Returns the machine's key in a view, if it is a member and does not hold that key. */
+export function missingKey({ id, keys }: Machine, view: View | undefined): string | undefined {
+  const key = view?.replicas.find((replica) => replica.id === id)?.consensusKey
+  return key !== undefined && keys.signer(key) === undefined ? key : undefined
 }
 
 export const backupOf = ({ disk, database, startsOnDisk, faulty, running }: Machine): Backup => ({

@@ -25,7 +25,7 @@ import type { Violation, ViolationKind } from './checks/violation.js'
 import { Conformance } from './conformance/conformance.js'
 import { isVote, oldDiskOf } from './faults/old-disks.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
-import { type Backup, isByzantine, lacksKey, type Machine, mayHalt, mayVote, newMachine } from './machine.js'
+import { type Backup, isByzantine, type Machine, mayHalt, mayVote, missingKey, newMachine } from './machine.js'
 import { type Address, type LinkQuality, SimNetwork } from './network.js'
 import { SimProcess } from './process.js'
 import { Scheduler } from './scheduler.js'
@@ -385,7 +385,8 @@ export class World {
       if (!machine.recovering || status === undefined || status.health !== 'running') continue
       const views = machine.running?.context.views
       const abstains = views?.isVoter(machine.id) ? status.silent !== undefined : status.silent === 'lost'
-      if (abstains || lacksKey(machine, views?.all.at(-1)?.view) || status.finalized < height) continue
+      const lacksKey = missingKey(machine, views?.all.at(-1)?.view) !== undefined
+      if (abstains || lacksKey || status.finalized < height) continue
       machine.recovering = false
       machine.faulty = false
       this.count('recovered')

@@ -41,6 +41,46 @@ it('the key ring changes nothing while its file cannot be written, and never han
   expect(open().isUnused(made)).toBe(true)
 })
 
+describe('V3: a key that was added for a rotation', () => {
+  /** The replica announces a key once the rotation is proposed, and another vote starts a view with it. */
+  function overtaken() {
+    const keys = open()
+    keys.retain([first])
+    return { keys, announced: keys.next() }
+  }
+  const heldOf = (...keys: string[]) => keys.map((key) => open().signer(key) !== undefined)
+
+  it.each([
+    ['proposed', (announced: string) => [[announced], [made]]],
+    ['approved', (announced: string) => [[announced, made], []]],
+  ])("survives another view change while it is %s, and its own view then erases that view's key", (_, named) => {
+    const { keys, announced } = overtaken()
+    keys.retain(...named(announced))
+    expect([...heldOf(first, announced, made), open().isUnused(made)]).toEqual([false, true, true, true])
+    keys.retain([made])
+    expect([...heldOf(announced, made), readReplicaKeys(path).erased]).toEqual([false, true, 2])
+  })
+
+  it('is erased if no proposal names it', () => {
+    const { keys, announced } = overtaken()
+    keys.retain([announced], [])
+    expect(heldOf(first, announced, made)).toEqual([false, true, false])
+  })
+
+  it('erases nothing while the ledger is in a view whose key is gone', () => {
+    open().retain(['ab'.repeat(32)], [made])
+    expect(heldOf(first, made)).toEqual([true, true])
+  })
+})
+
+it('the key ring reports each change of its file, because backups are outdated by it', () => {
+  let changes = 0
+  const keys = new FileKeyRing(path, readReplicaKeys(path), () => changes++)
+  const changesAfter = (step: () => unknown) => [step(), changes][1]
+  const steps = [() => keys.retain([first]), () => keys.next(), () => keys.next(), () => keys.retain([keys.next()])]
+  expect(steps.map(changesAfter)).toEqual([0, 1, 1, 2])
+})
+
 describe('a key created for a recovery', () => {
   it('stays marked as unused across restarts, until a view starts using it', () => {
     expect(open().isUnused(made)).toBe(true)

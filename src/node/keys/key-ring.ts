@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { toHex } from '../../base/bytes.js'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { EtalonError } from '../../base/errors.js'
+import { retainedKeys } from '../../protocol/chain/retained-keys.js'
 import type { KeyRing, Signer } from '../../protocol/ports.js'
 import { type ReplicaKeys, replaceReplicaKeys } from './keystore.js'
 import { createSigner } from './signer.js'
@@ -49,17 +50,13 @@ export class FileKeyRing implements KeyRing {
     return made.publicKey
   }
 
-  /**
-   * Erases the keys that are older than the oldest one that `publicKeys` lists. Newer keys are kept even if they are
-   * not listed, because a replica that lost its ledger does not yet know the views that use them.
-   */
-  retain(publicKeys: readonly string[]): void {
-    this.#named = new Set(publicKeys)
-    const oldest = this.#keys.findIndex(({ publicKey }) => this.#named.has(publicKey))
-    if (oldest <= 0) return
-    const [old, left] = [this.#keys.slice(0, oldest), this.#keys.slice(oldest)]
+  retain(inViews: readonly string[], proposed: readonly string[] = []): void {
+    this.#named = new Set(inViews)
+    const left = retainedKeys(this.#keys, inViews, proposed)
+    const old = this.#keys.filter((key) => !left.includes(key))
+    if (left[0] === this.#keys[0]) return
     const unused = this.#unused.filter((key) => left.some(({ publicKey }) => publicKey === key))
-    this.#store(left, unused, this.#erased + oldest)
+    this.#store(left, unused, this.#erased + old.length)
     for (const { seed } of old) seed.fill(0)
   }
 

@@ -1,18 +1,18 @@
 import { unlessDamaged } from '../../base/damage.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
+import { eraseOldKeys } from './erase-keys.js'
 import type { RestoredLog } from './restored-log.js'
 
 /** Starts the core with the state restored from the log. The log is synced before any message is sent. */
 export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<void> {
-  const { context, cores, disk, ingress, keys, report, roles, runner, store, wal } = parts
-  const { self, views } = context
+  const { cores, disk, ingress, report, roles, runner, store, wal } = parts
   const records = cores.newLogRecords()
   if (records !== undefined) await wal.rewrite(records.map(encodeLogRecord))
   await wal.sync()
   await disk.check()
   cores.markKeyUsed()
-  keys.retain(views.keysOf(self))
+  eraseOldKeys(parts)
   roles.update()
   runner.run(cores.start())
   // Restore the logged batches, because this replica's ACCEPTs promised that peers can fetch them.

@@ -1,6 +1,7 @@
 import type { WalRecord } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
+import { eraseOldKeys } from './erase-keys.js'
 
 /**
  * Enters the next view once the current one's last block is written. Any speculative blocks are discarded (rule V2).
@@ -49,10 +50,10 @@ function recallStatuses({ context, measures, peers, report, roles }: ReplicaPart
  * use are erased, and pending client transactions are repacked into new batches (rule V3).
  */
 async function beginLog(parts: ReplicaParts, records: readonly WalRecord[]): Promise<void> {
-  const { context, keys, lane, runner, store, wal, watchdog } = parts
+  const { lane, runner, store, wal, watchdog } = parts
   await watchdog.watch('wal-rewrite', wal.rewrite(records.map(encodeLogRecord)))
   runner.compacted()
-  keys.retain(context.views.keysOf(context.self))
+  eraseOldKeys(parts)
   store.clear()
   lane.renew()
 }

@@ -1,3 +1,4 @@
+import { retainedKeys } from '../../protocol/chain/retained-keys.js'
 import type { KeyRing, Signer } from '../../protocol/ports.js'
 import type { SimCrypto, SimKey } from './crypto.js'
 
@@ -7,6 +8,8 @@ export class SimKeyRing implements KeyRing {
   readonly #name: string
   #keys: readonly SimKey[]
   #made = 1
+  readonly #used = new Set<string>()
+  readonly #lost: string[] = []
   #named: readonly string[] = []
   /** Keys that were created for a recovery, and that no view has used yet. */
   #unused = new Set<string>()
@@ -22,8 +25,19 @@ export class SimKeyRing implements KeyRing {
 
   /** Replaces the keys with the operator's copy, which lacks any key that the replica has created in this view. */
   restore(): void {
+    this.#lost.push(...this.#keys.filter((key) => !this.#backup.keys.includes(key)).map(({ publicKey }) => publicKey))
     this.#keys = this.#backup.keys
     this.#unused = new Set(this.#backup.unused)
+  }
+
+  /** Returns whether a restore has removed this key. */
+  hasLost(publicKey: string): boolean {
+    return this.#lost.includes(publicKey)
+  }
+
+  /** Returns whether this key was erased after its view had ended. */
+  hasLeft(publicKey: string): boolean {
+    return this.#used.has(publicKey) && this.signer(publicKey) === undefined
   }
 
   #backUp(): void {
@@ -69,11 +83,12 @@ export class SimKeyRing implements KeyRing {
     if (this.#unused.delete(publicKey)) this.#backUp()
   }
 
-  retain(publicKeys: readonly string[]): void {
-    this.#named = publicKeys
-    const oldest = this.#keys.findIndex(({ publicKey }) => publicKeys.includes(publicKey))
-    if (oldest <= 0) return
-    this.#keys = this.#keys.slice(oldest)
-    this.#backUp()
+  retain(inViews: readonly string[], proposed: readonly string[] = []): void {
+    this.#named = inViews
+    const [current] = inViews
+    if (current !== undefined && this.signer(current) !== undefined) this.#used.add(current)
+    const [oldest] = this.#keys
+    this.#keys = retainedKeys(this.#keys, inViews, proposed)
+    if (this.#keys[0] !== oldest) this.#backUp()
   }
 }

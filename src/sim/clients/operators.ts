@@ -3,7 +3,7 @@ import { ROLES } from '../../protocol/types/index.js'
 import { newestOf } from '../checks/newest.js'
 import type { Fault } from '../faults/fault.js'
 import { organizationName } from '../genesis.js'
-import { isByzantine, lacksKey, type Machine } from '../machine.js'
+import { isByzantine, type Machine, missingKey } from '../machine.js'
 import type { World } from '../world.js'
 import { PATIENCE_MS_MAX, Proposals, type Proposed } from './proposals.js'
 import type { Workload } from './workload.js'
@@ -44,10 +44,11 @@ export class Operators {
 
   /**
    * Replaces the keys that restored replicas lack. A replica has no chance to announce another key if the view changes
-   * while it is down or catching up. It counts as faulty until it votes again.
+   * while it is down or catching up. It counts as faulty until it votes again. Any other lost key is a violation.
    */
   replaceLostKeys(): void {
-    for (const machine of this.#keyless()) {
+    for (const [machine, key] of this.#keyless()) {
+      if (!machine.keys.hasLost(key)) this.#world.violate('voter-lost', machine.address, `it has erased its key ${key}`)
       machine.recovering ||= !machine.faulty
       machine.faulty = true
       this.#rotate(machine)
@@ -114,9 +115,14 @@ export class Operators {
     }
   }
 
-  #keyless(): readonly Machine[] {
+  /** Returns the members of the newest view that lack their key, with that key. */
+  #keyless(): readonly (readonly [Machine, string])[] {
     const view = newestOf(this.#world)?.context.views.all.at(-1)?.view
-    return this.#world.machines.filter((machine) => !machine.gone && !isByzantine(machine) && lacksKey(machine, view))
+    return this.#world.machines.flatMap((machine) => {
+      const key = machine.gone || isByzantine(machine) ? undefined : missingKey(machine, view)
+      // A replica that is ahead of the correct ones may have erased the key of a view that it has left.
+      return key === undefined || machine.keys.hasLeft(key) ? [] : [[machine, key] as const]
+    })
   }
 
   /** Returns the organizations that have a vote. */

@@ -502,6 +502,15 @@ export const SIMULATED: readonly Mutant[] = [
     plans: { scenario: 'routine' },
   },
   {
+    name: 'proposed-key-erased',
+    rule: 'V3',
+    about: 'A view change erases a key that an open proposal is about to put into use.',
+    in: 'retainedKeys',
+    find: 'proposed.includes($_)',
+    replace: 'false',
+    plans: { scenario: 'routine' },
+  },
+  {
     name: 'clock-jump-believed',
     rule: 'L7',
     about: 'A replica believes its clock after any jump.',

@@ -4,7 +4,7 @@ import { FATES } from '../clients/operators.js'
 import type { Fault, FaultKind, Round } from '../faults/fault.js'
 
 /** Probabilities that a round has each of these events. */
-const CHANCES = { proposal: 0.8, restore: 0.7, rotation: 0.15, jump: 0.5, bridge: 0.25 } as const
+const CHANCES = { proposal: 0.8, restore: 0.7, rotation: 0.2, jump: 0.5, bridge: 0.25 } as const
 /** Possible errors of a time server, in ms. */
 const JUMP_MS = [2 * DAY_MS, 365 * DAY_MS, 15 * 365 * DAY_MS] as const
 /** Possible times for which a time server is wrong, and the time that a restore takes at least, in ms. */
@@ -27,7 +27,9 @@ export function withRoutineEvents(round: Round, n: number, random: Random): Roun
     const at = early()
     add('restore', at, at + RESTORE_MS_MIN + random.below(lastsMs - at))
   }
-  if (random.chance(CHANCES.rotation)) add('key-rotation', early(), lastsMs)
+  // Several organizations may rotate their keys at about the same time.
+  const rotations = random.chance(CHANCES.rotation) ? 1 + random.below(3) : 0
+  for (let i = 0; i < rotations; i++) add('key-rotation', early(), lastsMs)
   if (random.chance(CHANCES.jump)) {
     const at = early()
     add('time-server', at, at + random.pick(WRONG_MS), { errorMs: random.pick(JUMP_MS) })

@@ -50,6 +50,11 @@ it('a replica whose announced key comes into use while it is down gets a new key
   expect(['operators.restores', 'operators.key-rotations'].map((name) => counts.get(name))).toEqual([1, 1])
 })
 
+it('V3: three organizations that rotate their keys at the same time all keep voting', async () => {
+  const { violations, counts } = await run([0, 1, 2].map((id) => fault('key-rotation', 1_000 + 3_000 * id, 9_000, id)))
+  expect([violations, counts.get('operators.key-rotations')]).toEqual([[], 3])
+})
+
 it('a block that is dated by a wrong time server is a violation', async () => {
   const faults = [fault('time-server', 3_000, 7_000, 0, { errorMs: 200_000_000 })]
   expect((await run(faults)).violations).toEqual([])
