@@ -15,6 +15,19 @@ tests:
           - exp_labels: { severity: critical, instance: nmi }
             exp_annotations:
               summary: "No quorum: only 2 replicas are voting. `etalon status` lists the missing organizations."
+  - name: a key file changes after an hour
+    interval: 2m
+    input_series:
+      - { series: 'etalon_key_file_changed_timestamp_seconds{instance="nmi"}', values: "-90000x29 3600x760" }
+    alert_rule_test:
+      - { eval_time: 30m, alertname: EtalonKeyFileChanged, exp_alerts: [] }
+      - eval_time: 62m
+        alertname: EtalonKeyFileChanged
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi }
+            exp_annotations:
+              summary: "The key file of nmi changed within the last day. Back it up, and destroy older copies."
+      - { eval_time: 25h2m, alertname: EtalonKeyFileChanged, exp_alerts: [] }
   - name: block time is a day ahead, and one replica has too few peers to tell
     interval: 30s
     input_series:
@@ -151,7 +164,7 @@ tests:
         alertname: EtalonClockWrong
         exp_alerts:
           - exp_labels: { severity: warning, instance: nmi }
-            exp_annotations: { summary: "The clock of nmi differs from most of its peers by 3 s." }
+            exp_annotations: { summary: "The clock of nmi differs from the network's time by 3 s." }
   - name: a replica far behind its peers
     interval: 30s
     input_series:

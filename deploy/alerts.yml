@@ -81,7 +81,12 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs from most of its peers by {{ $value }} s."
+          summary: "The clock of {{ $labels.instance }} differs from the network's time by {{ $value }} s."
+      - alert: EtalonKeyFileChanged
+        expr: time() - etalon_key_file_changed_timestamp_seconds < 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The key file of {{ $labels.instance }} changed within the last day. Back it up, and destroy older copies."
       - alert: EtalonBlockTimeAhead
         expr: max without (instance, pod) (etalon_block_time_ahead_seconds) > 0
         for: 1m

@@ -279,6 +279,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         authenticate: (token) => live.authenticate(token),
         quotaOf: (client) => live.quotaOf(client),
         whereabouts,
+        keyFileChangedMs: () => keyRing.changedMs,
         onWritten: (listener) => blocks.onWritten(listener),
       },
     )

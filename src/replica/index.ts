@@ -21,7 +21,8 @@ export type {
   Submitter,
 } from './interface.js'
 export { FREE_BYTES_MIN, ROOM_CHECK_MS } from './maintenance/disk-watch.js'
-export { GuardedClock } from './maintenance/guarded-clock.js'
+export { CLOCK_STEP_MS_MAX, GuardedClock } from './maintenance/guarded-clock.js'
+export { tipRecord } from './maintenance/tip-record.js'
 export {
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,

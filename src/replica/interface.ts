@@ -102,13 +102,15 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
    * block's if that is later.
    */
   readonly timeMs: TimeMs
-  /** How far this replica's clock is ahead of most peers' clocks, in ms. */
+  /** How far this replica's clock is ahead of the time that most peers use, in ms. It includes a jump that is in doubt. */
   readonly clockAheadMs: number
   /**
    * How far block time is ahead of this replica's and its peers' clocks, in ms. Absent up to five minutes, while too few
    * peers respond to tell, and up to release 0.8.0.
    */
   readonly blockTimeAheadMs?: number
+  /** The consensus key that this voter has announced for the next view, if any. Absent up to release 0.8.0. */
+  readonly nextKey?: string
   /** Connected peers, apart from observers. */
   readonly connected: readonly ReplicaId[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */

@@ -44,6 +44,7 @@ describe.each([1, 4])('L7: a network of %i', (n) => {
     await pass(4_000)
     for (const problem of problems()) expect(problem).toMatch(/^replica\/clock-wrong: .* jumped 365.0 days ahead/)
     expect(world.counts.get('clock-wrong')).toBe(n)
+    expect(world.machine(0).running?.replica.status().clockAheadMs).toBeCloseTo(YEAR_MS, -3)
     setClocks(0)
     await pass(8_000)
     expect([before, right, wrong].map(({ outcome }) => outcome)).toEqual(['final', 'final', 'refused'])

@@ -4,6 +4,7 @@ import type { Finding } from '../../node/checkup/finding.js'
 import { forwardingFindings } from '../../node/checkup/forwarding-checkup.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
 import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
+import { CLOCK_STEP_MS_MAX } from '../../replica/index.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingRemedy, missingText } from './versions.js'
 
@@ -70,6 +71,8 @@ function replicaFindings({
   const trouble = problem ?? advice ?? stale
   const isClockRight = Math.abs(clockAheadMs) <= CLOCK_AHEAD_MS_MAX
   const difference = `${(Math.abs(clockAheadMs) / 1_000).toFixed(1)} s ${clockAheadMs < 0 ? 'behind' : 'ahead of'}`
+  // The peers' clocks may have jumped too, in which case they report the time from before the jump.
+  const reference = clockAheadMs > CLOCK_STEP_MS_MAX ? "the network's time" : "most peers' clocks"
   return [
     {
       what: 'replica',
@@ -80,7 +83,7 @@ function replicaFindings({
     {
       what: 'clock',
       isGood: isClockRight,
-      text: `the clock is ${difference} most peers' clocks`,
+      text: `the clock is ${difference} ${reference}`,
       remedy: 'Synchronize it, for example with chrony or systemd-timesyncd.',
     },
   ]

@@ -3,6 +3,7 @@ import type { NodeStatus } from '../../node/api/responses.js'
 import { checkMachine, checkStart } from '../../node/checkup/checkup.js'
 import type { Finding } from '../../node/checkup/finding.js'
 import { checkLinks } from '../../node/checkup/link-checkup.js'
+import { runningNextKey } from '../../node/checkup/next-key-checkup.js'
 import { ownStatus, ownVoters } from '../../node/checkup/own-api.js'
 import { type NodeConfig, readConfig } from '../../node/config/config.js'
 import { FREE_BYTES_MIN } from '../../replica/index.js'
@@ -24,6 +25,7 @@ async function checkRunning(
   return [
     ...machine.filter(({ what }) => !hasOwnTest || what !== 'sandbox'),
     ...runningFindings(status),
+    ...runningNextKey(config, status === 'busy' ? undefined : status.nextKey),
     ...links.findings,
   ]
 }

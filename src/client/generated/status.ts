@@ -109,10 +109,12 @@ export interface ReportedStatus extends Record<string, unknown> {
   sandboxProblem?: string
   /** The network's time, which decides when transactions expire: the time on most replicas' clocks, or the newest block's if that is later. */
   timeMs: number
-  /** How far this replica's clock is ahead of most peers' clocks, in ms. */
+  /** How far this replica's clock is ahead of the time that most peers use, in ms. It includes a jump that is in doubt. */
   clockAheadMs: number
   /** How far block time is ahead of this replica's and its peers' clocks, in ms. Absent up to five minutes, while too few peers respond to tell, and up to release 0.8.0. */
   blockTimeAheadMs?: number
+  /** The consensus key that this voter has announced for the next view, if any. Absent up to release 0.8.0. */
+  nextKey?: string
   /** Connected peers, apart from observers. */
   connected: number[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */

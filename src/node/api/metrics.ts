@@ -129,7 +129,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
   }
 }
 
-function replicaGauges(registry: Registry, { replica }: ApiModules): void {
+function replicaGauges(registry: Registry, { keyFileChangedMs, replica }: ApiModules): void {
   const gauge = (name: string, help: string, read: () => number | undefined) => {
     new Gauge({
       name: `etalon_${name}`,
@@ -176,6 +176,11 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
     'block_time_ahead_seconds',
     "How far block time is ahead of the replicas' clocks; 0 up to five minutes, or while too few peers respond",
     () => (status().blockTimeAheadMs ?? 0) / 1_000,
+  )
+  gauge(
+    'key_file_changed_timestamp_seconds',
+    'When the key file was last written; older backups of it are outdated',
+    () => (keyFileChangedMs === undefined ? undefined : Math.floor(keyFileChangedMs() / 1_000)),
   )
   gauge('disk_free_bytes', "Free space on the data folder's disk", () => status().diskFreeBytes)
   gauge('disk_hung', '1 while a disk operation has been pending for several seconds', () =>

@@ -51,6 +51,8 @@ export interface ApiModules {
   /** Calls back with a block's phase times once it is written. Backfilled blocks and snapshots are not reported. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
   readonly whereabouts?: () => Whereabouts
+  /** Returns when the key file was last written, in ms since 1970. */
+  readonly keyFileChangedMs?: () => number
 }
 
 /** Unverified address hints for a replica that is looking for the voters. */

@@ -24,6 +24,7 @@ import { checkCertificate } from './certificate-checkup.js'
 import { deploymentFindings } from './deployment-checkup.js'
 import type { Finding } from './finding.js'
 import { forwardingFindings } from './forwarding-checkup.js'
+import { storedNextKey } from './next-key-checkup.js'
 import { checkReads } from './open-reads.js'
 import { checkPeers } from './peer-checkup.js'
 import { platformFindings } from './platform-checkup.js'
@@ -67,14 +68,14 @@ export async function checkMachine(
 
 /** Runs all checks for a replica that is not running: machine, ledger, peers and ports. */
 export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
-  const { finding, views, isLocked, hasCode, blockMs } = await readLedger(config)
+  const { finding, views, isLocked, hasCode, blockMs, nextKey = [] } = await readLedger(config)
   const machine = await checkMachine(config, freeBytesMin, views, hasCode)
   const { forwardTo = [] } = config.observer ?? {}
   const voters = await Promise.all(forwardTo.map((url) => checkVoter(url, config.genesisDocument.network)))
   const peers = [...(await checkPeers(config, views)), ...forwardingFindings(voters)]
   const time = blockMs === undefined ? [] : blockTimeFindings(blockMs, Date.now())
   // Skip the port check if the ledger is locked, because the process that locked it is also using the ports.
-  return [...machine, finding, ...time, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
+  return [...machine, finding, ...nextKey, ...time, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
 }
 
 interface LedgerCheck {
@@ -87,6 +88,7 @@ interface LedgerCheck {
   readonly hasCode?: boolean
   /** Time of the ledger's last block. */
   readonly blockMs?: number
+  readonly nextKey?: readonly Finding[]
 }
 
 /** Opens the ledger, which checks that it belongs to the genesis, and loads its views. */
@@ -109,7 +111,8 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
       const text = `belongs to this network, at height ${ledger.tip().header.height} in view ${views.current.view.id}`
       const blockMs = ledger.tip().header.timeMs
       const hasCode = wantedCode(ledger, blockMs).some(({ approved }) => approved)
-      return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode, blockMs }
+      const nextKey = storedNextKey(config, ledger, views)
+      return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode, blockMs, nextKey }
     } finally {
       await ledger.close()
     }

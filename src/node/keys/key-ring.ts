@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { statSync } from 'node:fs'
 import { toHex } from '../../base/bytes.js'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { EtalonError } from '../../base/errors.js'
@@ -22,6 +23,7 @@ export class FileKeyRing implements KeyRing {
   #unused: readonly string[]
   readonly #started: boolean
   readonly #onChange: () => void
+  #changedMs: number
   /** The keys that views already use. The next key must be a different one. */
   #named: ReadonlySet<string> = new Set()
 
@@ -29,11 +31,17 @@ export class FileKeyRing implements KeyRing {
   constructor(path: string, keys: ReplicaKeys, onChange: () => void = () => undefined) {
     this.#onChange = onChange
     this.#path = path
+    this.#changedMs = statSync(path).mtimeMs
     this.#transportSeed = keys.transportSeed
     this.#keys = keys.consensusSeeds.map(held)
     this.#erased = keys.erased
     this.#unused = keys.unused ?? []
     this.#started = keys.started ?? false
+  }
+
+  /** When the file was last written, in ms since 1970. */
+  get changedMs(): number {
+    return this.#changedMs
   }
 
   signer(publicKey: string): Signer | undefined {
@@ -93,6 +101,7 @@ export class FileKeyRing implements KeyRing {
     this.#keys = keys
     this.#unused = unused
     this.#erased = erased
+    this.#changedMs = Date.now()
     this.#onChange()
   }
 }

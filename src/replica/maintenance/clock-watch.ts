@@ -76,6 +76,11 @@ export class ClockWatch {
     return Math.round(Math.min(most, Math.max(least, median))) || 0
   }
 
+  /** How far the machine's clock has jumped ahead of the time that this replica uses, in ms. Normally 0. */
+  get jumpMs(): number {
+    return this.#jump()?.aheadMs ?? 0
+  }
+
   /** Returns the network time: the local time, corrected if it differs significantly from most peers'. */
   networkMs(): TimeMs {
     const { aheadMs } = this

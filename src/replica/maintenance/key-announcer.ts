@@ -37,7 +37,8 @@ export class KeyAnnouncer {
   readonly #context: ReplicaContext
   readonly #modules: KeyAnnouncerModules
   readonly #register: () => RegisterRecord | undefined
-  readonly #announced: () => string | undefined
+  readonly #readAnnounced: () => string | undefined
+  #announced: string | undefined
   /** The keys that this process has announced in place of a missing one. */
   readonly #replacements = new Set<string>()
   #waiting = false
@@ -46,19 +47,20 @@ export class KeyAnnouncer {
     this.#context = context
     this.#modules = modules
     this.#register = tipRecord(modules.ledger, governanceKeys.register)
-    this.#announced = tipRecord(modules.ledger, governanceKeys.nextKey(context.self))
+    this.#readAnnounced = tipRecord(modules.ledger, governanceKeys.nextKey(context.self))
   }
 
-  /** The key that the ledger names as this replica's next one. */
+  /** The key that the ledger named as this voter's next one at the last check. */
   get announced(): string | undefined {
-    return this.#announced()
+    return this.#announced
   }
 
   /** Announces a key if needed. Called after governance changes, and periodically to retry a failed submission. */
   check(): void {
     const { cores, keys } = this.#modules
+    const announced = cores.signer === undefined ? undefined : this.#readAnnounced()
+    this.#announced = announced
     if (this.#waiting || cores.signer === undefined) return
-    const announced = this.#announced()
     if (announced === undefined) {
       if (this.#register()?.open.length) this.#announce(this.#nextKey())
     } else if (keys.signer(announced) === undefined) this.#replace(announced)

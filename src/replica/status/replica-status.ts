@@ -39,7 +39,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     bounds: views.current.bounds,
     health: health.state,
     timeMs: submissions.timeMs,
-    clockAheadMs: clocks.aheadMs,
+    clockAheadMs: clocks.aheadMs + clocks.jumpMs,
     connected: transport.connected().filter((id) => !parts.roles.observers.has(id)),
     observers: parts.observing.others(),
     twins: parts.twins.replicas(measures.nowMs()),
@@ -65,6 +65,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   if (stale !== undefined) status.stale = stale
   const blockTimeAheadMs = parts.blockTime.aheadMs
   if (blockTimeAheadMs !== undefined) status.blockTimeAheadMs = blockTimeAheadMs
+  if (parts.announcer.announced !== undefined) status.nextKey = parts.announcer.announced
   if (latencyMs !== undefined) status.latencyMs = latencyMs
   if (parts.sandboxProblem !== undefined) status.sandboxProblem = parts.sandboxProblem
   if (pulling !== undefined) status.pulling = pulling

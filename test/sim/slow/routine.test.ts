@@ -36,8 +36,10 @@ it('V3: two replicas that are restored in turn, after a withdrawn proposal, vote
 
 it('a voter that keeps a lost key announced is a violation', async () => {
   const { check } = KeyAnnouncer.prototype
+  const ofFirstStarts = new Set<KeyAnnouncer>()
   vi.spyOn(KeyAnnouncer.prototype, 'check').mockImplementation(function (this: KeyAnnouncer) {
-    if (this.announced === undefined) check.call(this)
+    if (ofFirstStarts.size < 4) ofFirstStarts.add(this)
+    if (ofFirstStarts.has(this)) check.call(this)
   })
   const { violations } = await run(RESTORES.slice(0, 2))
   expect(violations).toMatchObject([{ kind: 'voter-lost', replica: 2 }])
