@@ -218,6 +218,11 @@ export class LocalCluster {
     return Number(listen[0]?.split('/').at(-1))
   }
 
+  /** Returns the path of a replica's config file. @internal */
+  configFile(id: number): string {
+    return this.#slot(id).configPath
+  }
+
   /** Returns the bearer token of an organization's development client. */
   token(organization: string): string {
     return readFileSync(join(this.folder, organization, 'client.token'), 'utf8').trim()

@@ -217,7 +217,8 @@ function endOf(forMs: number | undefined): Promise<void> {
 function reportExit(cluster: LocalCluster, { id, organization }: ClusterReplica, cause: string): void {
   const role = cluster.observers.some((observer) => observer.id === id) ? 'observer' : 'replica'
   say(`${role} ${id} of ${organization} exited with ${cause}; see ${logIn(cluster.folder)}`)
-  say('to bring it back, press Ctrl-C and run `etalon up` again')
+  say(`to bring it back, run \`etalon start ${cluster.configFile(id)}\` in another terminal`)
+  say('Ctrl-C here does not stop that process, so stop it yourself before you run `etalon up` again')
 }
 
 async function reportHeights(replicas: readonly ClusterReplica[], demo: DemoWorld | undefined): Promise<void> {

@@ -188,4 +188,9 @@ test('`etalon up` reports a replica that dies, but not the replicas that it stop
   expect(output.match(/^.*exited.*$/gm)).toEqual([
     expect.stringMatching(/^replica \d of \w+ exited with SIGKILL; see /),
   ])
+  const [, organization] = /of (\w+) exited/.exec(output) ?? []
+  const [, advice = ''] = /to bring it back, run `(.*)`/.exec(output) ?? []
+  expect(advice).toMatch(new RegExp(`^etalon start .*/${organization}/config.json$`))
+  const inTour = advice.replace(/\S+\/\w+\/(?=config)/, '.etalon/up/maker/')
+  expect(readFileSync(new URL('../../../docs/start.md', import.meta.url), 'utf8')).toContain(inTour)
 })
