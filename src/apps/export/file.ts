@@ -1,9 +1,10 @@
-import { type FileHandle, open, rm, truncate } from 'node:fs/promises'
+import { type FileHandle, open, truncate } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { encodingOf } from '../../base/file-text.js'
 import type { ViewLinkDocument } from '../../client/index.js'
 import { unreadable } from '../../node/files/bounded-file.js'
+import { unfinishedFile } from '../../node/files/unfinished-file.js'
 import type { Height, ViewId } from '../../protocol/types/index.js'
 import type { StateLine, UnprovenLine } from '../ledger-format-2/index.js'
 import type { BlockRange } from '../operations/block-reader.js'
@@ -31,7 +32,7 @@ const textOf = (line: BlockLine | LinkLine | StateLine | UnprovenLine): string =
 
 /**
  * Writes an export file. After an error, the file contains only whole blocks, or is deleted if it has none. A partial
- * state is removed, because it proves nothing.
+ * state is removed, because it proves nothing. A process that is killed leaves no file with that name.
  */
 export async function writeExport(
   source: BlockSource,
@@ -39,7 +40,8 @@ export async function writeExport(
   out: string,
   say: Say,
 ): Promise<{ readonly transactions: number; readonly stateKeys?: number }> {
-  const file = await open(out, 'ax')
+  const unfinished = unfinishedFile(out)
+  const file = await open(unfinished.path, 'ax')
   let transactions = 0
   let view = 0
   let wholeBytes = 0
@@ -63,13 +65,15 @@ export async function writeExport(
     return written
   } catch (error) {
     // Truncate by path, because Windows cannot truncate a file through a handle opened for appending.
-    await truncate(out, wholeBytes)
-    if (next === from) await rm(out)
-    else if (next > to) say(`${out} has the blocks ${from} to ${to}, and no state`)
+    await truncate(unfinished.path, wholeBytes)
+    if (next === from) throw error
+    if (next > to) say(`${out} has the blocks ${from} to ${to}, and no state`)
     else say(`${out} has the blocks ${from} to ${next - 1}; continue in another file with --from ${next}`)
     throw error
   } finally {
     await file.close()
+    if (next > from) unfinished.finish()
+    else unfinished.discard()
   }
 }
 
@@ -85,15 +89,18 @@ async function appendState(file: FileHandle, lines: AsyncIterable<StateLine>): P
 
 /** Writes the lines that have no proof. They go into a separate file, so that every line of an export is proven. */
 export async function writeUnproven(lines: AsyncIterable<UnprovenLine>, out: string): Promise<void> {
-  const file = await open(out, 'ax')
+  const unfinished = unfinishedFile(out)
   try {
-    for await (const line of lines) await file.appendFile(textOf(line))
-    await file.sync()
-  } catch (error) {
-    await rm(out)
-    throw error
+    const file = await open(unfinished.path, 'ax')
+    try {
+      for await (const line of lines) await file.appendFile(textOf(line))
+      await file.sync()
+    } finally {
+      await file.close()
+    }
+    unfinished.finish()
   } finally {
-    await file.close()
+    unfinished.discard()
   }
 }
 

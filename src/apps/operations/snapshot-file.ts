@@ -1,10 +1,11 @@
-import { createReadStream, rmSync, statSync } from 'node:fs'
+import { createReadStream, statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { text } from 'node:stream/consumers'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { newerText, refuseNewer } from '../../base/file-formats.js'
 import type { NodeConfig } from '../../node/config/config.js'
+import { unfinishedFile } from '../../node/files/unfinished-file.js'
 import { CounterMap } from '../../node/monitoring/counters.js'
 import { configuredRuntime, openConfiguredLedger } from '../../node/storage/configured-ledger.js'
 import { hasContractsOf, missingContractsText } from '../../node/storage/missing-contracts.js'
@@ -27,7 +28,14 @@ export async function writeSnapshot(
   return await withLedger(config, async (ledger) => {
     const sealed = ledger.tip()
     if (sealed.header.height === 0) throw new EtalonError('cli/no-ledger', 'the ledger has no blocks yet')
-    return { sealed, bytes: await writeReplies(path, snapshotReplies(contextIn(config, ledger), { ledger, logger })) }
+    const file = unfinishedFile(path)
+    try {
+      const bytes = await writeReplies(file.path, snapshotReplies(contextIn(config, ledger), { ledger, logger }))
+      file.finish()
+      return { sealed, bytes }
+    } finally {
+      file.discard()
+    }
   })
 }
 
@@ -86,9 +94,6 @@ async function writeReplies(path: string, replies: AsyncIterable<SnapshotReply>)
     }
     await file.sync()
     return bytes
-  } catch (error) {
-    rmSync(path)
-    throw error
   } finally {
     await file.close()
   }

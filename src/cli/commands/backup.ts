@@ -1,8 +1,7 @@
-import { writeBackup } from '../../apps/operations/backup/files.js'
-import { copyReplica } from '../../apps/operations/backup/replica.js'
+import { writeBackup } from '../../apps/operations/backup/folder.js'
+import { copyReplica, REPLICA_FILES } from '../../apps/operations/backup/replica.js'
 import { requireLedger } from '../../apps/operations/stopped-ledger.js'
 import { readConfig } from '../../node/config/config.js'
-import { refuseExisting } from '../../node/files/new-file.js'
 import { command } from '../command.js'
 import { printResult, say } from '../output.js'
 import { card } from '../table.js'
@@ -19,13 +18,12 @@ export const backup = command('backup')
     `
 The folder contains the key file, its marker \`.used\`, the ledger, and a manifest with sizes and SHA-256 hashes. It
 contains secrets. The write-ahead log is left out, because a replica must never vote with an old one.
-The replica may run meanwhile. The command only reads its files.`,
+The replica may run meanwhile. The command only reads its files. If it is interrupted, run it again with the same folder.`,
   )
   .action(async (options) => {
-    refuseExisting(options.out)
     const config = readConfig(options.config)
     requireLedger(config)
-    const result = await writeBackup(options.out, () => copyReplica(config, options.out, say))
+    const result = await writeBackup(options.out, REPLICA_FILES, (to) => copyReplica(config, to, say))
     const rows = [
       ['newest block', `${result.height}, header ${result.hash}`],
       ['files', `${result.files}, ${result.bytes} bytes`],

@@ -15,10 +15,18 @@ const CANNOT_SYNC = ['EACCES', 'EPERM', 'EINVAL', 'ENOTSUP']
 export function createFile(path: string, content: string | Uint8Array, mode = 0o666): void {
   writeNewSynced(path, content, mode)
   try {
-    syncFolderOf(path)
+    syncFolderIfPossible(path)
   } catch (error) {
-    if (CANNOT_SYNC.includes((error as NodeJS.ErrnoException).code ?? '')) return
     rmSync(path, { force: true })
     throw error
+  }
+}
+
+/** Like `syncFolderOf`, for a folder that the user chose, which may not allow it. */
+export function syncFolderIfPossible(path: string): void {
+  try {
+    syncFolderOf(path)
+  } catch (error) {
+    if (!CANNOT_SYNC.includes((error as NodeJS.ErrnoException).code ?? '')) throw error
   }
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
 import { readBinaryFile } from '../../../node/files/whole-file.js'
@@ -105,26 +105,3 @@ export function copySecret(from: string, to: string): void {
   createPrivateFolder(dirname(to))
   writeNewSynced(to, readBinaryFile(from))
 }
-
-/**
- * Fills a new backup folder and writes its manifest. Removes the folder on error.
- * @param copy copies the data, and returns the manifest without its file list
- */
-export async function writeBackup<Head extends object>(
-  folder: string,
-  copy: () => Promise<Head>,
-): Promise<Head & Written> {
-  try {
-    const head = await copy()
-    const files = describeFiles(folder)
-    // Write the manifest last, so that an interrupted backup cannot be mistaken for a complete one.
-    const text = `${JSON.stringify({ ...head, files }, undefined, 2)}\n`
-    writeFileSync(join(folder, BACKUP.manifest), text, { mode: 0o600, flush: true })
-    return { ...head, folder, files: files.length, bytes: files.reduce((sum, file) => sum + file.bytes, 0) }
-  } catch (error) {
-    rmSync(folder, { recursive: true, force: true })
-    throw error
-  }
-}
-
-type Written = Readonly<{ folder: string; files: number; bytes: number }>

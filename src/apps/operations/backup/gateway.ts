@@ -22,6 +22,9 @@ export async function copyArchive(from: Address | string, folder: string): Promi
   return await (await import('../../gateway/store/postgres/copy.js')).copyDatabase(from, folder)
 }
 
+/** The files and folders that `copyGateway` creates. */
+export const GATEWAY_FILES = [STORE_FOLDER, MARKER_FILE]
+
 export async function copyGateway(from: Address | string, out: string): Promise<Omit<GatewayManifest, 'files'>> {
   const time = new Date().toISOString()
   const network = await copyArchive(from, out)
@@ -36,7 +39,10 @@ export function restoreGateway(folder: string, data: string): Omit<GatewayManife
   const { files, ...head } = readManifest(folder)
   const unfinished = join(data, `${STORE_FOLDER}.unfinished`)
   const found = existsSync(data) ? readdirSync(data).map((name) => join(data, name)) : []
-  const other = found.find((path) => ![unfinished, join(data, 'lost+found')].includes(path))
+  const marker = join(data, MARKER_FILE)
+  // An interrupted restore may have written the marker too.
+  const leftovers = found.includes(unfinished) ? [marker, unfinished] : []
+  const other = found.find((path) => ![...leftovers, join(data, 'lost+found')].includes(path))
   if (other !== undefined) {
     throw new EtalonError('cli/exists', `${other} already exists`, {
       remedy: `Stop the gateway, and move ${data} aside.`,
@@ -44,11 +50,11 @@ export function restoreGateway(folder: string, data: string): Omit<GatewayManife
   }
   checkFiles(folder, files, [MARKER_FILE, `${STORE_FOLDER}/CURRENT`])
   createPrivateFolder(data)
-  rmSync(unfinished, { recursive: true, force: true })
+  for (const path of leftovers) rmSync(path, { recursive: true, force: true })
   copyFolder(join(folder, STORE_FOLDER), unfinished)
   // A crash between these two steps is safe, because a gateway rejects a folder that has the marker without the store,
   // or the store without the marker.
-  copySecret(join(folder, MARKER_FILE), join(data, MARKER_FILE))
+  copySecret(join(folder, MARKER_FILE), marker)
   renameSync(unfinished, join(data, STORE_FOLDER))
   return head
 }

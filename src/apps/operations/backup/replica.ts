@@ -17,12 +17,14 @@ import type { Say } from '../../progress.js'
 import { installLedger, refuseData, withLedger } from '../stopped-ledger.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
 
+/** The files and folders that `copyReplica` creates. */
+export const REPLICA_FILES = [BACKUP.ledger, BACKUP.keys, BACKUP.marker]
+
 /**
  * Backs up a replica, even while it is running.
  * @throws EtalonError `keys/unreadable`, and the errors of `backUpLedger`
  */
 export async function copyReplica(config: NodeConfig, out: string, say: Say): Promise<Omit<Manifest, 'files'>> {
-  createPrivateFolder(out)
   const keys = keyFileOf(config)
   const marker = markerOf({ keys })
   if (!existsSync(marker)) {

@@ -1,7 +1,6 @@
 import { isDatabase } from '../../../apps/gateway/store/open-store.js'
-import { writeBackup } from '../../../apps/operations/backup/files.js'
-import { copyGateway, restoreGateway } from '../../../apps/operations/backup/gateway.js'
-import { refuseExisting } from '../../../node/files/new-file.js'
+import { writeBackup } from '../../../apps/operations/backup/folder.js'
+import { copyGateway, GATEWAY_FILES, restoreGateway } from '../../../apps/operations/backup/gateway.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
@@ -14,9 +13,8 @@ export const backup = command('backup')
   .requiredOption('--out <folder>', 'folder to create')
   .addHelpText('after', '\nBack up after each closing: a backup that lacks one cannot continue the archive.')
   .action(async ({ data, schema, out, json }) => {
-    refuseExisting(out)
     warnOfDamagedBackup(data)
-    const result = await writeBackup(out, () => copyGateway(addressOf({ data, schema }) ?? data, out))
+    const result = await writeBackup(out, GATEWAY_FILES, (to) => copyGateway(addressOf({ data, schema }) ?? data, to))
     printResult(json, result, `backup of the gateway in ${out}: ${result.closing} closings, ${result.bytes} bytes`)
     say('the backup contains customer records, and later erasures do not apply to it')
   })
