@@ -5,18 +5,14 @@ import { linkFile } from '../../platform/files.js'
 import { CHECKPOINTS_FOLDER, tableLink } from '../level/checkpoint.js'
 import { refuseLocked, unavailable } from '../level/open-level.js'
 import { type Databases, type FolderOptions, reading, storageOf } from '../level/storage.js'
+import { isKeptName, KEPT_FOLDERS } from '../tables/kept-files.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
-import { ORIGINALS_FOLDER } from '../tables/table-repair.js'
 
 /**
  * Files that are not copied: LevelDB's info logs, which it recreates on every open, and temporary files that a running
  * replica may rename at any time.
  */
 const SKIPPED_FILES = /^LOG(\.old)?$|\.new$/
-/**
- * Folders that are not copied: checkpoints, and `lost`, where LevelDB's repair moves the files that it no longer needs.
- */
-const SKIPPED_FOLDERS = [CHECKPOINTS_FOLDER, 'lost']
 
 export interface LinkedCopy {
   readonly path: string
@@ -95,7 +91,14 @@ function linkFolder(from: string, to: string): void {
     const table = tableLink(name)
     if (table !== undefined) linkFile(file, join(to, table))
     else if (name === 'LOCK') linkLock(file, join(to, name))
-    else if (name === CONTENTS_FOLDER || name === ORIGINALS_FOLDER) linkFolder(file, join(to, name))
-    else if (!SKIPPED_FOLDERS.includes(name) && !SKIPPED_FILES.test(name)) copyFileSync(file, join(to, name))
+    else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
+    else if (KEPT_FOLDERS.includes(name)) linkKept(file, join(to, name))
+    else if (name !== CHECKPOINTS_FOLDER && !SKIPPED_FILES.test(name)) copyFileSync(file, join(to, name))
   }
+}
+
+/** Links the files that repairs have kept, so that the copy recovers the same blocks as a start would. */
+function linkKept(from: string, to: string): void {
+  mkdirSync(to)
+  for (const name of readdirSync(from).filter(isKeptName)) linkFile(resolve(from, name), join(to, name))
 }

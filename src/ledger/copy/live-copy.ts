@@ -1,12 +1,14 @@
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { createPrivateFolder, writeNewSynced } from '../../platform/private-files.js'
 import { corrupt } from '../corrupt.js'
 import { DAMAGE_NOTE, notesIn } from '../damage/notes.js'
 import { LOG, tableLink } from '../level/checkpoint.js'
+import { KEPT_LOG } from '../level/kept-logs.js'
 import { type LevelManifest, readManifest } from '../level/level-manifest.js'
 import { MARKER_FILE } from '../level/storage.js'
+import { keptFilesOf } from '../tables/kept-files.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import { copyBytes } from './copy-bytes.js'
 
@@ -40,6 +42,8 @@ interface FileSnapshot {
 export function copyLiveLedger(from: string, to: string): void {
   const main = new DatabaseCopy(from, to)
   const contents = new DatabaseCopy(join(from, CONTENTS_FOLDER), join(to, CONTENTS_FOLDER))
+  // Copy these first. If the replica deletes one meanwhile, its blocks are in the databases that are captured below.
+  copyKeptFiles(from, to)
   for (let round = 0; round < COPY_ROUNDS_MAX; round++) {
     try {
       // Copy the main database last, because its tables are replaced more often.
@@ -63,6 +67,23 @@ export function copyLiveLedger(from: string, to: string): void {
     }
   }
   throw tooBusy(from)
+}
+
+/**
+ * Copies the files that repairs have kept, because they may hold the only copy of a block. One that cannot be read is
+ * left out, so that it does not prevent every backup. Its blocks are then marked as damaged in the copy.
+ */
+function copyKeptFiles(from: string, to: string): void {
+  for (const { name } of [...keptFilesOf(from, ''), ...keptFilesOf(from, CONTENTS_FOLDER)]) {
+    let bytes: Buffer
+    try {
+      bytes = readFileSync(join(from, name))
+    } catch {
+      continue
+    }
+    createPrivateFolder(dirname(join(to, name)))
+    writeNewSynced(join(to, name), bytes)
+  }
 }
 
 /** Like `copyLiveLedger`, for a single LevelDB database. */
@@ -130,11 +151,14 @@ class DatabaseCopy {
     const lacking = this.#lacking(manifest)
     if (lacking.length > HELD_TABLES_MAX) return undefined
     const tables = lacking.map(([name, bytes]) => this.#holdTable(manifest, name, bytes))
-    // Hold every log. If there are two, the older one is no longer being written. A log that has vanished since the
-    // listing was obsolete, so it is skipped.
-    const logs = readdirSync(this.#from).flatMap((name) => (LOG.test(name) ? (this.#hold(name) ?? []) : []))
+    // Hold every log. If there are two, the older one is no longer being written. If a log has vanished since the
+    // listing, try again, because it may have been missing only for a moment.
+    const logs = readdirSync(this.#from)
+      .filter((name) => LOG.test(name) || KEPT_LOG.test(name))
+      .map((name) => this.#hold(name))
+    if (logs.includes(undefined)) return undefined
     if (!this.#isCurrent(manifest)) return undefined
-    return { manifest, files: [...tables.flatMap((table) => table ?? []), ...logs] }
+    return { manifest, files: [...tables, ...logs].flatMap((file) => file ?? []) }
   }
 
   finish({ manifest, files }: FileSnapshot): void {

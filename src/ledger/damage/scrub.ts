@@ -103,7 +103,7 @@ export class Scrubber {
 
   /** Returns the damage found since the last call, after looking for its cause in LevelDB's tables. */
   async takeDamage(): Promise<readonly Damage[]> {
-    const { marks, tables } = this.#databases
+    const { kept, marks, tables } = this.#databases
     const found = marks.takeFindings()
     const heights = union(
       found.flatMap(({ height }) => (height === undefined ? [] : heightsFrom(height, height))),
@@ -113,6 +113,7 @@ export class Scrubber {
     if (heights.length > 0) await tables?.checkBlocks(heights).catch(() => undefined)
     this.dropNeedlessMarks()
     await marks.trySave()
+    kept?.release()
     return [...found, ...marks.takeFindings()]
   }
 

@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isDamage } from '../../base/damage.js'
 import { corrupt } from '../corrupt.js'
 import { ByteCursor } from '../tables/byte-cursor.js'
 import { userKey } from '../tables/table-format.js'
+import { isMissing } from './keep-file.js'
+import { recordsOf } from './log-records.js'
 
 export interface KeyBounds {
   readonly smallest: Buffer
@@ -17,13 +20,19 @@ export interface LevelManifest {
   /** Sizes of the tables in use, by file name. A table is complete before it is listed, and never changes. */
   readonly tables: ReadonlyMap<string, number>
   readonly bounds: ReadonlyMap<string, KeyBounds>
+  /** Logs with lower numbers are obsolete, because their writes are in the tables. */
+  readonly logNumber: number
+  /** Sequence number of the last write before the manifest last changed. */
+  readonly lastSequence: number
 }
 
-/**
- * Layout of a LevelDB log file (see its doc/log_format.md). A record header holds a checksum (4 bytes), a length (2)
- * and a type (1).
- */
-const LAYOUT = { block: 32 * 1024, header: 7, whole: 1, last: 4 } as const
+/** What the edits of a manifest have added up to so far. */
+interface Version {
+  readonly tables: Map<string, number>
+  readonly bounds: Map<string, KeyBounds>
+  logNumber: number
+  lastSequence: number
+}
 
 /**
  * The field types of each tag in a `VersionEdit`, which is LevelDB's manifest record. `n` is a varint, and `s` a
@@ -39,6 +48,8 @@ const FIELDS: Readonly<Record<number, string>> = {
   7: 'nnnss',
   9: 'n',
 }
+const LOG_NUMBER = 2
+const LAST_SEQUENCE = 4
 const REMOVED_TABLE = 6
 const ADDED_TABLE = 7
 
@@ -50,29 +61,23 @@ export function readManifest(folder: string): LevelManifest {
   const name = readFileSync(join(folder, 'CURRENT'), 'utf8').trim()
   if (!/^MANIFEST-[0-9]+$/.test(name)) throw corrupt(`${join(folder, 'CURRENT')} does not name a manifest.`)
   const bytes = readFileSync(join(folder, name))
-  const tables = new Map<string, number>()
-  const bounds = new Map<string, KeyBounds>()
+  const version: Version = { tables: new Map(), bounds: new Map(), logNumber: 0, lastSequence: 0 }
   for (const record of recordsOf(bytes)) {
-    if (!applyEdit(record, tables, bounds)) throw corrupt(`${join(folder, name)} is not a LevelDB manifest.`)
+    if (!applyEdit(record, version)) throw corrupt(`${join(folder, name)} is not a LevelDB manifest.`)
   }
-  return { name, bytes, tables, bounds }
+  return { name, bytes, ...version }
 }
 
-/** Yields a LevelDB log's records. Like LevelDB, it skips an incomplete last record. */
-function* recordsOf(log: Buffer): Generator<Buffer> {
-  let parts: Buffer[] = []
-  for (let at = 0; ; ) {
-    const left = LAYOUT.block - (at % LAYOUT.block)
-    if (left < LAYOUT.header) at += left
-    const start = at + LAYOUT.header
-    if (start > log.length) return
-    const type = log[start - 1]
-    at = start + log.readUInt16LE(at + 4)
-    if (at > log.length) return
-    parts.push(log.subarray(start, at))
-    if (type !== LAYOUT.whole && type !== LAYOUT.last) continue
-    yield Buffer.concat(parts)
-    parts = []
+/**
+ * Like `readManifest`, but returns `undefined` if there is no database yet or its manifest is damaged, which LevelDB
+ * reports itself when it opens. A read error says nothing about the manifest, so it is thrown.
+ */
+export function usableManifest(folder: string): LevelManifest | undefined {
+  try {
+    return readManifest(folder)
+  } catch (error) {
+    if (isDamage(error) || isMissing(error)) return undefined
+    throw error
   }
 }
 
@@ -81,21 +86,24 @@ function* recordsOf(log: Buffer): Generator<Buffer> {
  * listed.
  * @returns `false` if the edit is malformed
  */
-function applyEdit(edit: Buffer, tables: Map<string, number>, bounds: Map<string, KeyBounds>): boolean {
+function applyEdit(edit: Buffer, version: Version): boolean {
+  const { tables, bounds } = version
   const cursor = new ByteCursor(edit)
   while (cursor.left > 0) {
     const tag = cursor.varint()
     const fields = FIELDS[tag]
     if (fields === undefined) return false
     const keys: Buffer[] = []
-    const [, number = 0, size = 0] = [...fields].map((kind) => {
+    const [first = 0, number = 0, size = 0] = [...fields].map((kind) => {
       const value = cursor.varint()
       if (kind === 's') keys.push(userKey(cursor.take(value)))
       return value
     })
     const name = `${String(number).padStart(6, '0')}.ldb`
     const [smallest, largest] = keys
-    if (tag === REMOVED_TABLE) {
+    if (tag === LOG_NUMBER) version.logNumber = first
+    else if (tag === LAST_SEQUENCE) version.lastSequence = first
+    else if (tag === REMOVED_TABLE) {
       tables.delete(name)
       bounds.delete(name)
     } else if (tag === ADDED_TABLE && smallest !== undefined && largest !== undefined) {

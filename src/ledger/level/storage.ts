@@ -11,13 +11,14 @@ import { ANY_BLOCK, ANY_TABLE, DamageMarks } from '../damage/marks.js'
 import { MonitoredNotes } from '../damage/monitored-notes.js'
 import { notesIn, notesOf } from '../damage/notes.js'
 import { heightRange } from '../keyspaces.js'
+import { KeptTables } from '../tables/kept-tables.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import type { TableLoss } from '../tables/table-loss.js'
 import { TableRepair } from '../tables/table-repair.js'
 import { TableWatch } from '../tables/table-watch.js'
 import { type Checkpoint, Checkpoints } from './checkpoint.js'
 import { type BothDatabases, type Database, freeze } from './database.js'
-import { openLevel, openRepairing, refuseLocked, unavailable } from './open-level.js'
+import { openLevel, openLossless, openRepairing, orUnavailable, refuseLocked, unavailable } from './open-level.js'
 
 /** The open storage of a ledger. */
 export interface Databases extends BothDatabases {
@@ -25,6 +26,8 @@ export interface Databases extends BothDatabases {
   readonly notes: MonitoredNotes
   /** Checks LevelDB's table files for damage. Absent for a database that has no files, such as an in-memory one. */
   readonly tables?: TableWatch
+  /** The files that repairs have kept. Absent like `tables`. */
+  readonly kept?: KeptTables
   /** The damaged tables that were replaced while opening the ledger. */
   readonly replaced: readonly TableLoss[]
   /** Takes a checkpoint of the main database. @throws Error if the disk fails */
@@ -95,7 +98,7 @@ const MAIN_OPTIONS = {
   cacheSize: BLOCK_CACHE_BYTES_MAX,
 }
 /** The content database has no cache, because the same block is seldom read twice in a row. */
-const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
+export const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
 
 /** Checkpoints are only read, so they get a small cache and LevelDB's minimum of 74 open files. */
 const CHECKPOINT_OPTIONS = { ...MAIN_OPTIONS, cacheSize: 1024 * 1024, maxOpenFiles: 74 }
@@ -155,7 +158,7 @@ function givenStorage(database: Database, logger?: Logger): Storage {
 function diskStorage(path: string, options: FolderOptions, logger?: Logger): Storage {
   const marker = join(path, MARKER_FILE)
   return {
-    open: (check) => openFolder(path, options, new MonitoredNotes(notesIn(path), logger), check),
+    open: (check) => openFolder(path, options, logger, check),
     network: () => markedNetwork(path),
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
@@ -168,19 +171,19 @@ function diskStorage(path: string, options: FolderOptions, logger?: Logger): Sto
 async function openFolder(
   path: string,
   options: FolderOptions,
-  notes: MonitoredNotes,
+  logger: Logger | undefined,
   check?: (main: Database) => void,
 ): Promise<Databases> {
   const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false } = options
   assert(copyOf !== undefined || !isUntrusted, 'only a temporary copy may have its main database repaired')
   const name = copyOf ?? path
   const maxOpenFiles = Math.floor(openFilesMax / 2)
-  const orUnavailable = (task: Promise<void>): Promise<void> =>
-    task.catch((error: unknown) => Promise.reject(error instanceof EtalonError ? error : unavailable(name, error)))
+  const notes = new MonitoredNotes(notesIn(path), logger)
   const marks = new DamageMarks(notes)
+  const kept = new KeptTables(path, marks, logger)
   const repair = new TableRepair(path, marks, { checksAll, isCopy: copyOf !== undefined })
-  await orUnavailable(repair.replaceTables('', () => refuseLocked(path, name)))
-  const main = await (isUntrusted ? openRepairing : openLevel)(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
+  await orUnavailable(name, () => repair.replaceTables('', () => refuseLocked(path, name)))
+  const main = await (isUntrusted ? openRepairing : openLossless)(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
   const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
   let contents: Database | undefined
   // Close the main database last, because its lock protects the whole ledger.
@@ -191,28 +194,32 @@ async function openFolder(
       .finally(() => main.close())
   try {
     check?.(main)
-    await orUnavailable(checkpoints.clear())
+    await orUnavailable(name, () => checkpoints.clear())
     const hasLostContents = existsSync(join(path, MARKER_FILE)) && !existsSync(join(path, CONTENTS_FOLDER, 'CURRENT'))
     if (hasLostContents) marks.mark(ANY_BLOCK, corrupt('the database of block contents is missing.').message)
-    await orUnavailable(repair.replaceTables(CONTENTS_FOLDER))
+    await orUnavailable(name, () => repair.replaceTables(CONTENTS_FOLDER))
     contents = await openRepairing(
       join(path, CONTENTS_FOLDER),
       join(name, CONTENTS_FOLDER),
       { ...CONTENT_OPTIONS, maxOpenFiles },
-      (error) => repair.noteRebuilt(error),
+      { before: (error) => repair.noteRebuilt(error), after: () => repair.keepUnlisted() },
     )
     const both = { main, contents }
-    await orUnavailable(repair.restoreRows(both))
+    await orUnavailable(name, () => kept.recover(both))
     marks.clearTables()
     return {
       ...both,
       marks,
       notes,
       tables: new TableWatch(path, marks),
+      kept,
       replaced: repair.replaced,
       checkpoint: () => checkpoints.take(),
       reclaim: (below) => reclaim(both.contents, below),
-      close: () => checkpoints.clear().finally(closeBoth),
+      close() {
+        kept.release()
+        return checkpoints.clear().finally(closeBoth)
+      },
     }
   } catch (error) {
     if (isFailedCompaction(error)) marks.markTable(ANY_TABLE, String(error))
@@ -231,10 +238,10 @@ interface Compactable {
  * Compacts the key range of pruned blocks explicitly. LevelDB works through each level from low keys to high, so it
  * never gets back to the low ones while new blocks keep arriving.
  */
-async function reclaim(contents: Database, below: Height): Promise<void> {
+export async function reclaim(contents: Database, below: Height, bytesMin = RECLAIMED_BYTES_MIN): Promise<void> {
   const level = contents as Database & Compactable
   const { gte, lt } = heightRange('content', 0, below)
-  if ((await level.approximateSize(gte, lt)) >= RECLAIMED_BYTES_MIN) await level.compactRange(gte, lt)
+  if ((await level.approximateSize(gte, lt)) >= bytesMin) await level.compactRange(gte, lt)
 }
 
 /**

@@ -23,3 +23,9 @@ export function crc32c(bytes: Uint8Array): number {
   for (; at < bytes.length; at++) crc = entry(0, crc ^ words.getUint8(at)) ^ (crc >>> 8)
   return ~crc >>> 0
 }
+
+/** Computes a checksum as LevelDB stores it: rotated, and with a constant added. */
+export function maskedCrc32c(bytes: Uint8Array): number {
+  const crc = crc32c(bytes)
+  return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
+}

@@ -10,7 +10,6 @@ const SECTOR_BYTES = 4096
  * table's first or last key.
  */
 export interface LostPart {
-  readonly bytes: Buffer
   /** Exclusive lower bound of the keys in the damaged region. */
   readonly after?: Buffer | undefined
   readonly upTo?: Buffer
@@ -23,34 +22,46 @@ export interface TableDamage {
   readonly replacement: Buffer
 }
 
+export interface TableRead {
+  readonly bytes: Buffer
+  readonly problem: string | undefined
+  /** Whether the problem is an I/O error, which may pass, rather than a missing or short file. */
+  readonly isIoError: boolean
+}
+
 /**
  * Reads a table without mapping it into memory, where a read error would kill the process with SIGBUS.
  * Whatever the disk cannot deliver reads as zeros, and `problem` says why.
  */
-export async function readTable(
-  path: string,
-  size: number,
-): Promise<{ readonly bytes: Buffer; readonly problem: string | undefined }> {
+export async function readTable(path: string, size: number): Promise<TableRead> {
   const bytes = Buffer.alloc(size)
   const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT' && !isOfDisk(error)) throw error
-    return error.code === 'ENOENT' ? 'it is missing' : error.message
+    if (!isOfDisk(error)) throw error
+    return error.code === 'ENOENT' ? 'it is missing' : error
   })
-  if (typeof file === 'string') return { bytes, problem: file }
+  if (typeof file === 'string' || file instanceof Error) return readOf(bytes, file)
   try {
     const problem = await readInto(file, bytes, 0, size)
     if (problem !== undefined)
       for (let at = 0; at < size; at += SECTOR_BYTES) await readInto(file, bytes, at, Math.min(at + SECTOR_BYTES, size))
-    return { bytes, problem }
+    return readOf(bytes, problem)
   } finally {
     await file.close()
   }
 }
 
+const readOf = (bytes: Buffer, problem: Error | string | undefined): TableRead =>
+  problem instanceof Error ? { bytes, problem: problem.message, isIoError: true } : { bytes, problem, isIoError: false }
+
 const isOfDisk = ({ code = '' }: NodeJS.ErrnoException): boolean =>
   !['EACCES', 'EPERM', 'EMFILE', 'ENFILE', 'ENOMEM', 'EBUSY'].includes(code)
 
-async function readInto(file: FileHandle, bytes: Buffer, from: number, to: number): Promise<string | undefined> {
+async function readInto(
+  file: FileHandle,
+  bytes: Buffer,
+  from: number,
+  to: number,
+): Promise<Error | string | undefined> {
   try {
     for (let at = from; at < to; ) {
       const { bytesRead } = await file.read(bytes, at, to - at, at)
@@ -60,7 +71,7 @@ async function readInto(file: FileHandle, bytes: Buffer, from: number, to: numbe
     return undefined
   } catch (error) {
     if (!(error instanceof Error && isOfDisk(error))) throw error
-    return error.message
+    return error
   }
 }
 
@@ -70,19 +81,18 @@ async function readInto(file: FileHandle, bytes: Buffer, from: number, to: numbe
  */
 export async function inspectTable(table: Buffer): Promise<TableDamage | undefined> {
   const footer = readFooter(table)
-  if (footer === undefined)
-    return { why: 'its index is damaged', lost: [{ bytes: table }], replacement: emptyTable(table.length) }
+  if (footer === undefined) return { why: 'its index is damaged', lost: [{}], replacement: emptyTable(table.length) }
   const { index, metaIndex } = footer
   const pages = pagesIn(table, index)
   const damaged: Page[] = []
   const lost: LostPart[] = []
   let yieldedAt = 0
   for (const [i, page] of pages.entries()) {
-    const { offset, size, bound } = page
+    const { offset, bound } = page
     if (offset - yieldedAt >= MIB) yieldedAt = await setImmediate(offset)
     if (isIntact(table, page)) continue
     damaged.push(page)
-    lost.push({ bytes: table.subarray(offset, offset + size), after: pages[i - 1]?.bound, upTo: bound })
+    lost.push({ after: pages[i - 1]?.bound, upTo: bound })
   }
   // A damaged Bloom filter can hide rows. Clearing the meta index makes LevelDB read the table without the filter.
   const isFilterIntact = isIntact(table, metaIndex) && pagesIn(table, metaIndex).every((page) => isIntact(table, page))

@@ -12,12 +12,13 @@ import type { Entry } from './table-format.js'
  * Writes salvaged rows back to the database. A transaction could contain bytes crafted to look like a row, so three
  * safeguards apply: a readable row is never replaced, receipts must match their header, and conflicting rows for the
  * same key are all discarded.
+ * @returns the number of rows written
  */
 export async function restoreRows(
   databases: BothDatabases,
   into: keyof BothDatabases,
   rows: readonly Entry[],
-): Promise<void> {
+): Promise<number> {
   const blocks = new BlockStore(databases, nativeSuite.sha256)
   const chosen = new Map<string, Entry | 'ambiguous'>()
   for (const row of rows) {
@@ -32,7 +33,9 @@ export async function restoreRows(
   }
   const batch = databases[into].batch()
   for (const row of chosen.values()) if (row !== 'ambiguous') batch.put(row.key, row.value)
+  const { length } = batch
   await batch.write(SYNCED)
+  return length
 }
 
 /**

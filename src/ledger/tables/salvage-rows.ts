@@ -2,7 +2,16 @@ import { describeKey, heightKey } from '../keyspaces.js'
 import { isSealed } from '../level/rows.js'
 import { ByteCursor } from './byte-cursor.js'
 import { decompress } from './snappy.js'
-import { type Entry, entriesOf, KEY_TAG_LENGTH, userKey } from './table-format.js'
+import {
+  type Entry,
+  entriesIn,
+  entriesOf,
+  isIntact,
+  KEY_TAG_LENGTH,
+  pagesIn,
+  readFooter,
+  userKey,
+} from './table-format.js'
 
 /** The key spaces whose rows never change, so that salvaging a row cannot revive an outdated value. */
 export const BLOCK_SPACES = ['certificate', 'header', 'content'] as const
@@ -15,6 +24,18 @@ const FIRST_ENTRY = Buffer.of(0, heightKey('content', 0).length + KEY_TAG_LENGTH
  * tag.
  */
 const PREAMBLE_LENGTHS = [2, 3, 4, 5, 6, 7, 8]
+
+/** Returns the intact rows of blocks in a table, and whether no part of it is damaged. */
+export function salvageTable(table: Buffer): { readonly rows: readonly Entry[]; readonly isWhole: boolean } {
+  const footer = readFooter(table)
+  if (footer === undefined) return { rows: [...salvageRows(table)], isWhole: false }
+  const pages = pagesIn(table, footer.index).map((page) => ({ ...page, isWhole: isIntact(table, page) }))
+  // Parse an intact page instead of searching it, so that no bytes of a transaction can be mistaken for a row.
+  const rows = pages.flatMap(({ offset, size, isWhole }) => [
+    ...(isWhole ? blockRows(entriesIn(table, { offset, size })) : salvageRows(table.subarray(offset, offset + size))),
+  ])
+  return { rows, isWhole: pages.every(({ isWhole }) => isWhole) }
+}
 
 /**
  * Finds the intact rows of blocks in a damaged part of a table. The search needs no table index, and trusts only the
@@ -40,8 +61,10 @@ function isPreamble(bytes: Buffer): boolean {
   return (tag & 3) === 0 && cursor.left === Math.max(0, (tag >>> 2) - 59)
 }
 
-function* intactRows(page: Buffer): Generator<Entry> {
-  for (const entry of entriesOf(new ByteCursor(page))) {
+const intactRows = (page: Buffer): Generator<Entry> => blockRows(entriesOf(new ByteCursor(page)))
+
+function* blockRows(entries: Iterable<Entry>): Generator<Entry> {
+  for (const entry of entries) {
     const key = userKey(entry.key)
     const isOfBlock = PREFIXES.includes(key[0]) && describeKey(key).height !== undefined
     if (isOfBlock && isSealed(key, entry.value)) yield { key, value: Buffer.from(entry.value) }

@@ -3,6 +3,7 @@ import { isOwnFile } from '../../platform/private-files.js'
 import type { HeightRanges } from '../../protocol/types/index.js'
 import { DamageMarks } from '../damage/marks.js'
 import { notesIn } from '../damage/notes.js'
+import { orUnavailable } from '../level/open-level.js'
 import { allTables, pathOf } from './table-list.js'
 import { findDamage } from './table-loss.js'
 
@@ -23,8 +24,13 @@ export interface TableCheck {
  * content database, each from its newest table, and stops at an unreadable table that holds state. It needs no lock.
  * @param msMax time limit, after which only truncated tables and `suspect` are read
  * @param suspect path of a table to read regardless of the time limit
+ * @throws EtalonError `ledger/unavailable`
  */
-export async function checkTables(ledger: string, msMax: number, suspect?: string): Promise<TableCheck> {
+export function checkTables(ledger: string, msMax: number, suspect?: string): Promise<TableCheck> {
+  return orUnavailable(ledger, () => checkEach(ledger, msMax, suspect))
+}
+
+async function checkEach(ledger: string, msMax: number, suspect?: string): Promise<TableCheck> {
   const deadline = performance.now() + msMax
   let isComplete = true
   for (const table of allTables(ledger)) {

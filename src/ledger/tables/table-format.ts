@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.js'
 import { ByteCursor } from './byte-cursor.js'
-import { crc32c } from './crc32c.js'
+import { maskedCrc32c } from './crc32c.js'
 import { decompress } from './snappy.js'
 
 /**
@@ -31,11 +31,8 @@ export const userKey = (key: Buffer): Buffer => key.subarray(0, -KEY_TAG_LENGTH)
 
 const readPage = (cursor: ByteCursor): Page => ({ offset: cursor.varint(), size: cursor.varint() })
 
-/** Computes a page's masked CRC-32C, as LevelDB stores it: rotated, and with a constant added. */
-function checksumOf(table: Buffer, { offset, size }: Page): number {
-  const crc = crc32c(table.subarray(offset, offset + size + 1))
-  return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
-}
+const checksumOf = (table: Buffer, { offset, size }: Page): number =>
+  maskedCrc32c(table.subarray(offset, offset + size + 1))
 
 export function isIntact(table: Buffer, page: Page): boolean {
   const end = page.offset + page.size
@@ -69,10 +66,15 @@ export function* entriesOf(cursor: ByteCursor): Generator<Entry> {
   }
 }
 
-/** Returns the pages listed in an intact index. Each page's `bound` is an upper bound on its keys. */
-export function pagesIn(table: Buffer, { offset, size }: Page): readonly (Page & { readonly bound: Buffer })[] {
+/** Yields the entries of an intact page. */
+export function entriesIn(table: Buffer, { offset, size }: Page): Generator<Entry> {
   const stored = table.subarray(offset, offset + size)
-  const entries = entriesOf(new ByteCursor(table[offset + size] === 0 ? stored : decompress(stored)))
+  return entriesOf(new ByteCursor(table[offset + size] === 0 ? stored : decompress(stored)))
+}
+
+/** Returns the pages listed in an intact index. Each page's `bound` is an upper bound on its keys. */
+export function pagesIn(table: Buffer, index: Page): readonly (Page & { readonly bound: Buffer })[] {
+  const entries = entriesIn(table, index)
   return Array.from(entries, ({ key, value }) => ({ ...readPage(new ByteCursor(value)), bound: userKey(key) }))
 }
 

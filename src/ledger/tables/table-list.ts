@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { tableLink } from '../level/checkpoint.js'
-import { type KeyBounds, readManifest } from '../level/level-manifest.js'
+import { type KeyBounds, usableManifest } from '../level/level-manifest.js'
 
 /** Name of the subfolder of the main database that holds the content database. */
 export const CONTENTS_FOLDER = 'contents'
@@ -16,18 +16,17 @@ export interface Table extends KeyBounds {
   readonly name: string
 }
 
-/** Lists the tables that a database uses, the newest first. It needs no lock. */
+/**
+ * Lists the tables that a database uses, the newest first, or none if it has no usable manifest. It needs no lock.
+ * @throws Error if the disk cannot deliver the manifest
+ */
 export function tablesOf(ledger: string, database: DatabaseFolder): readonly Table[] {
-  try {
-    const prefix = database === '' ? '' : `${database}/`
-    const { bounds, tables } = readManifest(join(ledger, database))
-    return [...tables]
-      .map(([file, size]) => ({ ...(bounds.get(file) as KeyBounds), size, database, name: prefix + file }))
-      .reverse()
-  } catch {
-    // Either there is no database yet, or its manifest is damaged. LevelDB reports the latter itself when it opens.
-    return []
-  }
+  const manifest = usableManifest(join(ledger, database))
+  if (manifest === undefined) return []
+  const prefix = database === '' ? '' : `${database}/`
+  return [...manifest.tables]
+    .map(([file, size]) => ({ ...(manifest.bounds.get(file) as KeyBounds), size, database, name: prefix + file }))
+    .reverse()
 }
 
 export const allTables = (ledger: string): readonly Table[] => [

@@ -20,9 +20,10 @@ export interface TableLoss {
 }
 
 export interface DamagedTable extends TableLoss, TableDamage {
-  readonly original: Buffer
   /** Whether LevelDB would crash with SIGBUS, or fail, when it reads the file. */
   readonly isUnreadable: boolean
+  /** Whether the disk reported an error, so that the file itself may be intact. */
+  readonly isIoError: boolean
 }
 
 interface KeyRange {
@@ -34,11 +35,16 @@ export const lossText = ({ name, why, losesState }: TableLoss): string =>
   `the file ${name}${losesState ? ', which holds state,' : ''} is corrupt: ${why}.`
 
 /**
- * Reads and verifies a whole table file. Returns `undefined` if it is intact.
+ * Reads and verifies a whole table file. Returns `undefined` if it is intact. A table that seems damaged is read
+ * again, because the error may have passed.
  * @throws Error if it cannot be opened for an unrelated reason, such as EMFILE or EACCES
  */
 export async function findDamage(ledger: string, table: Table): Promise<DamagedTable | undefined> {
-  const { bytes, problem } = await readTable(pathOf(ledger, table), table.size)
+  return (await readDamage(ledger, table)) && (await readDamage(ledger, table))
+}
+
+async function readDamage(ledger: string, table: Table): Promise<DamagedTable | undefined> {
+  const { bytes, problem, isIoError } = await readTable(pathOf(ledger, table), table.size)
   const damage = await inspectTable(bytes)
   const why = problem ?? damage?.why
   if (why === undefined) return undefined
@@ -55,8 +61,8 @@ export async function findDamage(ledger: string, table: Table): Promise<DamagedT
     losesState: isMain && !ranges.every(isRestorable),
     lost,
     replacement,
-    original: bytes,
     isUnreadable: problem !== undefined,
+    isIoError,
   }
 }
 

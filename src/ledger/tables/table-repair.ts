@@ -1,15 +1,15 @@
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { renameSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
 import { MIB } from '../../base/units.js'
 import { syncFolderOf } from '../../platform/files.js'
-import { createPrivateFolder } from '../../platform/private-files.js'
-import { replaceFile } from '../../platform/replace-file.js'
+import { createPrivateFolder, writeNewSynced } from '../../platform/private-files.js'
+import type { HeightRanges } from '../../protocol/types/index.js'
 import { corrupt } from '../corrupt.js'
 import { ANY_BLOCK, type DamageMarks } from '../damage/marks.js'
-import type { BothDatabases } from '../level/database.js'
-import { inspectTable } from './inspect-table.js'
-import { restoreRows } from './restore-rows.js'
-import { salvageRows } from './salvage-rows.js'
+import { tableLink } from '../level/checkpoint.js'
+import { isMissing, keepFile } from '../level/keep-file.js'
+import { KEPT_FOLDER, keptFilesOf, keptPath, namesIn } from './kept-files.js'
 import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } from './table-list.js'
 import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
 
@@ -19,8 +19,11 @@ import { type DamagedTable, findDamage, lossText, type TableLoss } from './table
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB
 
-/** Folder that keeps the originals of replaced tables until their intact rows have been copied. */
-export const ORIGINALS_FOLDER = 'damaged-tables'
+/**
+ * Maximum number of damaged table files that a database keeps until their blocks are verified again.
+ * @limit files. Beyond the limit: The replica replaces no further table, and does not start (`ledger/unavailable`).
+ */
+export const KEPT_TABLES_MAX = 256
 
 export interface TableRepairOptions {
   /** Verifies the checksums of all tables. */
@@ -37,7 +40,8 @@ export interface TableRepairOptions {
  * writes fail.
  *
  * Invariants:
- * - A table is replaced only after its original and its damage marks are durable, so a repair can resume after a crash.
+ * - A table is replaced only after the file itself is kept, never a copy of what could be read from it, and after its
+ *   damage marks are durable. A repair can therefore resume after a crash, and a read error that passes loses nothing.
  * - A table with damaged state is replaced only in a temporary copy.
  */
 export class TableRepair {
@@ -55,9 +59,11 @@ export class TableRepair {
   /**
    * Finds and replaces one database's damaged tables. Call it before the database opens.
    * @param beforeChange throws if another process has the database open
-   * @throws EtalonError `ledger/corrupt` if state is lost. That table is left unchanged
+   * @throws EtalonError `ledger/corrupt` if state is lost, `ledger/unavailable` if it cannot be read or too many files
+   * are kept. That table is left unchanged
    */
   async replaceTables(database: DatabaseFolder, beforeChange?: () => Promise<void>): Promise<void> {
+    this.#keepReturned(database)
     let newerBytes = 0
     for (const table of tablesOf(this.#ledger, database)) {
       const isDue = newerBytes < CHECKED_AT_START_BYTES_MAX || this.#isSuspect(table)
@@ -65,7 +71,7 @@ export class TableRepair {
       const damage = isDue ? await findDamage(this.#ledger, table) : undefined
       if (damage === undefined) continue
       await beforeChange?.()
-      if (damage.losesState && !this.#options.isCopy) throw corrupt(lossText(damage))
+      if (damage.losesState && !this.#options.isCopy) throw stateError(damage)
       await this.#replace(table, damage)
     }
   }
@@ -90,30 +96,81 @@ export class TableRepair {
     return statSync(pathOf(this.#ledger, table), { throwIfNoEntry: false })?.size !== table.size
   }
 
-  async #replace(table: Table, { name, why, heights, losesState, original, replacement }: DamagedTable): Promise<void> {
+  /**
+   * Keeps the tables that LevelDB's repair has left out of the new manifest, which the next open would delete. The
+   * repair moves the tables that it cannot read to the kept files by itself.
+   */
+  keepUnlisted(): void {
+    for (const file of this.#unlisted(CONTENTS_FOLDER)) this.#keep(CONTENTS_FOLDER, file, undefined)
+  }
+
+  /** Keeps each table that was missing and has come back, if a compaction has dropped its replacement since. */
+  #keepReturned(database: DatabaseFolder): void {
+    for (const { table, heights } of keptFilesOf(this.#ledger, database).filter((file) => file.isMissing))
+      if (this.#unlisted(database).includes(table)) this.#keep(database, table, heights)
+  }
+
+  #unlisted(database: DatabaseFolder): readonly string[] {
+    const listed = new Set(tablesOf(this.#ledger, database).map(({ name }) => tableLink(basename(name))))
+    return namesIn(join(this.#ledger, database)).filter((file) => {
+      const link = tableLink(file)
+      return link !== undefined && !listed.has(link)
+    })
+  }
+
+  async #replace(table: Table, { name, why, heights, losesState, replacement }: DamagedTable): Promise<void> {
     const loss = { name, why, heights, losesState }
-    const originals = join(this.#ledger, table.database, ORIGINALS_FOLDER)
-    createPrivateFolder(originals)
-    syncFolderOf(originals)
-    // Use a unique name, because a crash may have left an earlier original of the same table.
-    replaceFile(join(originals, `${readdirSync(originals).length}-${basename(name)}`), original)
+    if (!this.#options.isCopy) this.#refuseTooMany(table.database)
     this.#marks.mark(heights, corrupt(lossText(loss)).message)
     await this.#marks.save()
-    replaceFile(pathOf(this.#ledger, table), replacement)
+    const path = pathOf(this.#ledger, table)
+    const staged = `${path}.new`
+    rmSync(staged, { force: true })
+    writeNewSynced(staged, replacement)
+    try {
+      if (this.#keep(table.database, basename(path), heights)) renameSync(staged, path)
+      // A rename would overwrite the table if it was missing only for a moment.
+      else keepFile(staged, path)
+    } finally {
+      rmSync(staged, { force: true })
+    }
+    syncFolderOf(path)
     this.replaced.push(loss)
   }
 
-  /** Copies the intact rows of the dropped pages into the open databases, and then deletes the originals. */
-  async restoreRows(databases: BothDatabases): Promise<void> {
-    for (const database of ['', CONTENTS_FOLDER]) {
-      const originals = join(this.#ledger, database, ORIGINALS_FOLDER)
-      if (!existsSync(originals)) continue
-      for (const file of readdirSync(originals).filter((name) => name.endsWith('.ldb'))) {
-        const { lost = [] } = (await inspectTable(readFileSync(join(originals, file)))) ?? {}
-        const rows = lost.flatMap(({ bytes }) => [...salvageRows(bytes)])
-        await restoreRows(databases, database === '' ? 'main' : 'contents', rows)
-      }
-      rmSync(originals, { recursive: true })
+  /** Adds a table to the kept files, durably. If it is missing, notes that instead, and returns false. */
+  #keep(database: DatabaseFolder, file: string, heights: HeightRanges | undefined): boolean {
+    const folder = join(this.#ledger, database, KEPT_FOLDER)
+    createPrivateFolder(folder)
+    syncFolderOf(folder)
+    let isFound = true
+    try {
+      keepFile(join(this.#ledger, database, file), keptPath(folder, file, heights))
+    } catch (error) {
+      if (!isMissing(error)) throw error
+      isFound = false
+      writeNewSynced(keptPath(folder, file.replace(/\w+$/, 'missing'), heights), '')
     }
+    syncFolderOf(join(folder, file))
+    return isFound
   }
+
+  #refuseTooMany(database: DatabaseFolder): void {
+    if (keptFilesOf(this.#ledger, database).filter((file) => !file.isMissing).length < KEPT_TABLES_MAX) return
+    const folder = join(this.#ledger, database, KEPT_FOLDER)
+    const message = `another table is damaged, but ${folder} already keeps the maximum of ${KEPT_TABLES_MAX} files`
+    throw new EtalonError('ledger/unavailable', message, {
+      remedy:
+        'Check the disk. To start anyway, move those files to another folder. If blocks stay damaged, move them back, and the next start reads them.',
+    })
+  }
+}
+
+/** Returns the error for a table with state that cannot be used. After an I/O error, the state may well be intact. */
+function stateError(damage: DamagedTable): EtalonError {
+  if (!damage.isIoError) return corrupt(lossText(damage))
+  return new EtalonError(
+    'ledger/unavailable',
+    `the disk cannot deliver ${damage.name}, which holds state: ${damage.why}`,
+  )
 }

@@ -1,6 +1,6 @@
 import { fdatasync, write } from 'node:fs'
-import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
+import { basename, dirname } from 'node:path'
 import { promisify } from 'node:util'
 import { syncFolderInBackground } from '../../platform/files.js'
 
@@ -64,7 +64,13 @@ async function unlessMissing<T>(found: Promise<T>): Promise<T | undefined> {
 }
 
 export const nodeLogFileSystem: LogFileSystem = {
-  read: (path) => unlessMissing(readFile(path)),
+  async read(path) {
+    const bytes = await unlessMissing(readFile(path))
+    if (bytes !== undefined) return bytes
+    // Make sure that the file was not missing only for a moment, because the caller replaces a missing log.
+    const names = await unlessMissing(readdir(dirname(path)))
+    return names?.includes(basename(path)) === true ? await readFile(path) : undefined
+  },
   open: (path) => openFile(path, 'r+'),
   async create(path) {
     await mkdir(dirname(path), { recursive: true })

@@ -9,6 +9,7 @@ import { isFailedCompaction, linkedCopy, salvageLedger, verifyLedger } from '../
 import { heightKey } from '../../../src/ledger/keyspaces.js'
 import { sealRow } from '../../../src/ledger/level/rows.js'
 import { crc32c } from '../../../src/ledger/tables/crc32c.js'
+import { keptFilesOf } from '../../../src/ledger/tables/kept-files.js'
 import { restoreRows } from '../../../src/ledger/tables/restore-rows.js'
 import { salvageRows } from '../../../src/ledger/tables/salvage-rows.js'
 import { pagesIn, readFooter } from '../../../src/ledger/tables/table-format.js'
@@ -94,6 +95,7 @@ async function heal(path) {
   for (const database of ['', 'contents']) await compact(join(path, database))
   expect((await verifyLedger({ path }, { suite })).problems).toEqual([])
   expect(['DAMAGE', 'contents/damaged-tables'].filter((name) => existsSync(join(path, name)))).toEqual([])
+  expect([...keptFilesOf(path, ''), ...keptFilesOf(path, 'contents')]).toEqual([])
   return lost
 }
 
