@@ -67,7 +67,7 @@ const program = new Command('npm run chaos --')
 
 program
   .command('storage')
-  .description('kill a replica at each write, sync and rename, and fail each with EIO and ENOSPC; needs strace')
+  .description('kill a replica at each write, sync and rename, and fail these and its reads; needs strace')
   .addOption(new Option('--episode <names...>', 'only these parts of the history').choices(Object.keys(EPISODES)))
   .option('--match <regexp>', 'only the points with such a name', (text) => new RegExp(text))
   .option('--from <n>', 'first point', positive)

@@ -19,11 +19,14 @@ export interface StorageOptions {
 }
 
 export interface StorageResult {
-  /** Calls of each episode. Each gives a point for every injection. */
+  /** Calls of each episode. Each gives a point for every injection that applies to it. */
   readonly calls: Record<string, number>
-  /** Calls that strace cannot select, because another thread made the same one on the same file before. */
+  /** Changes that strace cannot select, because another thread made the same one on the same file before. */
   shadowed: number
+  /** Points at calls that change a file. */
   points: number
+  /** Points at calls that open, list or read one. */
+  readPoints: number
   ran: number
   /** Number of passed points by the reaction of the replica. */
   readonly reactions: Record<string, number>
@@ -37,26 +40,50 @@ interface Point extends Fault {
 }
 
 const ATTEMPTS_MAX = 2
+/** The files whose reads are points: the ledger without its checkpoints, which are created anew. */
+const READ_FILES = /^data\/ledger(?!\/checkpoints)/
+/** Only a call that takes a path can report that the file is missing. */
+const BY_PATH = /^(open|f?access|stat$)/
 
 const callName = ({ file, syscall, thread, nth }: Call): string => `${file} ${syscall} ${thread} ${nth}`
 const nameOf = (point: Point): string => `${point.episode} ${callName(point)} ${point.injection}`
 
-/** Lists the writes, syncs and renames of the history, and plays it again with a fault at each. */
+function injectionsAt(episode: Episode, { syscall, nth }: Call): readonly Injection[] {
+  if (episode !== 'reading') return Object.keys(INJECTIONS) as Injection[]
+  const injections: Injection[] = ['read-EIO']
+  // Only the first call of each kind gets the other errors too, which halves the time.
+  if (nth === 1) injections.push('outage')
+  if (nth === 1 && BY_PATH.test(syscall)) injections.push('read-ENOENT')
+  return injections
+}
+
+/** Lists the writes, syncs, renames and reads of the history, and plays it again with a fault at each. */
 export async function runStorage(options: StorageOptions, say: (text: string) => void): Promise<StorageResult> {
   const { episode: episodes = Object.keys(EPISODES) as Episode[], match, from = 1, to, planted = false } = options
   const ports = await freePorts(2 * REPLICAS)
-  const result: StorageResult = { calls: {}, shadowed: 0, points: 0, ran: 0, reactions: {}, missed: [], violations: [] }
+  const result: StorageResult = {
+    calls: {},
+    shadowed: 0,
+    points: 0,
+    readPoints: 0,
+    ran: 0,
+    reactions: {},
+    missed: [],
+    violations: [],
+  }
   const points: Point[] = []
   for (const episode of episodes) {
-    const all = await survey({ episode, ports, planted })
+    const isReading = episode === 'reading'
+    const all = (await survey({ episode, ports, planted })).filter(({ file }) => !isReading || READ_FILES.test(file))
     const calls = [...new Map(all.map((call) => [callName(call), call])).values()]
     say(`${episode}: ${calls.length} calls`)
     result.calls[episode] = calls.length
-    result.shadowed += all.length - calls.length
+    if (!isReading) result.shadowed += all.length - calls.length
     for (const call of calls)
-      for (const injection of Object.keys(INJECTIONS) as Injection[]) points.push({ ...call, episode, injection })
+      for (const injection of injectionsAt(episode, call)) points.push({ ...call, episode, injection })
   }
-  result.points = points.length
+  result.readPoints = points.filter(({ episode }) => episode === 'reading').length
+  result.points = points.length - result.readPoints
   const selected = kindsFirst(points.filter((point) => match?.test(nameOf(point)) ?? true))
   // Trials cannot overlap in one process, because some episodes set its clock back.
   for (const [i, point] of selected.slice(from - 1, to).entries()) {

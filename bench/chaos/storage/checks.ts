@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { toHex } from '../../../src/base/bytes.js'
 import { nativeSuite as suite } from '../../../src/base/crypto/native.js'
 import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.js'
+import { unlessDamaged } from '../../../src/base/damage.js'
 import { governanceKeys } from '../../../src/contracts/index.js'
-import { openLedgerCopy, readLogRecords, verifyLedger } from '../../../src/ledger/index.js'
+import { type LevelLedger, openLedgerCopy, readLogRecords, verifyLedger } from '../../../src/ledger/index.js'
 import { MARKER_FILE } from '../../../src/ledger/level/storage.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { decodeLogRecord } from '../../../src/protocol/codec/wal.js'
@@ -39,10 +40,27 @@ export async function checkDurable(network: Network): Promise<void> {
   ok(announced === undefined || held.some((key) => Buffer.from(announced).includes(key)), 'lost promise: the next key')
 }
 
-async function storedTip(network: Network): Promise<Height> {
+/** Checks that the files of the dead victim still yield every block that it must keep, before peers can help it. */
+export async function checkBlocksKept(network: Network): Promise<void> {
+  const ledger = await storedLedger(network)
+  try {
+    for (const { from, to } of network.kept) {
+      for (let height = from; height <= to; height++)
+        ok(unlessDamaged(() => ledger.whole(height)) !== undefined, `lost block ${height}`)
+    }
+  } finally {
+    await ledger.close()
+  }
+}
+
+function storedLedger(network: Network): Promise<LevelLedger> {
   const path = join(network.config().data, 'ledger')
-  if (!existsSync(join(path, MARKER_FILE))) return 0
-  const ledger = await openLedgerCopy({ path, suite, networkId: toHex(network.node().context.networkId) })
+  return openLedgerCopy({ path, suite, networkId: toHex(network.node().context.networkId) })
+}
+
+async function storedTip(network: Network): Promise<Height> {
+  if (!existsSync(join(network.config().data, 'ledger', MARKER_FILE))) return 0
+  const ledger = await storedLedger(network)
   const { height } = ledger.tip().header
   await ledger.close()
   return height

@@ -5,6 +5,7 @@ import { governanceKeys } from '../../../src/contracts/index.js'
 import { openCopy } from '../../../src/ledger/copy/linked-copy.js'
 import { PageJournal } from '../../../src/ledger/state/page-journal.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
+import { heightsFrom } from '../../../src/protocol/types/index.js'
 import { FIRST_LEADER, PARAMETERS, SPARE, VICTIM, WITNESS } from './network.js'
 import type { Scene } from './scene.js'
 
@@ -107,6 +108,22 @@ export const EPISODES = {
     await scene.attach()
     network.isMuted = false
     await scene.until('the backfill', () => scene.victim.log.includes('backfill finished'))
+  },
+
+  /** A start with blocks both in tables and in LevelDB's logs. Its points are the calls that read. */
+  async reading(scene) {
+    const { network } = scene
+    await network.keepAll()
+    for (let runs = 0; runs < 2; runs++) {
+      await network.start(VICTIM)
+      await block(scene)
+      network.kept = heightsFrom(1, network.node(VICTIM).ledger.tip().header.height)
+      await network.stop(VICTIM)
+    }
+    // Peers would replace the blocks that the victim destroys, and so hide the loss.
+    network.isMuted = true
+    await scene.attach('reads')
+    await scene.start()
   },
 } satisfies Record<string, (scene: Scene) => Promise<void>>
 

@@ -36,9 +36,9 @@ export class Scene {
   }
 
   /** From here on, the calls of the victim are points. */
-  async attach(): Promise<void> {
+  async attach(kind: 'changes' | 'reads' = 'changes'): Promise<void> {
     await this.victim.waiting
-    this.trace = await attach(this.victim.process.pid as number, this.network.files().folder, this.#fault)
+    this.trace = await attach(this.victim.process.pid as number, this.network.files().folder, kind, this.#fault)
   }
 
   async start(): Promise<void> {

@@ -5,7 +5,10 @@ import { join } from 'node:path'
 
 export const INJECTIONS = { kill: 'signal=KILL', EIO: 'error=EIO', ENOSPC: 'error=ENOSPC' } as const
 
-export type Injection = keyof typeof INJECTIONS
+/** Errors that pass. An outage fails every later call of that kind on that file, until the replica is restarted. */
+const READ_INJECTIONS = { 'read-EIO': 'error=EIO', 'read-ENOENT': 'error=ENOENT', outage: 'error=EIO' } as const
+
+export type Injection = keyof typeof INJECTIONS | keyof typeof READ_INJECTIONS
 
 /** The n-th system call of one kind on one file. */
 export interface Call {
@@ -29,6 +32,7 @@ export interface Trace {
 }
 
 const CHANGES = '/^(p?write(v2?|64)?|f(data)?sync|rename(at2?)?|link(at)?|ftruncate|copy_file_range|sendfile)$'
+const READS = '/^(open(at)?|p?read(64)?|getdents(64)?|access|faccessat2?|stat|statx)$'
 
 /** Reads the calls whose first path is in a folder, which excludes sockets, pipes and eventfds. */
 function callsOf(output: string, folder: string, pid: number): readonly Call[] {
@@ -44,14 +48,15 @@ function callsOf(output: string, folder: string, pid: number): readonly Call[] {
 }
 
 /** Attaches to a process. With a fault, it traces only the calls of that kind, file and thread. */
-export async function attach(pid: number, folder: string, fault?: Fault): Promise<Trace> {
+export async function attach(pid: number, folder: string, kind: 'changes' | 'reads', fault?: Fault): Promise<Trace> {
+  const injections = { ...INJECTIONS, ...READ_INJECTIONS }
   const filter =
     fault === undefined
-      ? ['-f', `--trace=${CHANGES}`]
+      ? ['-f', `--trace=${kind === 'reads' ? READS : CHANGES}`]
       : [
           `--trace=${fault.syscall}`,
           `--trace-path=${join(folder, fault.file)}`,
-          `--inject=${fault.syscall}:${INJECTIONS[fault.injection]}:when=${fault.nth}`,
+          `--inject=${fault.syscall}:${injections[fault.injection]}:when=${fault.nth}${fault.injection === 'outage' ? '+' : ''}`,
         ]
   const threads = fault?.thread === 'pool' ? readdirSync(`/proc/${pid}/task`).filter((id) => id !== `${pid}`) : [pid]
   const tracer = spawn('strace', ['-y', '-s0', ...filter, '-p', threads.join()], {

@@ -2,7 +2,7 @@ import { ok } from 'node:assert/strict'
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { checkDurable, checkRecovered } from './checks.js'
+import { checkBlocksKept, checkDurable, checkRecovered } from './checks.js'
 import { EPISODES, type Episode } from './history.js'
 import { FIRST_LEADER, Network, SPARE, VICTIM, WITNESS } from './network.js'
 import { Interrupted, Scene } from './scene.js'
@@ -46,8 +46,13 @@ export function trial(setting: Setting, fault: Fault): Promise<string | undefine
     }
     // From here on, every receipt proves that the victim votes.
     if (network.nodes.has(FIRST_LEADER)) await network.stop(SPARE)
-    const reaction = await reactionOf(scene, fault)
+    const isReading = setting.episode === 'reading'
+    const reaction = isReading ? await readReactionOf(scene) : await reactionOf(scene, fault)
     await victim.kill()
+    if (isReading) {
+      await checkBlocksKept(network)
+      network.isMuted = false
+    }
     await checkDurable(network)
     await network.start(VICTIM)
     await scene.append()
@@ -56,6 +61,20 @@ export function trial(setting: Setting, fault: Fault): Promise<string | undefine
     ok(!/"reason":"lost"|lacks this key's latest votes/.test(victim.log + network.log), 'it declared its disk lost')
     return reaction
   })
+}
+
+/** After a read error, a replica may start or refuse to. If it refuses, it must give an error code. */
+async function readReactionOf(scene: Scene): Promise<string> {
+  const { victim } = scene
+  scene.needsVictim = false
+  await scene.until('the start or the exit', () => victim.hasStarted || victim.hasEnded)
+  if (victim.problem === undefined) {
+    ok(!victim.hasEnded, 'it ended without a clear error')
+    return victim.log.includes('damaged table replaced') ? 'replaced a table' : 'started'
+  }
+  const [code] = /^[a-z]+\/[a-z-]+/.exec(victim.problem) ?? []
+  ok(code !== undefined, `unclear error: ${victim.problem}`)
+  return `refused with ${code}`
 }
 
 async function reactionOf(scene: Scene, { injection, file, syscall, thread }: Fault): Promise<string> {

@@ -25,6 +25,16 @@ describe.skipIf(!hasStrace).concurrent('real storage faults', () => {
     expect(result, log).toMatchObject({ status: 0, reactions })
   })
 
+  it('lose no block if a table, a log or the file CURRENT cannot be read', async () => {
+    const points = [
+      'contents/000007.ldb openat pool 1 outage',
+      'contents/000008.log openat pool 1 read-EIO',
+      'contents/CURRENT access pool 1 read-EIO',
+    ]
+    const { result, log } = await storage('--episode', 'reading', '--match', points.join('|'))
+    expect(result, log).toMatchObject({ status: 0, reactions: { 'replaced a table': 1, started: 2 } })
+  })
+
   it('expose a planted bug in which the write-ahead log acknowledges a record before writing it', async () => {
     const point = 'contents/\\d+.log write pool 1 EIO'
     const { result, log } = await storage('--planted', '--episode', 'first-start', '--match', point)
