@@ -21,7 +21,7 @@ interface ErrorGroup {
 }
 
 const REINSTALL_LEDGER =
-  'Stop the replica, move the folders `ledger` and `wal` out of its data folder, keep the keys, and start it. It fetches blocks or a snapshot from its peers. Keep the old ledger: if `etalon status` shows gaps that no peer fills, `etalon ledger import` takes its intact blocks. Check the disk.'
+  'After an I/O error that has passed, just restart the replica. Otherwise stop it, move the folders `ledger` and `wal` out of its data folder, keep the keys, and start it. It fetches blocks or a snapshot from its peers. Keep the old ledger: if `etalon status` shows gaps that no peer fills, `etalon ledger import` takes its intact blocks. Check the disk.'
 const ASK_LABORATORY = 'Use the file exactly as the laboratory issued it.'
 const ASK_ARCHIVE = 'Use a replica that keeps all blocks. Its status shows `oldest` 1.'
 
@@ -258,7 +258,8 @@ export const ERROR_GROUPS = {
       },
       'ledger/unavailable': {
         title: 'The data folder cannot be opened',
-        remedy: 'Check free disk space, and that this user may read and write the folder.',
+        remedy:
+          'Check free disk space, and that this user may read and write the folder. After an I/O error, start again once the storage is back. If the error lasts, replace the disk and keep the old ledger.',
       },
       'ledger/format': {
         title: "The ledger's format is from a newer release, or was never released",
@@ -282,7 +283,7 @@ export const ERROR_GROUPS = {
         title:
           'The replica crashed with SIGBUS because the disk could not read one of its ledger tables. The exit status is 4',
         remedy:
-          'A restart does not help. Look for I/O errors in the kernel log (`dmesg`), and replace the disk. Keep the key file and the old ledger, whose intact blocks `etalon ledger import` can take. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
+          'Look for I/O errors in the kernel log (`dmesg`). If the storage was only briefly unavailable, start again. Otherwise, replace the disk. Keep the key file and the old ledger, whose intact blocks `etalon ledger import` can take. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
       },
       'ledger/lost-blocks': {
         title: 'The ledger is missing its newest blocks, which the write-ahead log shows it once had',
@@ -1004,7 +1005,7 @@ export const ERROR_GROUPS = {
         status: 503,
         title: "The replica's disk is full or nearly full",
         remedy:
-          'Clients: use another replica. Operators: free space. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
+          'Clients: use another replica. Operators: free space, or stop the replica and run `etalon ledger prune`. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
       },
       // The `identity/` prefix and status 403 make clients of release 0.5.0 give up immediately. With status 429, they
       // would retry and then report an unknown outcome.

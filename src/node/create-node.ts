@@ -14,7 +14,7 @@ import { Prober } from '../p2p/view-stream.js'
 import { createPrivateFolder } from '../platform/private-files.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import type { KeyRing, Ledger, Logger, Transport } from '../protocol/ports.js'
-import type { Genesis, ReplicaInfo } from '../protocol/types/index.js'
+import type { ReplicaInfo } from '../protocol/types/index.js'
 import {
   contextOf,
   DEFAULT_LANE,
@@ -70,6 +70,7 @@ import { refuseSecondProcess } from './startup/second-process.js'
 import { areVotesLost, countStart, countStop, isFirstStart } from './startup/starts.js'
 import { openConfiguredLedger } from './storage/configured-ledger.js'
 import { openDivergenceStore } from './storage/divergence-store.js'
+import { reserveBytesOf } from './storage/log-reserve-size.js'
 import { addedVersions, noteContracts } from './storage/missing-contracts.js'
 import { inlineVerifier } from './workers/inline-verifier.js'
 import { WorkerPool } from './workers/worker-pool.js'
@@ -324,13 +325,6 @@ function createDataFolder(path: string): void {
     // Ignore the failure. A mounted folder may belong to another user, and only its owner can change its mode.
   }
 }
-
-/** Space reserved in the log for everything except batches: values, certificates and other records. */
-const RESERVE_REST_BYTES = 1024 * 1024
-
-/** Returns the disk space to reserve for a compacted log, which holds at most one full proposal per open height. */
-const reserveBytesOf = ({ parameters: { window, proposalBytesMax } }: Genesis): number =>
-  window * proposalBytesMax + RESERVE_REST_BYTES
 
 function snapshotOptions({ retainBlocks, pruneWaitMs, snapshotEveryBlocks }: NodeConfig): SnapshotOptions {
   return {

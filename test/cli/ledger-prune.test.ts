@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { prune } from '../../src/apps/operations/stopped-ledger.js'
 import { readConfig } from '../../src/node/config/config.js'
@@ -24,6 +25,15 @@ it('pruning removes nothing from a ledger of eight recent blocks, even with --ke
   expect([kept.exit, lastJson(kept)]).toMatchObject([0, { removed: 0, oldest: 1 }])
   expect((await command('--keep', '2')).stdout).toBe('no blocks can be removed\n')
   expect((await command('--keep', '0')).exit).toBe(2)
+})
+
+it('pruning leaves the reserve of a running replica alone', async () => {
+  await files.start()
+  const reserve = () => statSync(files.path('data', 'wal.reserve'), { bigint: true }).mtimeNs
+  const before = reserve()
+  expect(lastJson(await command('--keep', '2', '--json'))).toMatchObject({ error: { code: 'ledger/locked' } })
+  expect(reserve()).toBe(before)
+  await files.stop()
 })
 
 it('pruning keeps the blocks within the deduplication window', async () => {

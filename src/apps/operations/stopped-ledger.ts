@@ -79,6 +79,12 @@ export async function refuseData(config: NodeConfig): Promise<void> {
 /** Maximum number of blocks that are removed in one write. */
 const STEP_BLOCKS_MAX = 1_000
 
+/** Returns the lowest height that pruning leaves: the newest `keep` blocks, and those that replicas may still need. */
+export function firstKept(ledger: Pick<Ledger, 'header' | 'oldest' | 'tip'>, genesis: Genesis, keep: number): Height {
+  const tip = ledger.tip()
+  return Math.max(1, Math.min(tip.header.height - keep + 1, snapshotFirstHeight({ genesis }, ledger, tip)))
+}
+
 /**
  * Removes old blocks, keeping at least the newest `keep`. It works in steps, so that each write stays small. Backfill
  * does not fetch the removed blocks again.
@@ -89,8 +95,7 @@ export async function prune(
   genesis: Genesis,
   keep: number,
 ): Promise<Height> {
-  const tip = ledger.tip()
-  const below = Math.max(1, Math.min(tip.header.height - keep + 1, snapshotFirstHeight({ genesis }, ledger, tip)))
+  const below = firstKept(ledger, genesis, keep)
   await ledger.setFloor(below)
   const lowest = (): Height => nextHeight(ledger.held(), 1)
   while (lowest() < below) await ledger.prune(Math.min(below, lowest() + STEP_BLOCKS_MAX))

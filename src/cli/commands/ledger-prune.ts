@@ -1,6 +1,10 @@
-import { prune, requireLedger, withLedger } from '../../apps/operations/stopped-ledger.js'
+import { pruneStopped } from '../../apps/operations/prune-stopped.js'
+import { requireLedger } from '../../apps/operations/stopped-ledger.js'
+import { MIB } from '../../base/units.js'
 import { readConfig } from '../../node/config/config.js'
-import { countHeights, difference, rangesText } from '../../protocol/types/index.js'
+import { diskOf } from '../../node/machine/disk.js'
+import { countHeights, rangesText } from '../../protocol/types/index.js'
+import { FREE_BYTES_MIN } from '../../replica/index.js'
 import { command } from '../command.js'
 import { printResult, readInteger, say } from '../output.js'
 
@@ -14,19 +18,20 @@ export const ledgerPrune = command('prune')
 The headers stay, so the chain can still be verified. Blocks that replicas may still need are kept. The receipts of
 removed blocks are gone: export them first with \`etalon export\`, or ask a replica that still has them.
 This command does not wait for other replicas. The replica fetches the removed blocks again only if you rerun it with a
-larger --keep.`,
+larger --keep. It works on a full disk too.`,
   )
   .action(async (options) => {
     const keep = readInteger('--keep', options.keep, 1, Number.MAX_SAFE_INTEGER)
     const config = readConfig(options.config)
     requireLedger(config)
-    await withLedger(config, async (ledger) => {
-      const before = ledger.held()
-      const oldest = await prune(ledger, config.genesisDocument, keep)
-      const gone = difference(before, ledger.held())
-      const removed = countHeights(gone)
-      const text = removed === 0 ? 'no blocks can be removed' : `blocks ${rangesText(gone)} removed`
-      printResult(options.json, { removed, oldest, newest: ledger.tip().header.height }, text)
-      say(`the oldest block is now ${oldest}`)
-    })
+    const { removed: gone, oldest, newest } = await pruneStopped(config, keep)
+    const removed = countHeights(gone)
+    const text = removed === 0 ? 'no blocks can be removed' : `blocks ${rangesText(gone)} removed`
+    printResult(options.json, { removed, oldest, newest }, text)
+    say(`the oldest block is now ${oldest}`)
+    const { data, diskFreeBytesMin = FREE_BYTES_MIN } = config
+    const freeBytes = await diskOf(data).freeBytes()
+    if (freeBytes >= diskFreeBytesMin) return
+    const [free, needed] = [Math.floor(freeBytes / MIB), Math.ceil(diskFreeBytesMin / MIB)]
+    say(`warning: only ${free} MiB of disk space is free, and the replica refuses clients below ${needed} MiB`)
   })

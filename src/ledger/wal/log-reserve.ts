@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import { isDiskFull } from '../../base/disk-full.js'
-import type { LogFileSystem } from './log-file-system.js'
+import { type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
 
 /** Size of each write that fills the reserve file, in bytes. */
 const PIECE_BYTES = 1024 * 1024
+
+const reserveOf = (log: string): string => `${log}.reserve`
 
 /**
  * Reserves disk space for the write-ahead log in a placeholder file (rule D5). If the disk fills up, the file is
@@ -18,9 +20,10 @@ export class LogReserve {
   readonly #bytes: number
   #isHeld = false
 
-  constructor(fileSystem: LogFileSystem, path: string, bytes: number) {
+  /** @param log path of the write-ahead log */
+  constructor(fileSystem: LogFileSystem, log: string, bytes: number) {
     this.#fileSystem = fileSystem
-    this.#path = path
+    this.#path = reserveOf(log)
     this.#bytes = bytes
   }
 
@@ -63,5 +66,19 @@ export class LogReserve {
       await this.#fileSystem.remove(this.#path)
       return await write()
     }
+  }
+}
+
+/**
+ * Runs a task with the space that a closed log has reserved, and then reserves it again if there is room. After a
+ * crash, the next start does that.
+ */
+export async function withoutReserve<T>(log: string, bytes: number, task: () => Promise<T>): Promise<T> {
+  if ((await nodeLogFileSystem.sizeOf(log)) === undefined) return await task()
+  await nodeLogFileSystem.remove(reserveOf(log))
+  try {
+    return await task()
+  } finally {
+    await new LogReserve(nodeLogFileSystem, log, bytes).fill()
   }
 }

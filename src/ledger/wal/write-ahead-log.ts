@@ -38,7 +38,7 @@ function ignore(): void {}
  */
 export async function openWriteAheadLog(options: WriteAheadLogOptions): Promise<WriteAheadLog> {
   const { path, fileSystem = nodeLogFileSystem, salt = randomSalt, reserveBytes = 0 } = options
-  const reserve = new LogReserve(fileSystem, `${path}.reserve`, reserveBytes)
+  const reserve = new LogReserve(fileSystem, path, reserveBytes)
   const bytes = await fileSystem.read(path)
   const opened = await (bytes === undefined ? writeWhole(fileSystem, path, salt(), []) : openExisting(options, bytes))
   const log = new FileWriteAheadLog(path, fileSystem, salt, reserve, opened)

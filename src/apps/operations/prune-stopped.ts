@@ -1,0 +1,93 @@
+import { join } from 'node:path'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { isDamage } from '../../base/damage.js'
+import { isDiskFull } from '../../base/disk-full.js'
+import { EtalonError } from '../../base/errors.js'
+import { MIB } from '../../base/units.js'
+import { bytesToOpen, freeContents, openLedgerCopy, refuseLocked, withoutReserve } from '../../ledger/index.js'
+import type { NodeConfig } from '../../node/config/config.js'
+import { networkOf } from '../../node/config/network-id.js'
+import { diskOf } from '../../node/machine/disk.js'
+import { reserveBytesOf } from '../../node/storage/log-reserve-size.js'
+import {
+  difference,
+  type Height,
+  type HeightRanges,
+  heightsFrom,
+  intersection,
+  nextHeight,
+} from '../../protocol/types/index.js'
+import { firstKept, prune, withLedger } from './stopped-ledger.js'
+
+/** Number of blocks whose contents are deleted at once to make room. Each deletion takes some space itself. */
+const EARLY_BLOCKS_MAX = 20_000
+
+export interface Pruned {
+  readonly removed: HeightRanges
+  readonly oldest: Height
+  readonly newest: Height
+}
+
+/**
+ * Prunes a stopped replica's ledger, and returns the space to the file system. It works on a full disk, because it
+ * borrows the write-ahead log's reserve (rule D5), which a stopped replica does not need.
+ * @throws EtalonError `ledger/locked`, `replica/disk-full`, and as `withLedger`
+ */
+export async function pruneStopped(config: NodeConfig, keep: number): Promise<Pruned> {
+  const { data, genesisDocument: genesis } = config
+  const path = join(data, 'ledger')
+  await refuseLocked(path, path)
+  try {
+    return await withoutReserve(join(data, 'wal'), reserveBytesOf(genesis), async () => {
+      await makeRoom(config, keep).catch((error: unknown) => {
+        // Opening the ledger repairs damaged contents, or explains why it cannot.
+        if (!isDamage(error)) throw error
+      })
+      const pruned = await withLedger(config, async (ledger) => {
+        const before = ledger.held()
+        const oldest = await prune(ledger, genesis, keep)
+        const lowest = nextHeight(ledger.held(), 1)
+        return { removed: difference(before, ledger.held()), oldest, newest: ledger.tip().header.height, lowest }
+      })
+      await freeContents(path, pruned.lowest)
+      return pruned
+    })
+  } catch (cause) {
+    if (!isDiskFull(cause)) throw cause
+    const needed = Math.ceil(bytesToOpen(path) / MIB)
+    throw new EtalonError('replica/disk-full', `the disk is too full to prune: ${(cause as Error).message}`, {
+      remedy: `Free ${needed} MiB, or use a smaller --keep and set TMPDIR to a folder on another disk. Then repeat the command before you start the replica.`,
+      cause,
+    })
+  }
+}
+
+/**
+ * Deletes the contents of the oldest blocks that are due for pruning, if the ledger could not be opened otherwise. A
+ * crash before they are pruned leaves them damaged, until the command is repeated or peers repair them.
+ */
+async function makeRoom(config: NodeConfig, keep: number): Promise<void> {
+  const path = join(config.data, 'ledger')
+  const isShort = async (): Promise<boolean> => (await diskOf(path).freeBytes()) < bytesToOpen(path)
+  let due = (await isShort()) ? await dueBlocks(config, keep) : []
+  while (due[0] !== undefined && (await isShort())) {
+    const early = intersection(due, heightsFrom(1, due[0].from + EARLY_BLOCKS_MAX - 1))
+    await freeContents(path, (early.at(-1)?.to ?? 0) + 1, early)
+    due = difference(due, early)
+  }
+}
+
+/** Finds the blocks to prune in a temporary copy, which needs no space beside the ledger. */
+async function dueBlocks({ data, genesisDocument: genesis }: NodeConfig, keep: number): Promise<HeightRanges> {
+  try {
+    const copy = await openLedgerCopy({ path: join(data, 'ledger'), networkId: networkOf(genesis), suite: nativeSuite })
+    try {
+      return intersection(copy.held(), heightsFrom(1, firstKept(copy, genesis, keep) - 1))
+    } finally {
+      await copy.close()
+    }
+  } catch {
+    // The temporary folder may be full or read-only. Opening the ledger may still work, and reports any real problem.
+    return []
+  }
+}
