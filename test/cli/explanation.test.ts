@@ -19,6 +19,14 @@ it('the status explanation describes a healthy network', () => {
   })
 })
 
+it("the status explanation claims no progress while the leader's clock has jumped", () => {
+  const jumped = { clockAheadMs: 200_000_000, problem: 'replica/clock-wrong: It jumped.' }
+  expect(explain([stateOf(0), stateOf(1, jumped)]).sentences[0]).toMatch(
+    /^The leader's clock holds up new blocks: 4 of 4/,
+  )
+  expect(explain([stateOf(0, jumped), stateOf(1)]).sentences[0]).toMatch(/^Blocks are being finalized/)
+})
+
 it('the status explanation counts queued transactions as pending', () => {
   const { sentences } = explain([stateOf(0, { waiting: 1_024, queued: 6 })])
   expect(sentences[0]).toContain('Pending transactions: 1030, including 6 queued because of overload.')

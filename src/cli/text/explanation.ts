@@ -1,6 +1,7 @@
 import { type ReplicaState, type Row, statesIn, twinsIn } from '../../apps/operations/replica-states.js'
 import { timeText } from '../../base/time-text.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
+import { CLOCK_STEP_MS_MAX } from '../../replica/maintenance/guarded-clock.js'
 import type { AbstainingMember } from '../../replica/status/status-types.js'
 import { blockTimeSentences } from '../status/block-time-sentences.js'
 import { linkSentences } from '../status/link-text.js'
@@ -68,8 +69,9 @@ export function explain(rows: readonly Row[]): Explanation {
     (member) => !explainsItself(member, states) && !isOnlyUnlinked(member, best),
   )
   const isWell = best.quorum === 'present' && troubles.length === 0 && twins.length === 0
+  const isHealthy = isWell && best.silentMembers.length === 0 && links.length === 0 && blockTime.length === 0
   const sentences = [
-    verdict(best, isWell && best.silentMembers.length === 0 && links.length === 0 && blockTime.length === 0),
+    verdict(best, isHealthy ? 'Healthy' : progress(best, states)),
     ...silentMembers.map((member) => silence(member, best)),
     ...links,
     ...blockTime,
@@ -139,16 +141,23 @@ const relaySentences = ({ relayed = [], replica }: ReplicaState): readonly strin
       `Replica ${it.replica} of ${it.organization} is voting, and reaches replica ${replica} through replica ${it.via}.`,
   )
 
+/** Says whether a quorum leads to blocks. It does not while the leader's clock is days ahead (rule L7). */
+function progress({ leader }: ReplicaState, states: readonly ReplicaState[]): string {
+  const isHeldUp = states.some(({ clockAheadMs, replica }) => replica === leader && clockAheadMs > CLOCK_STEP_MS_MAX)
+  return isHeldUp ? "The leader's clock holds up new blocks" : 'Blocks are being finalized'
+}
+
+/** @param withQuorum how the verdict begins if there is a quorum */
 function verdict(
   { finalized, noQuorumSinceMs, observer, peers, queued = 0, quorum, voting, votesNeeded, waiting }: ReplicaState,
-  isHealthy: boolean,
+  withQuorum: string,
 ): string {
   const votes = `${voting} of ${peers.length + (observer === undefined ? 1 : 0)} replicas are voting (${votesNeeded} needed).`
   if (quorum === 'present') {
     const pending = waiting + queued
     const overload = queued === 0 ? '' : `, including ${queued} queued because of overload`
     const queue = pending === 0 ? 'No transactions are pending.' : `Pending transactions: ${pending}${overload}.`
-    return `${isHealthy ? 'Healthy' : 'Blocks are being finalized'}: ${votes} The final height is ${finalized}. ${queue}`
+    return `${withQuorum}: ${votes} The final height is ${finalized}. ${queue}`
   }
   const since = noQuorumSinceMs === undefined ? '' : ` since ${timeText(noQuorumSinceMs)}`
   return `No quorum${since}: ${votes} No blocks can be finalized after height ${finalized}.`
