@@ -1,6 +1,7 @@
 import { assert } from '../base/assert.js'
 import { EMPTY_HASH } from '../base/crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import { isDamage } from '../base/damage.js'
 import { EtalonError } from '../base/errors.js'
 import { isCertificateOf } from '../protocol/chain/index.js'
 import type { Logger, StateChange } from '../protocol/ports.js'
@@ -62,13 +63,25 @@ export type LedgerOptions = LedgerLocation & {
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
   if ('path' in options) await refuseOlderFolder(options.path)
   const storage = storageOf(options, options.logger)
-  const databases = await reading(() => storage.open(readFormat))
+  let databases: Databases | undefined
   try {
-    return await reading(() => openIn(databases, storage, options))
+    const opened = await reading(() => storage.open(readFormat))
+    databases = opened
+    return await reading(() => openIn(opened, storage, options))
   } catch (error) {
-    await databases.close()
-    throw error
+    await databases?.close()
+    throw asPassing(error)
   }
+}
+
+/**
+ * Reports an I/O error of LevelDB at startup as `ledger/unavailable`, so that the operator is not told to replace the
+ * ledger. Missing and truncated tables have been dealt with by then, so the error may well pass.
+ */
+function asPassing(error: unknown): unknown {
+  const ioError = isDamage(error) ? /IO error: .*/s.exec(error.message)?.[0] : undefined
+  if (ioError === undefined) return error
+  return new EtalonError('ledger/unavailable', `The ledger cannot be read: ${ioError}`, { cause: error })
 }
 
 /**

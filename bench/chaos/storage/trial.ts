@@ -63,7 +63,7 @@ export function trial(setting: Setting, fault: Fault): Promise<string | undefine
   })
 }
 
-/** After a read error, a replica may start or refuse to. If it refuses, it must give an error code. */
+/** After a read error, a replica may start or refuse to. If it refuses, it must not call its intact ledger corrupt. */
 async function readReactionOf(scene: Scene): Promise<string> {
   const { victim } = scene
   scene.needsVictim = false
@@ -73,7 +73,7 @@ async function readReactionOf(scene: Scene): Promise<string> {
     return victim.log.includes('damaged table replaced') ? 'replaced a table' : 'started'
   }
   const [code] = /^[a-z]+\/[a-z-]+/.exec(victim.problem) ?? []
-  ok(code !== undefined, `unclear error: ${victim.problem}`)
+  ok(code !== undefined && code !== 'ledger/corrupt', `unclear error: ${victim.problem}`)
   return `refused with ${code}`
 }
 

@@ -21,7 +21,7 @@ import { tablesOf } from '../../../src/ledger/tables/table-list.js'
 import { KEPT_TABLES_MAX } from '../../../src/ledger/tables/table-repair.js'
 import { TableWatch } from '../../../src/ledger/tables/table-watch.js'
 import { temporaryFolder } from '../../cli/support.js'
-import { NETWORK, nextBlock, openWith, rawDatabase, suite } from '../support.js'
+import { memoryDatabase, NETWORK, nextBlock, openWith, rawDatabase, suite } from '../support.js'
 
 /** Read errors that pass must lose nothing (ADR 23). */
 
@@ -339,6 +339,14 @@ it.each([
   for (const count of counts) await append(path, count)
   writeFileSync(`${log}.kept`, stale)
   await expectWhole(path)
+})
+
+it('an I/O error that LevelDB reports at startup is not called corruption', async () => {
+  const database = memoryDatabase()
+  vi.spyOn(database, 'getSync').mockImplementation(() => {
+    throw new Error('IO error: 000005.ldb: Input/output error')
+  })
+  await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/unavailable' })
 })
 
 it('a write-ahead log that is missing only for a moment is not taken for a new one', async () => {
