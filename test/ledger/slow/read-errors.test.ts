@@ -17,6 +17,7 @@ import { unlessDamaged } from '../../../src/base/damage.js'
 import { DamageMarks } from '../../../src/ledger/damage/marks.js'
 import { notesIn } from '../../../src/ledger/damage/notes.js'
 import { copyLiveLedger, nodeLogFileSystem, openLedgerCopy, verifyLedger } from '../../../src/ledger/index.js'
+import { KeptLogs } from '../../../src/ledger/level/kept-logs.js'
 import { tablesOf } from '../../../src/ledger/tables/table-list.js'
 import { KEPT_TABLES_MAX } from '../../../src/ledger/tables/table-repair.js'
 import { TableWatch } from '../../../src/ledger/tables/table-watch.js'
@@ -337,7 +338,10 @@ it.each([
   )
   const stale = readFileSync(log)
   for (const count of counts) await append(path, count)
+  const before = readdirSync(path)
   writeFileSync(`${log}.kept`, stale)
+  new KeptLogs(path).putBack()
+  expect(readdirSync(path)).toEqual(before)
   await expectWhole(path)
 })
 
