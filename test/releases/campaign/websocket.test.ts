@@ -8,7 +8,7 @@ import { BUILT, inProcess, temporaryFolder } from '../../cli/support.js'
 import { eventually } from '../../support/processes.js'
 import { importReleased, releaseFolder } from '../builds.js'
 
-const at = temporaryFolder()
+const inFolder = temporaryFolder()
 
 it.each([
   ['0.7.0', '/ws', '7b6623d'],
@@ -16,7 +16,8 @@ it.each([
 ])(
   'a %s replica connects to a peer that lists a %s address before its TCP address, and to a peer with no address',
   async (_, suffix, release) => {
-    const [tcp, otherTcp, ws, ...apis] = await freePorts(6)
+    const at = (...path) => inFolder(release, ...path)
+    const [tcp, otherTcp, ws, closed, ...apis] = await freePorts(7)
     const local = (port) => `/ip4/127.0.0.1/tcp/${port}`
     const members = Object.entries({
       old: [local(tcp)],
@@ -48,7 +49,7 @@ it.each([
     const genesis = JSON.stringify({ ...JSON.parse(readFileSync(at('genesis.json'), 'utf8')), contracts })
     writeFileSync(at('genesis.json'), genesis)
     const logs = { old: '', both: '', hidden: '' }
-    for (const [id] of members) {
+    const start = (id) => {
       writeFileSync(at(id, 'genesis.json'), genesis)
       const program = id === 'old' ? join(releaseFolder(release), 'dist/bundle/cli/main.js') : BUILT
       const child = spawn(process.execPath, [program, 'start', at(id, 'config.json')])
@@ -58,8 +59,13 @@ it.each([
         logs[id] += chunk
       })
     }
-    const links = [new RegExp(`${local(otherTcp)}.*connected to peer`), /"peer":2.*connected to peer/]
-    await eventually(() => links.every((link) => link.test(logs.old)), 'the links of the release')
+    // The release may also use a connection that its peer opened, so keep that peer from dialling it.
+    const config = JSON.parse(readFileSync(at('both', 'config.json'), 'utf8'))
+    writeFileSync(at('both', 'config.json'), JSON.stringify({ ...config, peers: { 0: [local(closed)] } }))
+    for (const id of ['both', 'old']) start(id)
+    await eventually(() => new RegExp(`${local(otherTcp)}.*connected to peer`).test(logs.old), 'the link over TCP')
+    start('hidden')
+    await eventually(() => /"peer":2.*connected to peer/.test(logs.old), 'the link to the peer without an address')
     const network = ['--url', `http://127.0.0.1:${apis[0]}`, '--genesis', at('genesis.json')]
     expect(
       (await inProcess('log', 'append', 'note', 'a', 'b', '--key', at('old', 'admin.key.json'), ...network)).exit,
