@@ -2,6 +2,8 @@ import { cpSync, rmSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { EtalonClient } from '../../../src/client/index.js'
+import { DamageMarks } from '../../../src/ledger/damage/marks.js'
+import { notesIn } from '../../../src/ledger/damage/notes.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { readConfig } from '../../../src/node/config/config.js'
 import { startNode } from '../../../src/node/create-node.js'
@@ -25,7 +27,8 @@ function lostBlock(at: Place): readonly object[] {
 describe.each(releasesSince('86d0d8d'))("release %s's ledger with a replaced table and damage marks", (release) => {
   it('still lists the lost block, in the status of a replica without peers and in `ledger verify`', async () => {
     const at = copy(release)
-    expect(jsonOf(at(`${DATA}/ledger/DAMAGE`)).blocks).toEqual(lostBlock(at))
+    // Read the marks themselves, because a start would find so recent a loss again without them.
+    expect(new DamageMarks(notesIn(at(`${DATA}/ledger`))).blocks).toEqual(lostBlock(at))
     const { api } = jsonOf(at(CONFIG)) as { api: object }
     changeJson(at(CONFIG), { listen: [], api: { ...api, port: 0 } })
     const node = await startNode(readConfig(at(CONFIG)), { logger: silent })
