@@ -2,7 +2,7 @@ import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { RELEASES, unpackRelease } from '../../scripts/releases.mjs'
+import { RELEASES, releasesSince, unpackRelease } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { eventually } from '../support/processes.js'
@@ -194,11 +194,12 @@ describe.each(WAYS)('the package installed %s', (way) => {
     )
   })
 
-  it.each(RELEASES)('runs the example program from the README of release %s', async (release) => {
+  it.each(RELEASES)('runs the example client of release %s', async (release) => {
     const output = release === '138621a' ? /^\d+ done \{\s+entry: / : /^final at height \d+: done\n$/
     cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
     cpSync(join(here.app, '.etalon/up/maker/admin.key.json'), join(here.app, 'admin.key.json'))
-    writeFileSync(join(here.app, `${release}.mjs`), programIn(join(at(release), 'README.md')))
+    const page = releasesSince('86d0d8d').includes(release) ? 'docs/how-to/write-a-client.md' : 'README.md'
+    writeFileSync(join(here.app, `${release}.mjs`), programIn(join(at(release), page)))
     expect(await run(here.app, node, '--import', './redirect.mjs', `${release}.mjs`)).toMatch(output)
   })
 
