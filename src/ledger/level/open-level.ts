@@ -69,10 +69,11 @@ export function openLossless(path: string, name: string, options: LevelOptions):
       try {
         return await checkedForLogs(await openLevel(path, name, options), logs, !isLast)
       } catch (error) {
-        const isLocked = error instanceof EtalonError && error.code === 'ledger/locked'
-        if (isLocked) logs.release()
-        // Retry even after apparent damage: LevelDB reports missing tables if it fails to list the folder.
-        if (isLocked || isLast) throw error
+        if (error instanceof EtalonError && error.code === 'ledger/locked') logs.release()
+        // Retry after a skipped log, and after apparent damage: LevelDB reports missing tables if it fails to list the
+        // folder. Its other errors are reported as they are.
+        const mayBeMisread = isDamage(error) || !(error instanceof EtalonError)
+        if (isLast || !mayBeMisread) throw error
       }
     }
   })

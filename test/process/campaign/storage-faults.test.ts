@@ -32,7 +32,10 @@ describe.skipIf(!hasStrace).concurrent('real storage faults', () => {
       'contents/CURRENT access pool 1 read-EIO',
     ]
     const { result, log } = await storage('--episode', 'reading', '--match', points.join('|'))
-    expect(result, log).toMatchObject({ status: 0, reactions: { 'replaced a table': 1, started: 2 } })
+    expect(result, log).toMatchObject({
+      status: 0,
+      reactions: { 'replaced a table': 1, started: 1, 'refused with ledger/unavailable': 1 },
+    })
   })
 
   it('expose a planted bug in which the write-ahead log acknowledges a record before writing it', async () => {
