@@ -1,4 +1,6 @@
+import { hash } from 'node:crypto'
 import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { FORWARD_WAIT_MS_MAX } from '../../src/node/forwarder.js'
@@ -9,6 +11,8 @@ import { RealObserver } from '../support/real-observer.js'
 /** An observer asks its voters again while one is busy. Its answer must account for every round. */
 
 let observer: RealObserver
+/** The headers that the stand-ins for voters have received. */
+const upgrades: string[] = []
 
 beforeAll(async () => {
   observer = await RealObserver.create()
@@ -19,7 +23,8 @@ afterAll(() => observer.close())
 async function refusingVoter(firstCode: string): Promise<string> {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
   const codes = [firstCode]
-  server.on('connection', (socket) => {
+  server.on('connection', (socket, { headers }) => {
+    upgrades.push(JSON.stringify(headers))
     socket.on('message', (data) => {
       const refusals = decodeChannelRequest(data).map(({ ref }) => {
         const code = codes.shift() ?? 'identity/revoked'
@@ -56,4 +61,20 @@ it.each([
   const request = { method: 'POST', headers: { 'content-type': 'application/octet-stream' }, body: bytes }
   const answer = await fetch(`${observer.url}/v1/transactions`, request)
   expect(await answer.json()).toMatchObject({ code })
+})
+
+it("an observer does not pass its client's token on to the voters", async () => {
+  waitForSlowVoters()
+  const config = JSON.parse(readFileSync(observer.path('config.json'), 'utf8'))
+  const clients = [{ name: 'service', tokenHash: hash('sha256', 'secret') }]
+  writeFileSync(observer.path('config.json'), JSON.stringify({ ...config, clients }))
+  upgrades.length = 0
+  await observer.launch([await refusingVoter('identity/revoked'), await refusingVoter('identity/revoked')])
+  const entry = { category: 'c', subject: 's', payload: 'q' }
+  const { bytes } = await observer.client(observer.voters).encode('logbook', 'append', entry)
+  const headers = { 'content-type': 'application/octet-stream', authorization: 'Bearer secret' }
+  const answer = await fetch(`${observer.url}/v1/transactions`, { method: 'POST', headers, body: bytes })
+  expect(await answer.json()).toMatchObject({ code: 'identity/revoked' })
+  expect(upgrades.length).toBeGreaterThan(0)
+  expect(upgrades.join()).not.toContain('secret')
 })
