@@ -129,6 +129,14 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('twice')).toEqual([[1, 98, 98]])
   })
 
+  it("lets a role with the guide's grants read the tables that it adds later", async () => {
+    const [grants = ''] = /^GRANT USAGE[^`]+/m.exec(readFileSync('docs/how-to/query-with-sql.md', 'utf8')) ?? []
+    await postgres.query(`CREATE ROLE reader; CREATE SCHEMA granted; ${grants.replaceAll('public', 'granted')}`)
+    await run('granted', chainOf(3))
+    const readable = (name: string) => `has_table_privilege('reader', 'granted.${name}', 'SELECT')`
+    expect(await postgres.query(`SELECT ${TABLE_NAMES.map(readable).join(' AND ')}`)).toEqual([[true]])
+  })
+
   it('refuses existing tables that have a different network, start height, chain or schema version, and leaves them unchanged', async () => {
     await run('other', chainOf(10))
     await expect(run('other', chainOf(20), { network: 'bb' })).rejects.toMatchObject(
