@@ -11,7 +11,13 @@ const PROGRAM = process.env.MOSQUITTO_BIN ?? '/usr/sbin/mosquitto'
 export const hasMosquitto = existsSync(PROGRAM)
 
 /** The settings of docs/how-to/run-a-gateway.md. */
-const SETTINGS = ['persistence true', 'autosave_interval 1', 'max_queued_messages 0', 'max_inflight_messages 1000']
+const SETTINGS = [
+  'persistence true',
+  'autosave_interval 1',
+  'max_queued_messages 0',
+  'max_inflight_messages 1000',
+  'max_packet_size 4300000',
+]
 
 /** A Mosquitto of its own on a free port of this machine. */
 export class Mosquitto {

@@ -15,6 +15,7 @@ import { findingRoutes } from './http/findings.js'
 import { openApiDocument } from './http/openapi.js'
 import { recordRoutes } from './http/records.js'
 import { createServer, type HttpOptions, listen } from './http/server.js'
+import { watchTokenFiles } from './http/token-file.js'
 import { Inbox } from './inbox.js'
 import { ClientId } from './inputs/client-id.js'
 import { FolderInput, type FolderOptions } from './inputs/folder.js'
@@ -135,7 +136,13 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
       inputs.push(mqtt)
     }
     if (options.keepMs === 0) logger.warn({}, 'a --keep time of 0 means forever, so nothing is deleted')
-    running = Promise.all([leadership.run(), new Sorter(options, modules).run(passMs, signal)])
+    const { operator, sender } = options.http.tokens
+    const tokenFiles = [operator, sender].filter((file) => file !== undefined)
+    running = Promise.all([
+      leadership.run(),
+      new Sorter(options, modules).run(passMs, signal),
+      watchTokenFiles(tokenFiles, common, signal, options.passMs),
+    ])
     return { url, failed: store.engine.failed, stop }
   } catch (error) {
     await stop()

@@ -28,6 +28,8 @@ export const WARNINGS = [
   'missing-records',
   'blocks-skipped',
   'over-budget',
+  'token-file',
+  'qos-0',
 ] as const
 export type Warning = (typeof WARNINGS)[number]
 

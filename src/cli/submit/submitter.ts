@@ -4,6 +4,7 @@ import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { EtalonError } from '../../base/errors.js'
 import { type ClientSigner, type Identity, type MemberKey, p256Signer, readMemberKey } from '../../client/index.js'
 import { readTextFile } from '../../node/files/whole-file.js'
+import { BEARER_TOKEN } from '../../node/keys/bearer-token.js'
 import { readSecretFile, readSecretText } from '../../node/keys/keystore.js'
 import { createSigner } from '../../node/keys/signer.js'
 import type { KeyType } from '../../protocol/types/index.js'
@@ -133,7 +134,12 @@ export function memberIdentity(path: string): MemberKey {
 /** @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/invalid` */
 export function readToken(path: string): string {
   const token = readSecretText(path).trim()
-  if (/^[A-Za-z0-9._~+/-]+=*$/.test(token)) return token
+  if (BEARER_TOKEN.test(token)) return token
+  if (token.split(/[\r\n]+/).some((line) => BEARER_TOKEN.test(line.trim()))) {
+    throw new EtalonError('keys/invalid', `${path} has several lines, but must hold only the token to send`, {
+      remedy: 'Copy one token into a file of its own.',
+    })
+  }
   throw new EtalonError('keys/invalid', `${path} contains no bearer token`, {
     remedy: 'Create one with `etalon keys token`.',
   })

@@ -25,6 +25,8 @@ export class Broker {
   /** The filters of each UNSUBSCRIBE. */
   readonly unsubscribed: (readonly string[])[] = []
 
+  /** The password of each CONNECT that had one. */
+  readonly passwords: string[] = []
   /** The packet id of each PUBACK. */
   readonly acknowledged: number[] = []
 
@@ -43,8 +45,8 @@ export class Broker {
   }
 
   /** Sends a message to every client. */
-  publish(topic: string, payload: string, messageId = 1): void {
-    const packet = generate({ cmd: 'publish', topic, payload, qos: 1, messageId, dup: false, retain: false }, V5)
+  publish(topic: string, payload: string, messageId = 1, qos: 0 | 1 = 1): void {
+    const packet = generate({ cmd: 'publish', topic, payload, qos, messageId, dup: false, retain: false }, V5)
     for (const socket of this.connections.values()) socket.write(packet)
   }
 
@@ -62,7 +64,8 @@ export class Broker {
     const packets = parser(V5).on('packet', (packet) => {
       const messageId = packet.messageId ?? 0
       if (packet.cmd === 'connect') {
-        const { clientId } = packet
+        const { clientId, password } = packet
+        if (password !== undefined) this.passwords.push(String(password))
         const sessionPresent = this.sessions.has(clientId)
         this.connections
           .get(clientId)

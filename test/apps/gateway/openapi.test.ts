@@ -38,7 +38,9 @@ describe("a gateway's OpenAPI document", () => {
     }
     subscribe('fastify.initialization', watch)
     onTestFinished(() => void unsubscribe('fastify.initialization', watch))
-    const gateway = await world.start({ http: { host: '127.0.0.1', port: 0, tokens: { operator: 'secret' } } })
+    const gateway = await world.start({
+      http: { host: '127.0.0.1', port: 0, tokens: { operator: world.tokenFile('secret') } },
+    })
     const operations = await operationsOf(gateway)
     const served = routes.filter((it) => !it.startsWith('HEAD '))
     expect([...operations.keys(), 'GET /openapi.json'].sort()).toEqual(served.sort())

@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
 import { Postgres } from '../../../bench/feed/postgres.js'
 import { type Gateway, type GatewayOptions, startGateway } from '../../../src/apps/gateway/gateway.js'
+import { TokenFile } from '../../../src/apps/gateway/http/token-file.js'
 import type { Outcome } from '../../../src/apps/gateway/sorting/placer.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
@@ -206,6 +207,12 @@ export class World {
 
   newFolder(): string {
     return join(this.folder, String(this.#folders++))
+  }
+
+  tokenFile(content: string): TokenFile {
+    const path = this.newFolder()
+    writeFileSync(path, content, { mode: 0o600 })
+    return new TokenFile(path)
   }
 
   client(organization = UTILITY, options: Partial<ClientOptions> = {}): EtalonClient {

@@ -102,6 +102,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
     const proof = `${gateway.url}/v1/instruments/${meter.instrument}/records/1/proof`
     await eventually(async () => (await fetch(proof)).ok, 'the proof')
     expect(await world.verify(await (await fetch(proof)).text())).toMatchObject({ valid: true })
+    expect(readFileSync(join(folder, 'log'), 'utf8')).not.toMatch(/DeprecationWarning|throw away/)
   })
 })
 

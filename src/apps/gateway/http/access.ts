@@ -1,20 +1,18 @@
-import { hash, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { isLoopback } from '../../../node/checkup/open-reads.js'
+import type { TokenFile } from './token-file.js'
 
 /**
- * A gateway's bearer tokens. Without an operator token, the protected routes serve only programs on the gateway's own
+ * A gateway's bearer tokens. Without an operator's token file, the protected routes serve only programs on the gateway's own
  * machine.
  */
 export interface Tokens {
   /** Grants access to all routes. */
-  readonly operator?: string | undefined
+  readonly operator?: TokenFile | undefined
   /** Grants access only to the routes that deliver records. */
-  readonly sender?: string | undefined
+  readonly sender?: TokenFile | undefined
 }
-
-const digestOf = (token: string): Buffer => hash('sha256', token, 'buffer')
 
 /** @throws EtalonError `gateway/unauthorized` unless the request may use its route */
 export function demandAccess({ operator, sender }: Tokens, request: FastifyRequest): void {
@@ -29,9 +27,8 @@ export function demandAccess({ operator, sender }: Tokens, request: FastifyReque
       'without a token, the gateway rejects requests from web pages and requests that use a host name',
     )
   }
-  const given = digestOf(/^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? '')
+  const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? ''
   const isDelivery = method === 'POST' && routeOptions.url?.endsWith('/records') === true
-  const allowed = isDelivery && sender !== undefined ? [operator, sender] : [operator]
-  if (allowed.some((token) => timingSafeEqual(digestOf(token), given))) return
+  if (operator.has(given) || (isDelivery && sender?.has(given) === true)) return
   throw new EtalonError('gateway/unauthorized', 'the bearer token is missing, or not valid for this route')
 }

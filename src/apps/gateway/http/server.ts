@@ -42,6 +42,8 @@ export function createServer({ tokens, tls }: HttpOptions, logger: Logger): Fast
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body))
   app.addHook('onRequest', async (request) => demandAccess(tokens, request))
+  // Check again once the body has arrived, because the token may have been revoked during a slow upload.
+  app.addHook('preHandler', async (request) => demandAccess(tokens, request))
   boundBodies(app)
   app.setNotFoundHandler(({ method, url }) => {
     throw new EtalonError('gateway/not-found', `there is no route ${method} ${url.slice(0, PARAMETER_LENGTH)}`)

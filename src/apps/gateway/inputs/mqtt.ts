@@ -1,3 +1,4 @@
+import { domainToASCII } from 'node:url'
 import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt'
 import { recordFileText } from '../../../metrology/formats/containers/file-text.js'
 import { DELIVERY_BYTES_MAX, tooLarge } from '../inbox.js'
@@ -17,6 +18,10 @@ const UNACKNOWLEDGED_BYTES = 4 * DELIVERY_BYTES_MAX
 /** Delay before the next attempt to connect or subscribe. */
 const PAUSE_MS = 1_000
 const PUBACK = 0x40
+/** Minimum interval at which the warning about QoS 0 is renewed, in ms. */
+const QOS_WARNING_MS = 60_000
+const QOS_WARNING =
+  'messages arrive with QoS 0, which the broker drops whenever the gateway is stopped or disconnected; have the meters publish with QoS 1'
 
 export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password' | 'ca' | 'cert' | 'key'> {
   readonly url: string
@@ -41,6 +46,17 @@ interface Group {
 /** Passing an error to the MQTT library's callback makes it skip its own PUBACK and continue with the next packet. */
 const ACKNOWLEDGED_LATER = new Error('the message is acknowledged after the sync')
 
+/** Splits a broker's URL, because the MQTT library's own parser prints a deprecation warning amid the JSON log. */
+function brokerAt(url: string): IClientOptions {
+  const { protocol, hostname, port, searchParams } = new URL(url)
+  return {
+    protocol: protocol === 'mqtts:' ? 'mqtts' : 'mqtt',
+    host: domainToASCII(hostname).replace(/^\[|\]$/g, ''),
+    query: Object.fromEntries(searchParams),
+    ...(port === '' ? {} : { port: Number(port) }),
+  }
+}
+
 /**
  * Subscribes with QoS 1 in a persistent session, and acknowledges each message once it is stored durably.
  *
@@ -58,6 +74,7 @@ export class MqttInput implements Input {
   #acknowledged: Promise<void> = Promise.resolve()
   #messages = 0
   #bytes = 0
+  #warnedOfQosMs = Number.NEGATIVE_INFINITY
   /** Set while reading is paused. Calling it lets the library read the next packet. */
   #resume: (() => void) | undefined
 
@@ -65,7 +82,8 @@ export class MqttInput implements Input {
     this.#topics = topics
     this.#modules = modules
     const properties = { sessionExpiryInterval: SESSION_NEVER_EXPIRES, receiveMaximum: UNACKNOWLEDGED_MAX }
-    const client = connect(url, {
+    const client = connect({
+      ...brokerAt(url),
       ...options,
       ...(options.protocolVersion === 5 ? { properties } : {}),
       clientId: clientId.value,
@@ -101,6 +119,7 @@ export class MqttInput implements Input {
       return
     }
     this.#session.received(topic)
+    if (qos === 0) this.#warnOfQos()
     const synced = this.#modules.inbox.accept('mqtt', this.#deliveryOf(topic, payload as Buffer))
     const { stream } = this.#client
     if (this.#group?.synced !== synced || this.#group.stream !== stream) {
@@ -119,6 +138,12 @@ export class MqttInput implements Input {
     // does not apply to QoS 0 and does not exist in MQTT 3.1.1.
     if (this.#isOverrun()) this.#resume = readOn
     else readOn()
+  }
+
+  #warnOfQos(): void {
+    if (performance.now() - this.#warnedOfQosMs < QOS_WARNING_MS) return
+    this.#warnedOfQosMs = performance.now()
+    this.#modules.health.warn('qos-0', QOS_WARNING)
   }
 
   #isOverrun(): boolean {

@@ -1,6 +1,7 @@
 import '../../../base/polyfill.js'
 import { resolve } from 'node:path'
 import { type GatewayOptions, startGateway } from '../../../apps/gateway/gateway.js'
+import { TokenFile } from '../../../apps/gateway/http/token-file.js'
 import { Topics } from '../../../apps/gateway/inputs/topics.js'
 import { GATEWAY_KEY_BYTES_MAX } from '../../../apps/gateway/sorting/judge-pool.js'
 import { USUAL_WORKERS, usualWorkers } from '../../../apps/gateway/workers.js'
@@ -18,7 +19,6 @@ import { EXIT, printJson, readDuration, readInteger, say, sayError, usage, whole
 import { handleSignals } from '../../signals.js'
 import { signerFailed } from '../../submit/external-signer.js'
 import { submittingClient } from '../../submit/submit-call.js'
-import { readToken } from '../../submit/submitter.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** A umask that makes new files accessible only to their owner. */
@@ -46,8 +46,8 @@ const declared = submittingAs('gateway')
   .optionsGroup('HTTP options:')
   .option('--host <address>', 'address to listen on; anything but loopback requires --operator-token-file', '127.0.0.1')
   .option('--port <port>', 'port to listen on', '8100')
-  .option('--operator-token-file <file>', 'file with the bearer token that requests must send')
-  .option('--sender-token-file <file>', 'file with a second token, which can only deliver records')
+  .option('--operator-token-file <file>', 'file with the bearer tokens that requests may send, one per line')
+  .option('--sender-token-file <file>', 'file with further tokens, which can only deliver records')
   .option('--tls-certificate <file>', 'serve HTTPS with this certificate (PEM)')
   .option('--tls-key <file>', 'private key of that certificate (PEM)')
   .optionsGroup('MQTT options:')
@@ -135,10 +135,11 @@ function httpOptions(options: Options): GatewayOptions['http'] {
     throw usage(`${what} needs --operator-token-file`, 'Create a token with `etalon keys token`.')
   }
   demandBoth('--tls-certificate', certificate, '--tls-key', key)
+  const open = (path: string): TokenFile => new TokenFile(path)
   return {
     host,
     port: readInteger('--port', options.port, 0, 65_535),
-    tokens: { operator: optional(operatorTokenFile, readToken), sender: optional(senderTokenFile, readToken) },
+    tokens: { operator: optional(operatorTokenFile, open), sender: optional(senderTokenFile, open) },
     tls: certificate === undefined || key === undefined ? undefined : { certificate, key },
   }
 }
@@ -178,7 +179,7 @@ function mqttOptions(options: Options): GatewayOptions['mqtt'] {
   }
 }
 
-const optional = (path: string | undefined, read: (path: string) => string): string | undefined =>
+const optional = <T>(path: string | undefined, read: (path: string) => T): T | undefined =>
   path === undefined ? undefined : read(path)
 
 function demandBoth(one: string, first: unknown, other: string, second: unknown): void {

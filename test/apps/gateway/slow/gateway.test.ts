@@ -1,5 +1,6 @@
+import { once } from 'node:events'
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { get } from 'node:http'
+import { get, request } from 'node:http'
 import { join } from 'node:path'
 import { p256 } from '@noble/curves/nist.js'
 import { describe, expect, it } from 'vitest'
@@ -386,7 +387,7 @@ describe('a full gateway', () => {
 
 describe('the HTTP server', () => {
   it('restricts the sender token to deliveries', async () => {
-    const tokens = { operator: 'all', sender: 'some' }
+    const tokens = { operator: world.tokenFile('all'), sender: world.tokenFile('some') }
     const { url } = await world.start({ http: { host: '127.0.0.1', port: 0, tokens } })
     const statuses = (path: string, init: RequestInit = {}) =>
       Promise.all(
@@ -398,6 +399,24 @@ describe('the HTTP server', () => {
     expect(await statuses('/v1/aside/retry', { method: 'POST' })).toEqual([401, 401, 200])
     expect(await statuses('/metrics')).toEqual([401, 401, 200])
     expect(await statuses('/v1/health')).not.toContain(401)
+  })
+
+  it('follows its token files, also during an upload, and stays closed if they are emptied', async () => {
+    const tokens = { operator: world.tokenFile('all'), sender: world.tokenFile('old') }
+    const gateway = await world.start({ http: { host: '127.0.0.1', port: 0, tokens } })
+    const url = `${gateway.url}/v1/records?wait=false`
+    const as = (token: string) => ({ method: 'POST', headers: { authorization: `Bearer ${token}` } })
+    const statusOf = async (token: string) => (await fetch(url, { ...as(token), body: 'x' })).status
+    const upload = request(url, { ...as('old'), headers: { ...as('old').headers, expect: '100-continue' } })
+    upload.flushHeaders()
+    await once(upload, 'continue')
+    writeFileSync(tokens.sender.path, 'new\n')
+    await eventually(async () => (await statusOf('new')) === 202, 'the new token')
+    const [response] = await once(upload.end('x'), 'response')
+    expect([response.resume().statusCode, await statusOf('old')]).toEqual([401, 401])
+    writeFileSync(tokens.operator.path, '')
+    await eventually(async () => 'token-file' in (await gateway.health()).warnings, 'the warning')
+    expect([await statusOf('all'), (await fetch(`${gateway.url}/v1/aside`)).status]).toEqual([401, 401])
   })
 
   it('rejects requests from web pages if no token is configured, and limits body sizes', async () => {

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { generate } from 'mqtt-packet'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DELIVERY_BYTES_MAX, Inbox } from '../../../../src/apps/gateway/inbox.js'
 import { Topics } from '../../../../src/apps/gateway/inputs/topics.js'
@@ -41,6 +42,31 @@ async function releasedFolder(): Promise<{ data: string; id: string }> {
   writeFileSync(path, JSON.stringify({ format, network, id }))
   return { data, id }
 }
+
+it('a message with QoS 0 causes one warning in the log, the health report and the metrics', async () => {
+  const broker = await Broker.start()
+  const gateway = await start(broker)
+  await gateway.healthy()
+  broker.publish('meters/a', 'first')
+  await eventually(() => broker.acknowledged.length === 1, 'the acknowledgement')
+  expect((await gateway.health()).warnings).toEqual({})
+  for (const topic of ['meters/a', 'meters/b']) broker.publish(topic, 'lossy', 2, 0)
+  broker.publish('meters/a', 'last', 3)
+  await eventually(() => broker.acknowledged.length === 2, 'the last acknowledgement')
+  expect(await gateway.warning('qos-0')).toContain('QoS 1')
+  expect(gateway.log.filter(({ warning }) => warning === 'qos-0')).toHaveLength(1)
+})
+
+it("the broker's password does not follow a reference to another server", async () => {
+  const [broker, stranger] = [await Broker.start(), await Broker.start()]
+  const mqtt = { url: broker.url, topics: new Topics(['#']), protocolVersion: 5, pauseMs: 20 } as const
+  await (await world.start({ mqtt: { ...mqtt, username: 'gateway', password: 'secret' } })).healthy()
+  const properties = { serverReference: new URL(stranger.url).host }
+  const moved = generate({ cmd: 'disconnect', reasonCode: 0x9d, properties }, { protocolVersion: 5 })
+  for (const socket of broker.connections.values()) socket.end(moved)
+  await eventually(() => broker.passwords.length + stranger.passwords.length === 2, 'the next connection')
+  expect([broker.passwords, stranger.passwords]).toEqual([['secret', 'secret'], []])
+})
 
 describe('the MQTT broker session', () => {
   it('is reported as lost if the broker drops it, whether or not the gateway was running at the time', async () => {

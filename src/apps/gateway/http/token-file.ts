@@ -1,0 +1,106 @@
+import { hash } from 'node:crypto'
+import { stat } from 'node:fs/promises'
+import { EtalonError } from '../../../base/errors.js'
+import { BEARER_TOKEN } from '../../../node/keys/bearer-token.js'
+import { readSecretText } from '../../../node/keys/keystore.js'
+import type { Logger } from '../../../protocol/ports.js'
+import type { Health } from '../health.js'
+import { pause } from '../pause.js'
+
+/** Interval at which a gateway checks its token files for changes, in ms. A change applies at the second check. */
+const CHECK_MS = 1_000
+
+/** Tokens are compared by their hashes, so that the time of a lookup reveals nothing about them. */
+const digestOf = (token: string): string => hash('sha256', token)
+
+/**
+ * The bearer tokens in a file, one per line. Blank lines and lines that start with `#` are ignored.
+ *
+ * Invariant: only a token that was on a line of the file at its last successful read is accepted.
+ */
+export class TokenFile {
+  readonly path: string
+  #digests: ReadonlySet<string> = new Set()
+  /** What is wrong with the file, if anything. It never quotes the file's content. */
+  #problem: string | undefined
+  /** The file's metadata at the last check, and at the last successful read. */
+  #seen: string | undefined
+  #loaded: string | undefined
+
+  /** @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/invalid` */
+  constructor(path: string) {
+    this.path = path
+    this.#load()
+    // A file with nothing usable in it is probably the wrong one. An empty one has revoked its tokens.
+    if (this.#problem !== undefined && this.#digests.size === 0) {
+      throw new EtalonError('keys/invalid', `${path} contains no bearer token`, {
+        remedy: 'Create one with `etalon keys token`.',
+      })
+    }
+  }
+
+  get size(): number {
+    return this.#digests.size
+  }
+
+  get problem(): string | undefined {
+    if (this.#problem !== undefined || this.size > 0) return this.#problem
+    return `${this.path} has no tokens, so it grants no access`
+  }
+
+  has(token: string): boolean {
+    return this.#digests.has(digestOf(token))
+  }
+
+  /**
+   * Reads the file again if it has changed, and has been left alone since the previous check. Waiting for that keeps a
+   * file that is being written from revoking tokens for a moment.
+   * @returns whether the set of tokens has changed
+   */
+  async check(): Promise<boolean> {
+    const metadata = await stat(this.path, { bigint: true }).then(
+      ({ ino, size, mtimeNs, ctimeNs }) => `${ino} ${size} ${mtimeNs} ${ctimeNs}`,
+      () => 'unavailable',
+    )
+    const isSettled = metadata === this.#seen
+    this.#seen = metadata
+    if (!isSettled || metadata === this.#loaded) return false
+    const before = this.#digests
+    try {
+      this.#load()
+      this.#loaded = metadata
+    } catch (error) {
+      if (!(error instanceof EtalonError)) throw error
+      this.#loaded = undefined
+      this.#problem = `${error.message}, so its earlier tokens remain valid`
+    }
+    return before.size !== this.size || [...before].some((digest) => !this.#digests.has(digest))
+  }
+
+  /** Applies the valid lines even if others are not, because a typo must not keep a leaked token alive. */
+  #load(): void {
+    const lines = readSecretText(this.path)
+      .split(/\r\n?|\n/)
+      .map((line) => line.trim())
+    const invalid = lines.findIndex((line) => line !== '' && !line.startsWith('#') && !BEARER_TOKEN.test(line))
+    this.#digests = new Set(lines.filter((line) => BEARER_TOKEN.test(line)).map(digestOf))
+    this.#problem = invalid < 0 ? undefined : `line ${invalid + 1} of ${this.path} is not a token, and is ignored`
+  }
+}
+
+/** Keeps token files up to date until the signal aborts, and reports their changes and problems. */
+export async function watchTokenFiles(
+  files: readonly TokenFile[],
+  { health, logger }: { readonly health: Health; readonly logger: Logger },
+  signal: AbortSignal,
+  checkMs = CHECK_MS,
+): Promise<void> {
+  while (files.length > 0 && !signal.aborted) {
+    for (const file of files)
+      if (await file.check()) logger.info({ file: file.path, tokens: file.size }, 'reloaded a token file')
+    const problems = files.flatMap((file) => file.problem ?? [])
+    if (problems.length > 0) health.warn('token-file', problems.join('; '))
+    else health.withdraw('token-file')
+    await pause(checkMs, signal)
+  }
+}
