@@ -135,6 +135,8 @@ storage() {
       dist/bench/chaos/main.js storage --match " $injection\$" --json &
     pids+=($!)
   done
+  expect 'violations.length === 0 && ran >= 0.9 * readPoints' dist/bench/chaos/main.js storage --episode reading --json &
+  pids+=($!)
   for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
   [ "$status" = 0 ]
 }

@@ -11,6 +11,7 @@ const BLOCKING = {
   'node/files/create-file.ts': ['createFile'],
   'node/files/new-file.ts': ['writeNewFile', 'writeNewJson'],
   'platform/replace-file.ts': ['replaceFile'],
+  'ledger/level/keep-file.ts': ['keepFile'],
   // The key file
   'node/keys/keystore.ts': [
     'writeReplicaKeys',
@@ -21,6 +22,7 @@ const BLOCKING = {
   ],
   'node/keys/key-ring.ts': [],
   // Before a replica starts, and after it has stopped
+  'ledger/level/kept-logs.ts': [],
   'ledger/tables/table-repair.ts': [],
   'node/create-node.ts': [],
   'node/keys/writable-keys.ts': ['withWritableKeys'],
