@@ -10,7 +10,7 @@ import httpx
 
 from ._answer_sizes import LONG_ANSWER_BYTES_MAX, plausibly_long
 from ._names import is_unresolved
-from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, T
+from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, T, TokenWithheldError
 from ._view_discovery import ViewDiscovery
 from .errors import EtalonError
 from .identity import MemberKey, Token, _sign_with
@@ -61,6 +61,13 @@ def unproven(answer: Answer, reason: str) -> EtalonError:
 
 def most_telling(errors: Sequence[EtalonError]) -> EtalonError:
     """Returns the error to raise if no replica gave an answer."""
+    # The failure of the token's own replica decides whether waiting helps, so the other refusals are only mentioned.
+    withheld = [it for it in errors if isinstance(it, TokenWithheldError)]
+    if 0 < len(withheld) < len(errors):
+        own = most_telling([it for it in errors if it not in withheld])
+        error = EtalonError(own.code, "; ".join(it.message for it in [own, *withheld]))
+        error.remedy = own.remedy
+        return error
     if all(it.code == "client/unreachable" for it in errors):
         return EtalonError("client/unreachable", "; ".join(it.message for it in errors))
     return min(errors, key=lambda it: (it.code != "client/unproven", it.code in TRANSIENT, it.code in FAILING))
@@ -168,7 +175,10 @@ class Replicas:
         answers = yield Ask(requests, enough)
         for answer in answers:
             self.blame(answer.url, answer.code)
-        return answers
+        return [replace(it, lacked_token=True) if self._lacked_token(it) else it for it in answers]
+
+    def _lacked_token(self, answer: Answer) -> bool:
+        return answer.code == "api/unauthorized" and bool(self.token_urls) and answer.url not in self.token_urls
 
     def ask_all(self, path: str, body: bytes, enough: Callable[[list[Answer]], bool]) -> Steps[list[Answer]]:
         """Like `ask` for all addresses. It also reads oversized answers, if they are needed and plausible."""

@@ -37,6 +37,14 @@ def printable(text: str) -> str:
     return "".join(it if it.isprintable() else ascii(it)[1:-1] for it in text[:TEXT_LENGTH_MAX])
 
 
+class TokenWithheldError(EtalonError):
+    """Says nothing about the token, and the replica that knows the token may still serve the request."""
+
+    def __init__(self, url: str) -> None:
+        super().__init__("api/unauthorized", f"{url} restricts reads to members, and was not sent the token")
+        self.remedy = "Sign with a member's key. If that replica issued the token, add it to the token's `urls`."
+
+
 @dataclass(frozen=True)
 class Answer:
     """What came back from one address. Nothing in it is trusted."""
@@ -54,6 +62,8 @@ class Answer:
     """Why the replica may lack final blocks, if it says so."""
     timed_out: bool = False
     is_too_long: bool = False
+    lacked_token: bool = False
+    """Whether this is a 401 from a replica that was not sent the client's token."""
 
     @cached_property
     def document(self) -> dict[str, Any]:
@@ -75,6 +85,8 @@ class Answer:
             return None
         if self.is_too_long:
             return EtalonError("client/unproven", f"the answer of {self.url} is not proven: {self.failure}")
+        if self.lacked_token:
+            return TokenWithheldError(self.url)
         hint = self.proxy and f" ({self.proxy} sets a proxy for this address; NO_PROXY can exempt it)"
         if self.status == 0:
             return EtalonError("client/unreachable", f"{self.url} did not answer: {printable(self.failure)}{hint}")
