@@ -15,6 +15,13 @@ export const SHARED = {
 const UP = ['--up <dir>', 'folder created by `etalon up` (default: .etalon/up, if it exists)'] as const
 const GENESIS = ['--genesis <file>', 'genesis file (or ETALON_GENESIS)'] as const
 
+/** The option that names the receivers of a bearer token. */
+export const TOKEN_URL = [
+  '--token-url <url>',
+  "URL that may receive the token; may be repeated (default: the first URL, or the token's replica in an `up` folder)",
+  collect,
+] as const
+
 /** The option for contracts that are not built in. */
 export const MODULE = ['--module <file>', 'JavaScript module with custom contracts; may be repeated'] as const
 
@@ -63,6 +70,7 @@ export const reading = (name: string) =>
     .optionsGroup(SHARED.reader)
     .option('--key <file>', 'member key file, for replicas that restrict reads')
     .option('--token-file <file>', 'bearer token file, for replicas that restrict reads')
+    .option(...TOKEN_URL)
     .optionsGroup('')
 
 /** A command that acts on behalf of a member or a client. */
@@ -73,6 +81,7 @@ export const submittingAs = (name: string) =>
     .option('--organization <id>', 'organization of a client that uses a token instead of a key')
     .option('--client <name>', "that client's name in the replica's config")
     .option('--token-file <file>', "file with that client's bearer token")
+    .option(...TOKEN_URL)
     .optionsGroup('')
 
 /** A command that submits a transaction and verifies its receipt. */

@@ -5,7 +5,7 @@ import { hostAndPort } from '../net/host-and-port.js'
 import { readGenesisFile, readTextFile } from '../node/files/whole-file.js'
 import type { Genesis } from '../protocol/types/index.js'
 import type { NetworkOptions } from './command.js'
-import { currentContext } from './connect/contexts.js'
+import { type Context, currentContext } from './connect/contexts.js'
 import { usage } from './output.js'
 
 export interface Endpoint {
@@ -18,19 +18,50 @@ export interface Endpoint {
 /** Default folder of `etalon up` and `npm start`. */
 export const UP_FOLDER = '.etalon/up'
 
+/** A replica of an `etalon up` folder. */
+interface FolderEndpoint extends Endpoint {
+  readonly organization: string
+  /** Hashes of the tokens that its config lists. */
+  readonly tokenHashes: readonly unknown[]
+}
+
+/** Where the replica addresses come from. At most one field is set. */
+interface Source {
+  readonly urls?: readonly string[]
+  readonly folder?: string
+  readonly context?: Context
+}
+
 /**
- * Returns the replica addresses from the first of these that is set: `--url`, the `--up` folder, ETALON_URL, the
- * current context, or the default folder.
+ * Returns the first of these that is set: `--url`, the `--up` folder, ETALON_URL, the current context, or the default
+ * folder.
+ * @throws EtalonError `cli/unreadable`
+ */
+export function sourceOf({ url, up }: NetworkOptions): Source {
+  if (url !== undefined && url.length > 0) return { urls: url }
+  if (up !== undefined) return { folder: up }
+  const { ETALON_URL } = process.env
+  if (ETALON_URL) return { urls: [ETALON_URL] }
+  const context = currentContext()
+  if (context !== undefined) return { context }
+  return existsSync(join(UP_FOLDER, 'genesis.json')) ? { folder: UP_FOLDER } : {}
+}
+
+/**
+ * Returns the replica addresses of `sourceOf`, followed by any further ones in `--token-url`.
  * @throws EtalonError `cli/usage`, `cli/unreadable`
  */
-export function endpointsOf({ url, up }: NetworkOptions): readonly Endpoint[] {
-  if (url !== undefined && url.length > 0) return url.flatMap(readUrls)
-  if (up !== undefined) return endpointsOfFolder(up)
-  const { ETALON_URL } = process.env
-  if (ETALON_URL) return readUrls(ETALON_URL)
-  const context = currentContext()
-  if (context !== undefined) return context.url.flatMap(readUrls)
-  if (existsSync(join(UP_FOLDER, 'genesis.json'))) return endpointsOfFolder(UP_FOLDER)
+export function endpointsOf(options: NetworkOptions): readonly Endpoint[] {
+  const listed = endpointsIn(sourceOf(options))
+  const named = [...new Set(options.tokenUrl?.flatMap(readUrls))]
+  const further = named.filter((url) => !listed.some((endpoint) => endpoint.url === url))
+  return [...listed, ...further.map((url) => ({ url }))]
+}
+
+function endpointsIn({ urls, folder, context }: Source): readonly Endpoint[] {
+  if (folder !== undefined) return endpointsOfFolder(folder).map(({ url, organization }) => ({ url, organization }))
+  const texts = urls ?? context?.url
+  if (texts !== undefined) return texts.flatMap(readUrls).map((url) => ({ url }))
   throw usage('no replica given', 'Use --url http://HOST:PORT, set ETALON_URL, or start a network with `etalon up`.')
 }
 
@@ -68,11 +99,12 @@ export function defaultConfig(): string {
   throw usage('no config given', 'Use --config FILE, for example --config network/nmi/config.json.')
 }
 
-function readUrls(text: string): readonly Endpoint[] {
+/** Parses a list of URLs, separated by spaces or commas. @throws EtalonError `cli/usage` */
+export function readUrls(text: string): readonly string[] {
   return text
     .split(/[\s,]+/)
     .filter((part) => part !== '')
-    .map((part) => ({ url: readUrl(part) }))
+    .map(readUrl)
 }
 
 function readUrl(text: string): string {
@@ -83,21 +115,28 @@ function readUrl(text: string): string {
   return url.href.replace(/\/+$/, '')
 }
 
-function endpointsOfFolder(folder: string): readonly Endpoint[] {
+/** @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid` */
+export function endpointsOfFolder(folder: string): readonly FolderEndpoint[] {
   const { replicas } = readGenesisFile(join(folder, 'genesis.json'))
   const endpoints = replicas.flatMap(({ organization }) => {
     const path = join(folder, organization, 'config.json')
-    const api = existsSync(path) ? apiOf(readTextFile(path)) : undefined
-    return api === undefined ? [] : [{ url: `${api.scheme}://${hostAndPort(api.host, api.port)}`, organization }]
+    const config: LooseConfig = (existsSync(path) && parseJson(readTextFile(path))) || {}
+    const url = apiUrlOf(config)
+    const tokenHashes = Array.isArray(config.clients) ? config.clients.map((client) => client?.tokenHash) : []
+    return url === undefined ? [] : [{ url, organization, tokenHashes }]
   })
   if (endpoints.length > 0) return endpoints
   throw usage(`${folder} contains no config with a replica address`, 'Use --url http://HOST:PORT.')
 }
 
-function apiOf(text: string): { readonly scheme: string; readonly host: string; readonly port: number } | undefined {
-  const { api } = (parseJson(text) ?? {}) as { api?: { host?: unknown; port?: unknown; tls?: unknown } }
+/** The parts of a replica's config that commands look at, without validating it. */
+interface LooseConfig {
+  readonly api?: { readonly host?: unknown; readonly port?: unknown; readonly tls?: unknown }
+  readonly clients?: unknown
+}
+
+function apiUrlOf({ api }: LooseConfig): string | undefined {
   const { host, port, tls } = api ?? {}
-  return typeof host === 'string' && typeof port === 'number' && port > 0
-    ? { scheme: tls === undefined ? 'http' : 'https', host, port }
-    : undefined
+  if (typeof host !== 'string' || typeof port !== 'number' || port <= 0) return undefined
+  return `${tls === undefined ? 'http' : 'https'}://${hostAndPort(host, port)}`
 }

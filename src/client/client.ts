@@ -35,6 +35,7 @@ import { abandonedRead, fetchStateFile, type ReadOptions, readQuery, readState, 
 import type { VerifiedState } from './reads/state-answer.js'
 import { readContent, type TransactionContent } from './reads/transaction-content.js'
 import { queryWith } from './transport/ask.js'
+import { warnOfDefaultTokenUrls } from './transport/bearer-token.js'
 import type { Channel, WebSocketLike } from './transport/channel.js'
 import type { Environment } from './transport/environment.js'
 import { dialersOf, inTurn } from './transport/failover.js'
@@ -57,7 +58,7 @@ export interface ClientOptions extends Environment {
   readonly token?: string
   /**
    * URLs of the replica that knows the token. The token is sent only to these. By default, it is sent to any of `urls`
-   * for submissions, and only to the first for reads.
+   * for submissions, and only to the first for reads. The client warns once if that default covers several URLs.
    */
   readonly tokenUrls?: readonly string[]
   /** The cryptographic primitives. Default: `nobleSuite`. */
@@ -112,6 +113,7 @@ export class EtalonClient {
   #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
 
   constructor(options: ClientOptions) {
+    warnOfDefaultTokenUrls(options)
     this.#options = options
     this.#suite = options.suite ?? nobleSuite
     this.light = new LightClient(options.genesis, this.#suite, options.genesisHash)

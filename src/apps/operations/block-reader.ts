@@ -4,6 +4,7 @@ import { EtalonError } from '../../base/errors.js'
 import { LightClient, type ViewLinkDocument } from '../../client/index.js'
 import { BlockStream, type BlocksOptions, LIMITED_MS_MAX, RETRY_MS } from '../../client/reads/block-stream.js'
 import { Blocks, type Tip } from '../../client/reads/blocks.js'
+import { type FailedAttempt, lackedTokenNote } from '../../client/transport/attempts.js'
 import { gather } from '../../client/transport/gather.js'
 import { type RequestOptions, Requests } from '../../client/transport/requests.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
@@ -35,14 +36,17 @@ export class BlockReader {
     const finalized = block?.height ?? 0
     if (finalized === 0) return { oldest: 1, finalized, ...staleness }
     const { urls } = this.#requests
+    const failed: FailedAttempt[] = []
     const edges = await gather(
       urls,
       async (url, signal) => {
         const ask = () => this.#patiently(() => this.#blocks.edgeOf(url, 'oldest', signal))
         // Retry once, because a replica may prune the block that it has just reported as its oldest.
-        const edge = await ask().catch((error: EtalonError) =>
-          error.code === 'block/pruned' ? ask() : Promise.reject(error),
-        )
+        const edge = await ask().catch((error: EtalonError) => {
+          if (error.code === 'block/pruned') return ask()
+          failed.push({ url, error, elsewhere: true })
+          throw error
+        })
         return { url, height: edge?.height ?? finalized }
       },
       (all) => all.some(({ height }) => height === 1),
@@ -50,7 +54,7 @@ export class BlockReader {
     const oldest = edges.length === 0 ? 1 : Math.min(...edges.map(({ height }) => height))
     const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
     if (oldest === 1 || silent.length === 0) return { oldest, finalized, ...staleness }
-    const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable response`
+    const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable response${lackedTokenNote(failed)}`
     const remedy = `Try again when all replicas are responding. To skip those blocks, use --from ${oldest}.`
     return { oldest, finalized, ...staleness, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }

@@ -2,9 +2,9 @@ import { resolve } from 'node:path'
 import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import { readGenesisFile } from '../../node/files/whole-file.js'
-import { collect, command, group } from '../command.js'
+import { collect, command, group, TOKEN_URL } from '../command.js'
 import { type Context, readContexts, writeContexts } from '../connect/contexts.js'
-import { urlsOf } from '../network.js'
+import { readUrls, urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
 import { submitterOf } from '../submit/submitter.js'
 import { columns } from '../table.js'
@@ -20,6 +20,7 @@ const add = command('add')
   .option('--organization <id>', 'organization of a client that uses a token instead of a key')
   .option('--client <name>', "that client's name in the replica's config")
   .option('--token-file <file>', "file with that client's bearer token")
+  .option(...TOKEN_URL)
   .action((name, { json, ...options }) => {
     if (!NAME.test(name))
       throw usage(`${name} is not a valid context name`, 'Use lower-case letters, digits, dots and hyphens.')
@@ -35,6 +36,7 @@ const add = command('add')
       url: urlsOf(options),
       genesis: resolve(options.genesis),
       ...defined({ key: key && resolve(key), organization, client, tokenFile: tokenFile && resolve(tokenFile) }),
+      ...defined({ tokenUrl: options.tokenUrl?.flatMap(readUrls) }),
     }
     writeContexts({ ...rest, contexts: { ...contexts, [name]: context } })
     printResult(json, { name, ...context }, `context ${name} added; select it with \`etalon context use ${name}\``)

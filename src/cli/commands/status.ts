@@ -42,7 +42,9 @@ export const status = reading('status')
   .option('--wait <duration>', 'wait up to this long for all replicas to be voting, or until it is safe to stop')
   .option('--safe-to-stop', 'succeed only if the network keeps its quorum without all the replicas of --url')
   .action(async (options) => {
-    const urls = urlsOf(options)
+    // Leave out further addresses in --token-url, because --safe-to-stop would count them as being stopped.
+    const { tokenUrl: _, ...listed } = options
+    const urls = urlsOf(options.safeToStop === true ? listed : options)
     const waitMs = options.wait === undefined ? 0 : readDuration(options.wait)
     if (options.safeToStop === true) return await checkSafeToStop(urls, waitMs, options.json)
     const endMs = Date.now() + waitMs

@@ -15,6 +15,8 @@ export interface Context {
   readonly organization?: string
   readonly client?: string
   readonly tokenFile?: string
+  /** The addresses that may receive the token. Without it, only the first of `url` does. */
+  readonly tokenUrl?: readonly string[]
 }
 
 interface Contexts {

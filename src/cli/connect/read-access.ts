@@ -1,6 +1,7 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { type Ask, askReplica } from '../../client/transport/ask.js'
+import { BearerToken, TokenWithheld } from '../../client/transport/bearer-token.js'
 import { Requests } from '../../client/transport/requests.js'
 import { lightOf } from '../check.js'
 import type { NetworkOptions } from '../command.js'
@@ -13,8 +14,10 @@ import { optionalReader } from '../submit/submitter.js'
  * a replica that demands them, and the genesis is needed only to sign a request.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
-export function askingAs(options: NetworkOptions, { identity, token } = optionalReader(options)): Ask {
+export function askingAs(options: NetworkOptions, reader = optionalReader(options)): Ask {
+  const { identity } = reader
   const urls = urlsOf(options)
+  const token = BearerToken.of({ urls, ...reader })
   const onStale = staleWarner()
   let signing: Requests | undefined
   return async (url, path, init = {}) => {
@@ -31,14 +34,9 @@ export function askingAs(options: NetworkOptions, { identity, token } = optional
         if ('value' in answer) return answer.value
         throw answer.error
       }
-      // Send the token only to the first replica, because any other could demand it and then misuse it.
-      if (token === undefined || url !== urls[0]) throw error
-      return await askReplica(
-        url,
-        path,
-        { ...init, headers: { ...init.headers, authorization: `Bearer ${token}` } },
-        onStale,
-      )
+      if (token === undefined) throw error
+      if (!token.urlsFor('read').includes(url)) throw new TokenWithheld(url)
+      return await askReplica(url, path, token.attach(url, 'read', init), onStale)
     }
   }
 }

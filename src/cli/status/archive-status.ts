@@ -3,6 +3,7 @@ import { EtalonError } from '../../base/errors.js'
 import { timeText } from '../../base/time-text.js'
 import { type ListedArchive, listArchives, runsPki22 } from '../../client/records/archive-list.js'
 import { queryWith } from '../../client/transport/ask.js'
+import { TokenWithheld } from '../../client/transport/bearer-token.js'
 import type { QueryResult } from '../../node/api/responses.js'
 import type { NetworkOptions } from '../command.js'
 import { askingAs } from '../connect/read-access.js'
@@ -18,8 +19,9 @@ import { columns } from '../table.js'
 const LISTING_MS_MAX = 20_000
 
 /**
- * Lists the archives from the replica with the highest final block. If that fails, `note` gives the reason. The result
- * is empty if no replica responded, or if that replica does not run pki 2.2.0 or later.
+ * Lists the archives from the replica with the highest final block, skipping those that refuse for lack of the token.
+ * If that fails, `note` gives the reason. The result is empty if no replica responded, or if that replica does not run
+ * pki 2.2.0 or later.
  */
 export async function archivesOf(
   rows: readonly Row[],
@@ -29,7 +31,7 @@ export async function archivesOf(
   readonly lines?: readonly string[]
   readonly note?: string
 }> {
-  const [best] = rows.filter((row) => 'status' in row).sort((a, b) => b.status.finalized - a.status.finalized)
+  const [best, ...rest] = rows.filter((row) => 'status' in row).sort((a, b) => b.status.finalized - a.status.finalized)
   if (best === undefined || !runsPki22(best.status.contractVersions)) return {}
   try {
     const ask = askingAs(options)
@@ -41,6 +43,7 @@ export async function archivesOf(
     // Format inside the `try`, so that a malformed record cannot fail the command.
     return { archives, lines: archiveLines(archives) }
   } catch (error) {
+    if (error instanceof TokenWithheld && rest.length > 0) return archivesOf(rest, options)
     const { code } = errorDocument(error)
     const cause = code === 'api/unauthorized' ? 'only members may read them; add --key FILE' : code
     return { note: `archives are not shown: ${cause}` }

@@ -150,12 +150,12 @@ function sayClock(aheadMs: number): void {
 }
 
 /**
- * Orders the URLs with the submitter's own replica first. If the submitter uses a token and its own replica is known,
- * the others are left out, because they cannot vouch for it.
+ * Orders the URLs with the submitter's own replica first. With a token and the replicas of an `etalon up` folder, the
+ * others are left out, because they cannot vouch for it.
  */
-function urlsFor({ identity, token }: Submitter, endpoints: readonly Endpoint[]): readonly string[] {
+function urlsFor({ identity, tokenUrls }: Submitter, endpoints: readonly Endpoint[]): readonly string[] {
+  if (tokenUrls !== undefined && endpoints.some(({ organization }) => organization !== undefined)) return tokenUrls
   const own = endpoints.filter(({ organization }) => organization === identity.organization)
   const others = endpoints.filter(({ organization }) => organization !== identity.organization)
-  const chosen = token !== undefined && own.length > 0 ? own : [...own, ...others]
-  return chosen.map(({ url }) => url)
+  return [...own, ...others].map(({ url }) => url)
 }

@@ -9,7 +9,8 @@ import { readSecretFile, readSecretText } from '../../node/keys/keystore.js'
 import { createSigner } from '../../node/keys/signer.js'
 import type { KeyType } from '../../protocol/types/index.js'
 import type { SubmitOptions } from '../command.js'
-import { currentContext } from '../connect/contexts.js'
+import { type Context, currentContext } from '../connect/contexts.js'
+import { tokenUrlsOf } from '../connect/token-urls.js'
 import { usage } from '../output.js'
 import { externalSigner } from './external-signer.js'
 
@@ -17,6 +18,8 @@ import { externalSigner } from './external-signer.js'
 export interface Submitter {
   readonly identity: Identity
   readonly token?: string
+  /** The only addresses that may receive the token. Set whenever `token` is. */
+  readonly tokenUrls?: readonly string[]
 }
 
 const CHOICE = 'Use --key FILE, or --organization ORG --client NAME --token-file FILE.'
@@ -26,7 +29,8 @@ const CHOICE = 'Use --key FILE, or --organization ORG --client NAME --token-file
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
 export function submitterOf(options: SubmitOptions): Submitter {
-  const { key, organization, client, tokenFile } = hasOptions(options) ? options : (currentContext() ?? options)
+  const context = hasOptions(options) ? undefined : currentContext()
+  const { key, organization, client, tokenFile } = context ?? options
   if (key !== undefined) {
     if ([organization, client, tokenFile].some((option) => option !== undefined)) {
       throw usage('--key cannot be used with --organization, --client or --token-file', CHOICE)
@@ -36,7 +40,17 @@ export function submitterOf(options: SubmitOptions): Submitter {
   if (organization === undefined || client === undefined || tokenFile === undefined) {
     throw usage('no submitter given', CHOICE)
   }
-  return { identity: { organization, client }, token: readToken(tokenFile) }
+  const bearer = bearerOf(tokenFile, options, context)
+  if (bearer.tokenUrls.length === 0) {
+    throw usage(`${organization} has no replica to send the token to`, 'Check --organization, or use --token-url URL.')
+  }
+  return { identity: { organization, client }, ...bearer }
+}
+
+/** Reads a token for replicas. It always comes with its addresses, because the SDK's default is every address. */
+function bearerOf(path: string, options: SubmitOptions, owner?: Context) {
+  const token = readToken(path)
+  return { token, tokenUrls: tokenUrlsOf(token, options, owner) }
 }
 
 /**
@@ -48,20 +62,21 @@ export function optionalReader(options: SubmitOptions): Partial<Submitter> {
   const { key, tokenFile } = options
   if (key !== undefined && tokenFile !== undefined)
     throw usage('--key cannot be used with --token-file', 'Use one of them.')
-  if (tokenFile !== undefined) return { token: readToken(tokenFile) }
+  if (tokenFile !== undefined) return bearerOf(tokenFile, options)
   if (key !== undefined) return { identity: memberIdentity(key) }
-  return hasOptions(options) ? {} : contextReader()
+  return hasOptions(options) ? {} : contextReader(options)
 }
 
 /**
  * Returns the current context's credentials. Most replicas allow anonymous reads, so loading them must not fail the
  * read or prompt for a passphrase.
  */
-function contextReader(): Partial<Submitter> {
+function contextReader(options: SubmitOptions): Partial<Submitter> {
   try {
-    const { key, tokenFile } = currentContext() ?? {}
+    const context = currentContext()
+    const { key, tokenFile } = context ?? {}
     if (key !== undefined) return { identity: lazyMember(key) }
-    return tokenFile === undefined ? {} : { token: readToken(tokenFile) }
+    return tokenFile === undefined ? {} : bearerOf(tokenFile, options, context)
   } catch (error) {
     if (error instanceof EtalonError) return {}
     throw error

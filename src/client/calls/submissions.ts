@@ -108,7 +108,9 @@ export class Submissions {
     if (!mayBeKept) throw error
     const refusal = attempts.findLast((attempt) => wasAnswered(attempt) && !mayHaveArrived(attempt))
     const reason = refusal && `${refusal.url} refused it (${refusal.error.code}: ${refusal.error.message})`
-    throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()), error, refusal?.error.code)
+    // A token's replica may be the only one that fails, which the network's status does not show.
+    const own = this.#hasToken && error.code === 'client/unreachable' ? `; ${error.message}` : ''
+    throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()) + own, error, refusal?.error.code)
   }
 
   /**

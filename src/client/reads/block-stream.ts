@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import type { Digest, Height } from '../../protocol/types/index.js'
-import type { FailedAttempt } from '../transport/attempts.js'
+import { type FailedAttempt, lackedToken } from '../transport/attempts.js'
 import { isPassing, waitToRetry } from '../transport/busy-retry.js'
 import type { Requests } from '../transport/requests.js'
 import type { BlockAnswer, Blocks } from './blocks.js'
@@ -171,9 +171,12 @@ export class BlockStream {
    */
   #fail(attempts: readonly FailedAttempt[]): void {
     const passing = attempts.filter(mayPass)
-    const others = attempts.filter(({ error }) => error.code !== 'block/pruned')
-    const error = this.#requests.errorOf([passing, others].find((some) => some.length > 0) ?? attempts)
-    if (others.length > 0 && others.length < attempts.length) error.message += '; other replicas have pruned the block'
+    const closed = attempts.filter(lackedToken)
+    const open = attempts.filter((attempt) => !lackedToken(attempt))
+    const others = open.filter(({ error }) => error.code !== 'block/pruned')
+    const telling = [passing, others].find((some) => some.length > 0) ?? open
+    const error = this.#requests.errorOf([...telling, ...closed])
+    if (others.length > 0 && others.length < open.length) error.message += '; other replicas have pruned the block'
     if (this.#options.wait !== true || passing.length === 0) throw error
     this.#report(error)
   }

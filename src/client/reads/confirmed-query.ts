@@ -1,7 +1,13 @@
 import { EtalonError } from '../../base/errors.js'
 import { isSameJson } from '../../protocol/codec/same-json.js'
 import type { Height } from '../../protocol/types/index.js'
-import { confirmedRefusal, type FailedAttempt, type Round } from '../transport/attempts.js'
+import {
+  confirmedRefusal,
+  type FailedAttempt,
+  lackedToken,
+  lackedTokenNote,
+  type Round,
+} from '../transport/attempts.js'
 import { gather } from '../transport/gather.js'
 import { type Answer, type Question, type Requests, readJson } from '../transport/requests.js'
 import { atLeast, unproven } from './state-answer.js'
@@ -95,7 +101,10 @@ function equalRefusal(words: readonly Word[], needed: number): EtalonError | und
 function noAgreement({ witnesses, urls }: Requests, attempts: readonly FailedAttempt[]): EtalonError {
   const hasObserver = attempts.some(({ error, observer }) => observer || error.code === 'client/no-quorum')
   const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer${hasObserver ? '; observers do not count' : ''}`
-  return new EtalonError('client/no-quorum', text, { cause: attempts[0]?.error })
+  const closed = attempts.find(lackedToken)?.error
+  if (closed === undefined) return new EtalonError('client/no-quorum', text, { cause: attempts[0]?.error })
+  const remedy = "Sign with a member's key (--key), which every replica accepts."
+  return new EtalonError('client/no-quorum', text + lackedTokenNote(attempts), { cause: closed, remedy })
 }
 
 /**

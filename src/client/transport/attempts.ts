@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { TokenWithheld } from './bearer-token.js'
 import { shownAddress } from './connections.js'
 
 /** A replica that returned no usable answer. */
@@ -25,12 +26,22 @@ export type Round<T> =
   | { readonly value: T }
   | { readonly attempts: readonly FailedAttempt[]; readonly mayPass?: boolean }
 
+/** Returns whether a replica refused a read for which it was not sent the caller's token. */
+export const lackedToken = ({ error }: FailedAttempt): boolean => error instanceof TokenWithheld
+
+/** Returns a clause that names the replicas that refused for lack of the token, or '' if none did. */
+export function lackedTokenNote(attempts: readonly FailedAttempt[]): string {
+  const urls = attempts.filter(lackedToken).map(({ url }) => url)
+  if (urls.length === 0) return ''
+  return `; only members may read at ${urls.toSorted().join(', ')}, where the token is not sent`
+}
+
 /**
  * Returns a refusal that at least `needed` voters gave with the same code. Failures that another replica might not
  * share are ignored.
  */
 export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {
-  const refusals = attempts.flatMap(({ error, elsewhere, observer }) => (elsewhere || observer ? [] : error))
+  const refusals = attempts.flatMap((it) => (it.elsewhere || it.observer || lackedToken(it) ? [] : it.error))
   return refusals.find(({ code }) => refusals.filter((other) => other.code === code).length >= needed)
 }
 
@@ -92,9 +103,18 @@ const NO_OPINION: ReadonlySet<string> = new Set([
 
 /**
  * Picks the error to report for failed attempts. An error that a replica returned takes precedence over a connection
- * failure, because it is more informative.
+ * failure, because it is more informative. A refusal for lack of the token is only mentioned, because the failure of
+ * the token's own replica decides whether waiting helps.
  */
 export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
+  const others = attempts.filter((attempt) => !lackedToken(attempt))
+  if (others.length === 0 || others.length === attempts.length) return mostInformative(attempts)
+  const error = mostInformative(others)
+  error.message += lackedTokenNote(attempts)
+  return error
+}
+
+function mostInformative(attempts: readonly FailedAttempt[]): EtalonError {
   const answered = attempts.findLast(wasAnswered)
   if (answered !== undefined) return answered.error
   const urls = attempts.map(({ url }) => shownAddress(url))

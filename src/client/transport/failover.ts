@@ -1,8 +1,10 @@
 import { type CryptoSuite, nobleSuite } from '../../base/crypto/index.js'
+import type { EtalonError } from '../../base/errors.js'
 import { USER_AGENT_HEADER } from '../../base/release.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import type { LightClient } from '../light-client.js'
 import { errorOf } from './attempts.js'
+import { NO_OTHER_REPLICA } from './bearer-token.js'
 import { Channel, type WebSocketLike } from './channel.js'
 import { socketOptions } from './connections.js'
 import { type RequestOptions, Requests } from './requests.js'
@@ -24,16 +26,19 @@ export function dialersOf(
   refuseFormat2(light.genesis)
   const { sha256 } = options.suite ?? nobleSuite
   const requests = known ?? new Requests(options, light, sha256)
-  const { clock, timeoutMs, urls, tokenUrls } = requests
-  const bases = options.token === undefined ? urls : tokenUrls
-  const keepsOrder = options.token !== undefined || options.webSocket !== undefined
+  const { clock, timeoutMs, urls, token } = requests
+  const bases = token?.urlsFor('submit') ?? urls
+  const keepsOrder = token !== undefined || options.webSocket !== undefined
   let ordered: Promise<readonly string[]> | undefined
   return bases.map((preferred, i) => async () => {
     if (!keepsOrder) ordered ??= requests.ordered()
     const base = (await ordered)?.[i] ?? preferred
     const url = `${base.replace(/^http/, 'ws')}/v1/channel`
-    const socket = await socketOf(options, url, requests.authorization(base))
-    return await Channel.connect(socket, url, light, sha256, { clock, timeoutMs })
+    const socket = await socketOf(options, url, token?.headersFor(base, 'submit') ?? {})
+    return await Channel.connect(socket, url, light, sha256, { clock, timeoutMs }).catch((error: EtalonError) => {
+      if (token !== undefined && options.tokenUrls !== undefined) error.message += `, and ${NO_OTHER_REPLICA}`
+      throw error
+    })
   })
 }
 

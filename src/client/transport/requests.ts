@@ -3,10 +3,19 @@ import { EtalonError } from '../../base/errors.js'
 import { ALL_BLOCKS } from '../../protocol/codec/signed-read.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import type { Identity } from '../calls/transaction.js'
+import type { ClientSigner } from '../keys.js'
 import type { LightClient } from '../light-client.js'
 import { UnknownView, unproven } from '../reads/state-answer.js'
 import { ViewDiscovery } from '../views/view-discovery.js'
 import { confirmedRefusal, errorOf, type FailedAttempt, plausiblyLong, type Round, wasAnswered } from './attempts.js'
+import {
+  BearerToken,
+  distinctUrls,
+  stoppedByToken,
+  type TokenOptions,
+  type TokenUse,
+  TokenWithheld,
+} from './bearer-token.js'
 import { busyMs, retry } from './busy-retry.js'
 import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
@@ -20,12 +29,10 @@ import { staleAttempt, staleError } from './stale.js'
 const AVOIDED_MS = 60_000
 const BLOCK_PATH = /^\/v1\/blocks\/\d+\/receipts/
 
-export interface RequestOptions extends Environment {
+export interface RequestOptions extends Environment, TokenOptions {
   /** API addresses, in order of preference. */
   readonly urls: readonly string[]
   readonly identity?: Identity | undefined
-  readonly token?: string | undefined
-  readonly tokenUrls?: readonly string[] | undefined
   /** The timeout per replica, in ms. */
   readonly timeoutMs?: number
   readonly onStale?: ((warning: EtalonError) => void) | undefined
@@ -50,9 +57,8 @@ export interface Question extends RequestInit {
 
 export type Answer<T> = { readonly value: T; readonly stale?: string | undefined } | FailedAttempt
 
-const distinct = (urls: readonly string[]): readonly string[] => [
-  ...new Set(urls.map((url) => url.replace(/\/+$/, ''))),
-]
+/** A token is sent unasked only to submit a transaction, which is a POST, or to read one's content. */
+const useOf = ({ method }: Question): TokenUse => (method === 'POST' ? 'submit' : 'read')
 
 /** Sends requests to replicas, and follows the view links that their answers need. */
 export class Requests {
@@ -61,9 +67,9 @@ export class Requests {
   readonly timeoutMs: number
   readonly readSigner: ReadSigner
   readonly views: ViewDiscovery
+  readonly token: BearerToken | undefined
   readonly #options: RequestOptions
   readonly #urls: readonly string[]
-  readonly #tokenUrls: readonly string[] | undefined
   readonly #light: LightClient
   /** Monotonic time until which an address is tried last. */
   readonly #avoided = new Map<string, number>()
@@ -77,8 +83,8 @@ export class Requests {
 
   constructor(options: RequestOptions, light: LightClient, sha256: CryptoSuite['sha256']) {
     this.#options = options
-    this.#urls = distinct(options.urls)
-    this.#tokenUrls = options.tokenUrls && distinct(options.tokenUrls)
+    this.#urls = distinctUrls(options.urls)
+    this.token = BearerToken.of(options)
     this.#light = light
     this.readSigner = new ReadSigner(light.networkId)
     this.clock = options.clock ?? machineClock
@@ -103,13 +109,6 @@ export class Requests {
   }
 
   /**
-   * The URLs to which the token may be sent with a submission. Unlike `urls`, they are not reordered after failures.
-   */
-  get tokenUrls(): readonly string[] {
-    return this.#tokenUrls ?? this.#urls
-  }
-
-  /**
    * f + 1, the smallest number of replicas that is sure to include a correct one. Await `views.refresh()` before
    * relying on it.
    */
@@ -123,12 +122,6 @@ export class Requests {
    */
   get confirmations(): number {
     return Math.min(this.witnesses, this.#urls.length)
-  }
-
-  /** Headers that identify this client by its token. */
-  authorization(url: string): Record<string, string> {
-    const { token } = this.#options
-    return token === undefined || !this.tokenUrls.includes(url) ? {} : { authorization: `Bearer ${token}` }
   }
 
   /** Tries the replicas in turn, until one answers or enough of them give the same refusal. */
@@ -145,14 +138,22 @@ export class Requests {
     const confirmed = confirmedRefusal(attempts, this.witnesses)
     if (confirmed !== undefined) return confirmed
     const error = errorOf(attempts)
+    if (error.code === 'client/unreachable' && this.#askedOnlyTokenUrls(attempts)) return stoppedByToken(error)
     return error.code.startsWith('client/') ? error : Object.assign(error, { unconfirmed: true })
+  }
+
+  #askedOnlyTokenUrls(attempts: readonly FailedAttempt[]): boolean {
+    const { tokenUrls } = this.#options
+    if (this.token === undefined || tokenUrls === undefined || attempts.length === 0) return false
+    const own = this.token.urlsFor('submit')
+    return attempts.every(({ url }) => own.includes(url))
   }
 
   /**
    * Like `ask`, but returns the failures instead of throwing. A stale replica's answer is only used as a last resort.
    */
   async askAll<T>(path: string, question: Question, read: (text: string) => T): Promise<Round<T>> {
-    const urls = question.as === 'token' ? this.tokenUrls : await this.ordered()
+    const urls = question.as === 'token' ? (this.token?.urlsFor(useOf(question)) ?? []) : await this.ordered()
     const round = await this.#askInTurn(urls, path, question, read)
     const long = 'attempts' in round ? plausiblyLong(round.attempts) : []
     if ('value' in round || long.length === 0) return round
@@ -226,44 +227,49 @@ export class Requests {
 
   /** Asks one replica, and identifies the reader if the replica demands it. */
   async askOne<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
-    const send = (identity: Record<string, string>): Promise<Answer<T>> =>
-      this.#send(base, path, { ...question, headers: { ...question.headers, ...identity } }, read)
-    if (question.as === 'member') return send(await this.#reader(base, path))
-    if (question.as !== undefined) return send(question.as === 'token' ? this.authorization(base) : {})
+    const send = (request: Question): Promise<Answer<T>> => this.#send(base, path, request, read)
+    if (question.as === 'member') return send(await this.#asReader(base, path, question))
+    if (question.as === 'token') return send(this.token?.attach(base, useOf(question), question) ?? question)
+    if (question.as === 'nobody') return send(question)
     const isKnown = this.#restricted.has(base)
-    const answer = await (isKnown ? this.#sendAsReader(base, path, send) : send({}))
+    const answer = await (isKnown ? this.#sendAsReader(base, path, question, send) : send(question))
     if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
+    if (this.#signer === undefined && this.token?.urlsFor('read').includes(base) === false)
+      return { ...answer, error: new TokenWithheld(base), elsewhere: true }
     // This replica rejected the reader, or there are no credentials to send. Another replica may still serve the
     // request.
-    if (isKnown || (this.#options.identity ?? this.#options.token) === undefined) return { ...answer, elsewhere: true }
+    if (isKnown || (this.#options.identity ?? this.token) === undefined) return { ...answer, elsewhere: true }
     this.#restricted.add(base)
     return this.askOne(base, path, question, read)
+  }
+
+  get #signer(): ClientSigner | undefined {
+    const { identity } = this.#options
+    return identity !== undefined && 'signer' in identity ? identity.signer : undefined
   }
 
   /** Sends an authenticated read. Block reads share one signature, unless the replica requires one per path. */
   async #sendAsReader<T>(
     base: string,
     path: string,
-    send: (identity: Record<string, string>) => Promise<Answer<T>>,
+    question: Question,
+    send: (request: Question) => Promise<Answer<T>>,
   ): Promise<Answer<T>> {
-    const signs = 'signer' in (this.#options.identity ?? {})
     const isPerBlock = this.clock.monotonicMs() < (this.#perBlock.get(base) ?? Number.NEGATIVE_INFINITY)
-    if (signs && !isPerBlock && BLOCK_PATH.test(path)) {
-      const answer = await send(await this.#reader(base, ALL_BLOCKS))
+    if (this.#signer !== undefined && !isPerBlock && BLOCK_PATH.test(path)) {
+      const answer = await send(await this.#asReader(base, ALL_BLOCKS, question))
       if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
       this.#perBlock.set(base, this.clock.monotonicMs() + AVOIDED_MS)
     }
-    return send(await this.#reader(base, path))
+    return send(await this.#asReader(base, path, question))
   }
 
   /** Identifies the reader by a signature of the path if it has a key, or else by its token. */
-  async #reader(base: string, path: string): Promise<Record<string, string>> {
-    const { identity } = this.#options
-    if (identity === undefined || !('signer' in identity)) {
-      // Only send the token to trusted URLs. Any replica can ask for it, and could then impersonate this client.
-      return this.#tokenUrls !== undefined || base === this.#urls[0] ? this.authorization(base) : {}
-    }
-    return { authorization: await this.readSigner.header(identity.signer, path, await this.networkClock.nowMs()) }
+  async #asReader(base: string, path: string, question: Question): Promise<Question> {
+    const signer = this.#signer
+    if (signer === undefined) return this.token?.attach(base, 'read', question) ?? question
+    const authorization = await this.readSigner.header(signer, path, await this.networkClock.nowMs())
+    return { ...question, headers: { ...question.headers, authorization } }
   }
 
   async #send<T>(url: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {

@@ -1,5 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
 import type { QueryArgs, QueryResult } from '../../../client/calls/typed.js'
+import { TokenWithheld } from '../../../client/transport/bearer-token.js'
 import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { isSameJson } from '../../../protocol/codec/same-json.js'
@@ -147,7 +148,13 @@ export class Follower {
     const { client, urls } = this.#network
     // Never ask for confirmation with only one URL. It may belong to an observer, whose response would not count.
     if (urls.length < Math.max(2, witnessesOf(this.#network))) return client.query('pki', query, args, { minHeight })
-    return (await client.confirmedQuery('pki', query, args, { minHeight })).value
+    try {
+      return (await client.confirmedQuery('pki', query, args, { minHeight })).value
+    } catch (error) {
+      if (error instanceof EtalonError && error.cause instanceof TokenWithheld)
+        error.message = `the gateway needs --key instead of a token to confirm the instruments: ${error.message}`
+      throw error
+    }
   }
 
   /** Copies instruments into the directory, and retries the set-aside records that were waiting for them. */

@@ -14,6 +14,7 @@ import {
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { QueryResult } from '../../../client/calls/typed.js'
+import { askFirst } from '../../../client/transport/ask.js'
 import type { JudgedStation } from '../../../contracts/index.js'
 import type { Entries } from '../../../node/api/responses.js'
 import { type OptionsOf, reading } from '../../command.js'
@@ -129,15 +130,14 @@ function dispensersText(region: string, { analysis, dispensers }: QueryResult<'f
  * queries.
  */
 async function listRegions(options: OptionsOf<typeof declared>): Promise<void> {
-  const [url = ''] = urlsOf(options)
   const ask = askingAs(options)
-  const idsAfter = async (prefix: string): Promise<readonly string[]> => {
+  const idsAfter = async (url: string, prefix: string): Promise<readonly string[]> => {
     const answer = await ask(url, `/v1/entries?prefix=${encodeURIComponent(prefix)}`)
     const { entries } = answer as Entries
     return entries.map(({ key }) => key.slice(prefix.length))
   }
-  const regions = await idsAfter('fuel/regions/')
-  const registers = await idsAfter('fuel/registers/')
+  const { url, answer: regions } = await askFirst(urlsOf(options), (url) => idsAfter(url, 'fuel/regions/'))
+  const registers = await idsAfter(url, 'fuel/registers/')
   const all = [...new Set([...regions, ...registers])].sort()
   printResult(options.json, { regions, registers }, all.length === 0 ? 'no regions' : all.join('\n'))
   say(`as reported by ${url}, without proof`)
