@@ -9,7 +9,6 @@ import { names } from '../../src/net/names.js'
 import { dialWebSocket } from '../../src/p2p/websocket/dial.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { testGenesis } from '../support/in-process.js'
-import { eventually } from '../support/processes.js'
 
 /**
  * Each secret reaches only its owner, also if the owner redirects or a proxy lies in between. SECURITY.md lists the
@@ -54,13 +53,10 @@ it("a replica's token does not follow a redirect to another server, in a request
   const identity = { organization: 'org0', client: 'service' }
   const options = { genesis: testGenesis(1), urls: [own.url], identity, token: 'secret', suite: nativeSuite }
   const client = new EtalonClient({ ...options, timeoutMs: 200_000 })
-  const giveUp = new AbortController()
   const entry = { category: 'a', subject: 'b', payload: 'c' }
-  const submitted = client.submit('logbook', 'append', entry, { signal: giveUp.signal }).catch(() => undefined)
+  await expect(client.submit('logbook', 'append', entry)).rejects.toThrow('HTTP status 307')
   await expect(client.channel()).rejects.toThrow()
-  await eventually(() => stranger.seen.some((it) => 'content-type' in it), 'the redirected submission')
-  giveUp.abort()
-  await submitted
+  expect(stranger.kindsWith('content-type')).toEqual([])
   expect(own.kindsWith('authorization')).toEqual(['request', 'upgrade'])
   expect(stranger.kindsWith('authorization')).toEqual([])
 })
