@@ -11,7 +11,7 @@ const BLOCKING = {
   'node/files/create-file.ts': ['createFile'],
   'node/files/new-file.ts': ['writeNewFile', 'writeNewJson'],
   'platform/replace-file.ts': ['replaceFile'],
-  'ledger/level/keep-file.ts': ['keepFile'],
+  'ledger/level/keep-file.ts': ['linkOrCopy'],
   // The key file
   'node/keys/keystore.ts': [
     'writeReplicaKeys',

@@ -4,7 +4,7 @@ import { closeSync, constants, copyFileSync, fsyncSync, linkSync, openSync } fro
  * Gives a file a second name. A hard link reads nothing, so it also keeps what the disk cannot deliver now. Without
  * hard links, the file is copied, which fails unless all of it can be read. Never overwrites a file.
  */
-export function keepFile(from: string, to: string): void {
+export function linkOrCopy(from: string, to: string): void {
   try {
     linkSync(from, to)
   } catch {

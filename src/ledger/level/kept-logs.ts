@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncFolderOf } from '../../platform/files.js'
 import { LOG } from './checkpoint.js'
-import { isMissing, keepFile } from './keep-file.js'
+import { isMissing, linkOrCopy } from './keep-file.js'
 import { usableManifest } from './level-manifest.js'
 import { lastSequenceIn } from './log-records.js'
 
@@ -36,7 +36,7 @@ export class KeptLogs {
     for (const number of this.#numbers(LOG)) {
       if (number < first || kept.includes(number)) continue
       // Read it all, so that a lasting error is reported before LevelDB turns a part of the log into another table.
-      if (readFileSync(this.#log(number)).length > 0) keepFile(this.#log(number), this.#kept(number))
+      if (readFileSync(this.#log(number)).length > 0) linkOrCopy(this.#log(number), this.#kept(number))
     }
   }
 

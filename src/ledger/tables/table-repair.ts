@@ -8,7 +8,7 @@ import type { HeightRanges } from '../../protocol/types/index.js'
 import { corrupt } from '../corrupt.js'
 import { ANY_BLOCK, type DamageMarks } from '../damage/marks.js'
 import { tableLink } from '../level/checkpoint.js'
-import { isMissing, keepFile } from '../level/keep-file.js'
+import { isMissing, linkOrCopy } from '../level/keep-file.js'
 import { KEPT_FOLDER, keptFilesOf, keptPath, namesIn } from './kept-files.js'
 import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } from './table-list.js'
 import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
@@ -130,7 +130,7 @@ export class TableRepair {
     try {
       if (this.#keep(table.database, basename(path), heights)) renameSync(staged, path)
       // A rename would overwrite the table if it was missing only for a moment.
-      else keepFile(staged, path)
+      else linkOrCopy(staged, path)
     } finally {
       rmSync(staged, { force: true })
     }
@@ -145,7 +145,7 @@ export class TableRepair {
     syncFolderOf(folder)
     let isFound = true
     try {
-      keepFile(join(this.#ledger, database, file), keptPath(folder, file, heights))
+      linkOrCopy(join(this.#ledger, database, file), keptPath(folder, file, heights))
     } catch (error) {
       if (!isMissing(error)) throw error
       isFound = false
