@@ -11,6 +11,7 @@ import {
 } from '../../src/apps/verify/smart-meter/container.js'
 import { fileText } from '../../src/base/file-text.js'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
+import { recordFileText } from '../../src/metrology/formats/containers/file-text.js'
 import { type Files, formatOf, type Judged, judgeFiles, type NamedFile, sumOfFiles } from './judge-files.js'
 import { hasRecords, recordsJudge } from './judge-records.js'
 import { smartMeterJudge } from './judge-smart-meter.js'
@@ -60,10 +61,13 @@ async function readFile(file: File): Promise<ReadFile> {
   if (file.size > bytesMax)
     return { name, kind: 'problem', text: t('fileTooLarge', { name, limit: bytesMax / 2 ** 20 }) }
   if (isExport) return { name, kind: 'records', text: profileText(await bytesOf(file)) }
-  const text = fileText(await bytesOf(file))
+  const bytes = await bytesOf(file)
+  const text = fileText(bytes)
   if (text.startsWith('%PDF-') || text.startsWith('PK\x03\x04'))
     return { name, kind: 'problem', text: t('packedFile', { name }) }
-  const kind = KINDS.get(formatOf(text)) ?? (formatOf(text) === undefined && hasRecords(text) ? 'records' : undefined)
+  const records = formatOf(text) === undefined ? recordFileText(bytes) : undefined
+  if (records !== undefined && hasRecords(records)) return { name, kind: 'records', text: records }
+  const kind = KINDS.get(formatOf(text))
   // Otherwise an operator could hand out the genesis of its own network, and have the authority's page confirm its
   // bills.
   if (kind === 'genesis' && isPublished) return { name, kind: 'problem', text: t('ownGenesisOnly', { name }) }

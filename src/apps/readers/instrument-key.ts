@@ -68,7 +68,7 @@ export function readInstrumentPublicKey(
   // Try the file as binary too, because the raw bytes of a bare point may have been decoded as text in a single-byte
   // encoding.
   const binary = read(bytes.subarray(0, KEY_TEXT_LENGTH_MAX).toString('hex'))
-  if (isProblem(binary) || isAscii(bytes)) throw invalid(path, key.problem)
+  if (isProblem(binary) || (isAscii(bytes) && !bytes.includes(0))) throw invalid(path, key.problem)
   return binary
 }
 

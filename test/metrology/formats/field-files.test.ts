@@ -214,6 +214,35 @@ describe('recordFileText', () => {
     expect(recordFileText(bytes)).toBe(first)
   })
 
+  it.each<[string, Uint8Array]>([
+    ['UTF-8', utf8(`${first}\0`)],
+    ['UTF-8 with a byte order mark', utf8(`\uFEFF${first}\0\0`)],
+    ['a padded buffer', Buffer.concat([utf8(first)], 1_024)],
+    ['UTF-16LE', little(`${first}\0`)],
+    ['UTF-16BE with a byte order mark', little(`\uFEFF${first}\0`).swap16()],
+    ['Windows-1252', Buffer.from(`${first}\0`, 'latin1')],
+  ])('drops trailing NUL characters from %s', (_, bytes) => {
+    expect(recordFileText(bytes)).toBe(first)
+  })
+
+  it('does not mistake a short text in a padded buffer for UTF-16', () => {
+    expect(recordFileText(Buffer.concat([utf8('[3,"1",{}]')], 256))).toBe('[3,"1",{}]')
+  })
+
+  it.each([
+    ['only zeros', '000000'],
+    ['a NUL inside a text', `${hex(first)}004100`],
+    ['a binary SML file', `${edl40Sml(weak).toLowerCase()}00`],
+    ['binary data that is valid UTF-8', '1b1b1b1b0101010100'],
+    ['a binary key without control characters', `02${'c941'.repeat(15)}e700`],
+  ])('keeps the trailing zero of %s', (_, digits) => {
+    expect(recordFileText(bytesOf(digits))).toBe(digits)
+  })
+
+  it('lets a record be found in base64 that includes its NUL', () => {
+    expect(readContainer(base64(`${first}\0`))).toMatchObject([{ text: first }])
+  })
+
   it('converts a binary SML file to text that is recognized as SML', () => {
     expect(formatOf(recordFileText(bytesOf(edl40Sml(weak))))).toBe('sml')
   })

@@ -3,14 +3,31 @@ import { encodingOf, type FileEncoding, fromWindows1252, withoutMark } from '../
 
 /**
  * Decodes a record file or key file from UTF-8, UTF-16 (with or without a byte order mark) or Windows-1252. A binary
- * file is returned as hexadecimal.
+ * file is returned as hexadecimal. NUL characters after a text are dropped, because C firmware often sends a string's
+ * terminator, or its whole buffer.
  */
 export function recordFileText(bytes: Uint8Array): string {
   const encoding = unmarkedEncoding(bytes) ?? encodingOf(bytes)
   const strict = encoding === 'utf-8' ? fromUtf8(bytes) : undefined
-  if (strict !== undefined) return strict.includes('\0') ? toHex(bytes) : withoutMark(strict)
-  const text = encoding === 'utf-8' ? fromWindows1252(bytes) : new TextDecoder(encoding).decode(bytes)
-  return BINARY.test(text) ? toHex(bytes) : text
+  if (strict !== undefined && !strict.includes('\0')) return withoutMark(strict)
+  const isSingleByte = encoding === 'utf-8' && strict === undefined
+  const padded = strict ?? (isSingleByte ? fromWindows1252(bytes) : new TextDecoder(encoding).decode(bytes))
+  const text = withoutTrailingNuls(padded)
+  if (BINARY.test(text)) return toHex(bytes)
+  if (text.length === padded.length) return text
+  // Almost any bytes decode as Windows-1252, so a short binary key that ends in zero could pass for text.
+  return text === '' || (isSingleByte && !isMostlyAscii(bytes, text.length)) ? toHex(bytes) : withoutMark(text)
+}
+
+function withoutTrailingNuls(text: string): string {
+  let end = text.length
+  while (text[end - 1] === '\0') end -= 1
+  return text.slice(0, end)
+}
+
+/** Returns whether at least nine in ten of the first `length` bytes are ASCII. */
+function isMostlyAscii(bytes: Uint8Array, length: number): boolean {
+  return bytes.reduce((others, byte) => others + (byte >> 7), 0) * 10 <= length
 }
 
 /**
@@ -24,7 +41,9 @@ const SAMPLE_BYTES = 256
 
 /** Recognises UTF-16 without a byte order mark. Records are mostly ASCII, so every second byte is zero. */
 function unmarkedEncoding(bytes: Uint8Array): FileEncoding | undefined {
-  const sample = bytes.subarray(0, SAMPLE_BYTES)
+  // Leave out trailing zeros, apart from the one that may belong to the last character, since padding is no sign of UTF-16.
+  const end = bytes.findLastIndex((byte) => byte !== 0) + 1
+  const sample = bytes.subarray(0, Math.min(end + (end % 2), SAMPLE_BYTES))
   const isMostlyZero = (parity: number): boolean =>
     sample.filter((byte, at) => byte === 0 && at % 2 === parity).length * 5 > sample.length * 2
   if (bytes.length % 2 !== 0) return undefined
