@@ -27,7 +27,7 @@ const SECTIONS = [
   ['Any contract', /^contracts\/engine\//],
   ['Code on the ledger', /^contracts\/(code|debug|sandbox)\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
-  ['Formats', /^(metrology|sealed|base\/crypto)\/|^apps\/verify\/loose-keys/],
+  ['Formats', /^(metrology|sealed|base\/crypto)\/|^base\/(file-json|json-limits)|^apps\/verify\/loose-keys/],
   ['Calibration certificates', /^apps\/verify\/dcc\//],
   ['Signers and time stamps', /^apps\/(timestamp|verify\/(age|x509))\//],
   ['Command-line files and tables', /^(cli|apps|node\/files)\//],

@@ -1,6 +1,8 @@
 import { ERRORS, type ErrorCode } from './error-catalogue.js'
 import { type ErrorOptions, EtalonError } from './errors.js'
+import { FILE_JSON } from './file-json.js'
 import { withoutMark } from './file-text.js'
+import { jsonExcess } from './json-limits.js'
 
 /**
  * For each kind of file, the newest format number that this release can read. A file names its format as
@@ -72,8 +74,9 @@ export function newerFormat(document: unknown, what: string): EtalonError | unde
   return newerRelease(what, name, `etalon-${kind}-${known}`)
 }
 
-/** Like `newerFormat`, for a text that may be JSON. */
+/** Like `newerFormat`, for a text that may be JSON. If it is too costly to parse, its reader reports that. */
 export function newerText(text: string, what: string): EtalonError | undefined {
+  if (jsonExcess(text, FILE_JSON) !== undefined) return undefined
   try {
     return newerFormat(JSON.parse(withoutMark(text)), what)
   } catch {

@@ -3,6 +3,8 @@ import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../base
 import { verifyStateProof } from '../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../base/errors.js'
 import { newerText } from '../base/file-formats.js'
+import { RECEIPTS_JSON } from '../base/file-json.js'
+import { jsonExcess } from '../base/json-limits.js'
 import {
   chainProblem,
   finalityProblem,
@@ -276,6 +278,8 @@ export class LightClient {
   readReceipt(text: string): ReceiptFile | { readonly problem: string } {
     const file = parseProvenReceipt(this.#suite.sha256, this.networkId, text)
     if (file === undefined) {
+      const excess = jsonExcess(text, RECEIPTS_JSON)
+      if (excess !== undefined) return { problem: `it has ${excess}` }
       const newer = newerText(text, 'the receipt')?.message
       return { problem: newer ?? 'not a receipt file of this network, or changed after it was written' }
     }

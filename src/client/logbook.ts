@@ -1,7 +1,9 @@
 import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { newerText } from '../base/file-formats.js'
+import { RECEIPTS_JSON } from '../base/file-json.js'
 import { withoutMark } from '../base/file-text.js'
+import { jsonExcess } from '../base/json-limits.js'
 import { integer, list, oneOf, record, type Shape, text } from '../base/shape.js'
 import type { Height } from '../protocol/types/index.js'
 import { verifiedReceipt } from './calls/verified-receipt.js'
@@ -170,6 +172,8 @@ export function readLogExport(
   sha256: CryptoSuite['sha256'],
   text: string,
 ): LogExport | { readonly problem: string } {
+  const excess = jsonExcess(text, RECEIPTS_JSON)
+  if (excess !== undefined) return { problem: `it has ${excess}` }
   const document = readDocument(text)
   if (document === undefined)
     return { problem: newerText(text, 'the export')?.message ?? 'this is not an export of a log' }

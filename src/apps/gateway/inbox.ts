@@ -43,6 +43,25 @@ export const unreadable = (source: string, problem: string): Delivery => ({
 export const tooLarge = (source: string, bytes: number, bytesMax = DELIVERY_BYTES_MAX): Delivery =>
   unreadable(source, `it has ${bytes} bytes, and the gateway reads at most ${bytesMax}`)
 
+/**
+ * Maximum number of control characters in a delivery's text, apart from tabs and line breaks.
+ *
+ * Each is stored as six characters of JSON.
+ * @limit characters. Beyond the limit: It is listed as set aside, without its content.
+ */
+const CONTROL_CHARACTERS_MAX = 524_288
+
+/** Returns the delivery, or a placeholder if its text would take many times its size to store. */
+function storable(delivery: Delivery): Delivery {
+  const { text } = delivery
+  if (text.length <= CONTROL_CHARACTERS_MAX) return delivery
+  let count = 0
+  for (let at = 0; at < text.length; at++)
+    if (text.charCodeAt(at) < 0x20 && !'\t\r\n'.includes(text.charAt(at))) count += 1
+  if (count <= CONTROL_CHARACTERS_MAX) return delivery
+  return { ...delivery, text: '', problem: `it has more than ${CONTROL_CHARACTERS_MAX} control characters` }
+}
+
 /** Converts an accepted record back into a delivery, so that it can be judged again. */
 export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }: Accepted): Delivery => ({
   source,
@@ -126,7 +145,7 @@ export class Inbox {
     this.received[input] += 1
     this.#pending ??= this.#beginGroup()
     const { deliveries, synced, flush } = this.#pending
-    deliveries.push(delivery)
+    deliveries.push(storable(delivery))
     if (deliveries.length === GROUP_SIZE) flush()
     return synced
   }

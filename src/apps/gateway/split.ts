@@ -8,6 +8,7 @@ import {
 } from '../../metrology/formats/containers/container.js'
 import { encodedContents } from '../../metrology/formats/containers/encoded.js'
 import type { Found } from '../../metrology/formats/containers/found.js'
+import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { textRecords } from '../../metrology/formats/containers/text.js'
 import { xmlRecords } from '../../metrology/formats/containers/xml.js'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
@@ -50,7 +51,7 @@ export function* split(text: string): Generator<Piece | Problem> {
 function* piecesOf(text: string, outerKey: string | undefined, depth: number): Generator<Piece | Problem> {
   const lines = jsonRecords(text)
   if (lines !== undefined) {
-    yield* lines.map((line) => ({ text: line }))
+    for (const line of lines) yield { text: line }
     return
   }
   for (const content of contentsOf(text)) {
@@ -105,21 +106,35 @@ function* elementsOf(xml: string, tooMany: Problem): Found {
  * Splits the output of `etalon meter sign` into JSON records: one per line, an array, or a single object. Returns
  * `undefined` for any other text.
  */
-export function jsonRecords(text: string): readonly string[] | undefined {
+export function jsonRecords(text: string): Iterable<string> | undefined {
   if (!text.includes('"message"')) return undefined
   const whole = parseJson(text)
   if (isBareRecord(whole)) return [text]
-  if (Array.isArray(whole)) return whole.some(isBareRecord) ? whole.map((it) => JSON.stringify(it)) : undefined
-  const lines = text.split(/[\r\n]+/).filter((line) => line.trim() !== '')
-  const isRecord = (line: string): boolean => /^\s*\{.*"message"/.test(line) && isBareRecord(parseJson(line))
-  return lines.slice(0, CONTAINER_RECORDS_MAX).some(isRecord) ? lines : undefined
+  if (Array.isArray(whole)) return whole.some(isBareRecord) ? itemsOf(whole) : undefined
+  let count = 0
+  for (const line of linesOf(text)) {
+    if (/^\s*\{.*"message"/.test(line) && isBareRecord(parseJson(line))) return linesOf(text)
+    count += 1
+    if (count === CONTAINER_RECORDS_MAX) break
+  }
+  return undefined
+}
+
+function* itemsOf(list: readonly unknown[]): Generator<string> {
+  for (const item of list) yield JSON.stringify(item)
+}
+
+/** Yields the lines that are not blank. A list of them could take many times the text's size. */
+function* linesOf(text: string): Generator<string> {
+  for (const [line] of text.matchAll(/[^\r\n]+/g)) if (line.trim() !== '') yield line
 }
 
 /**
- * Parses JSON. Returns `undefined` if the text is not valid JSON, repeats a name in an object, or contains a number
- * that parsing would alter.
+ * Parses JSON. Returns `undefined` if the text exceeds the limits for a message, is not valid JSON, repeats a name in
+ * an object, or contains a number that parsing would alter.
  */
 export function parseJson(text: string): unknown {
+  if (messageExcess(text) !== undefined) return undefined
   try {
     return parseExactJson(text)
   } catch {

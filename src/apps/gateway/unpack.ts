@@ -1,5 +1,6 @@
 import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
+import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { isUnsignedOcpp } from '../../metrology/formats/containers/text.js'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
@@ -17,6 +18,14 @@ import type { Delivery } from './store/rows.js'
  */
 const DELIVERY_RECORDS_MAX = 32_768
 const TOO_MANY = `it has more than ${DELIVERY_RECORDS_MAX} records`
+/**
+ * Maximum total length of the source, instrument and public key over all records of a delivery.
+ *
+ * A delivery states them once, but they are stored with each record, so a long topic or key is multiplied.
+ * @limit characters. Beyond the limit: It is set aside as `gateway/unreadable`.
+ */
+const LABELS_LENGTH_MAX = 8_388_608
+const LABELS_TOO_LONG = `its source, instrument and key, repeated for each record, have more than ${LABELS_LENGTH_MAX} characters`
 
 /** One record of a delivery. */
 export interface Unpacked {
@@ -37,12 +46,23 @@ export interface ReadRecord {
  */
 export function unpack(delivery: Delivery): readonly Unpacked[] {
   try {
-    return recordsOf(delivery)
+    const records = recordsOf(delivery)
+    return records.length > 1 && exceedsLabels(records) ? [{ delivery, read: { problem: LABELS_TOO_LONG } }] : records
   } catch (error) {
     // Catch all errors. Otherwise one bad delivery, such as JSON that is nested too deeply, would block all later ones
     // forever.
     return [{ delivery, read: { problem: `it cannot be read: ${(error as Error).message}` } }]
   }
+}
+
+function exceedsLabels(records: readonly Unpacked[]): boolean {
+  let length = 0
+  for (const { delivery } of records) {
+    // Measure them as stored, because JSON takes six characters for a control character.
+    length += JSON.stringify([delivery.source, delivery.instrument, delivery.publicKey]).length
+    if (length > LABELS_LENGTH_MAX) return true
+  }
+  return false
 }
 
 function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
@@ -57,8 +77,12 @@ function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
   }
   const lines = jsonRecords(text)
   if (lines !== undefined) {
-    if (lines.length > DELIVERY_RECORDS_MAX) return whole(TOO_MANY)
-    return lines.map((line) => unpackJson(delivery, line))
+    const records: Unpacked[] = []
+    for (const line of lines) {
+      if (records.length === DELIVERY_RECORDS_MAX) return whole(TOO_MANY)
+      records.push(unpackJson(delivery, line))
+    }
+    return records
   }
   const contained = readContainer(text)
   if (contained === undefined)
@@ -103,7 +127,10 @@ function readBare(record: BareRecord): ReadRecord | Problem {
 function unpackJson(delivery: Delivery, text: string): Unpacked {
   const value = parseJson(text)
   const own = { ...delivery, text }
-  if (!isBareRecord(value)) return { delivery: own, read: readText(text.trim()) }
+  if (!isBareRecord(value)) {
+    const excess = messageExcess(text)
+    return { delivery: own, read: excess === undefined ? readText(text.trim()) : { problem: `it has ${excess}` } }
+  }
   const { format, message, signature, counter, timeMs, clock, instrument } = value as BareRecord & {
     readonly instrument?: unknown
   }

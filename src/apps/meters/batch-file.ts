@@ -4,6 +4,7 @@ import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import type { LightClient, ProvenReceipt } from '../../client/index.js'
 import { readCorrectedRecord } from '../../client/records/corrected-record.js'
+import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
 import { defaultKey, type InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
@@ -25,6 +26,7 @@ export function readRecords(path: string): readonly BareRecord[] {
 }
 
 function parseRecord(line: string): BareRecord | undefined {
+  if (messageExcess(line) !== undefined) return undefined
   try {
     const record = parseExactJson(line)
     return isBareRecord(record) ? record : undefined

@@ -1,7 +1,9 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { RECEIPTS_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
+import { jsonExcess } from '../../base/json-limits.js'
 import type { LightClient, ViewLinkDocument } from '../../client/index.js'
 import { blockProblem } from '../../client/reads/block-document.js'
 import { isFormat2 } from '../../protocol/codec/format-2.js'
@@ -66,6 +68,8 @@ export async function verifyExport(
   for await (const text of readLines()) {
     number += 1
     if (text.trim() === '') continue
+    const excess = jsonExcess(text, RECEIPTS_JSON)
+    if (excess !== undefined) return summary(`line ${number}: it has ${excess}`)
     const line = parsed(text)
     refuseNewer(newerFormat(line, `line ${number} of ${name}`))
     const height = range === undefined ? Number((line as BlockLine | undefined)?.height) : range.to + 1

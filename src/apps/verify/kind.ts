@@ -1,6 +1,8 @@
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { FILE_JSON, RECEIPTS_JSON, refuseCostly } from '../../base/file-json.js'
 import { fileText } from '../../base/file-text.js'
+import { type JsonLimits, jsonExcess } from '../../base/json-limits.js'
 import { isSignedData, isSmartMeterExport, isTrudiExport } from './smart-meter/container.js'
 
 /** Detects a file's kind from its content, ignoring its name. Nothing is verified here. */
@@ -93,20 +95,24 @@ export const HEAD_BYTES = 64 * 1024
 /**
  * Returns the kind of a file.
  * @param name name of the file in messages
- * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `release/newer`
+ * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `proof/too-large`, `release/newer`
  */
 export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceKind> {
   const early = kindOfHead(bytes)
   if (early !== undefined) return early
   const text = fileText(bytes)
   if (rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
-  const document = parsed(text)
+  // Only etalon's own files need the higher limits. For any other, the reader of records reports an excess.
+  const document = parsed(text, OWN_FORMAT.test(text) ? RECEIPTS_JSON : FILE_JSON)
   refuseNewer(newerFormat(document, name))
   const kind = BY_FORMAT.get(document?.format)
   if (kind !== undefined) return kind
   if (beginsExport(text)) return 'block-export'
   const own = OWN_FORMAT.exec(text.slice(0, HEAD_BYTES))?.[1]
-  if (own !== undefined && document === undefined) throw unknownKind(name, `it names ${own}, but is not valid JSON`)
+  if (own !== undefined && document === undefined) {
+    refuseCostly(text, RECEIPTS_JSON, name)
+    throw unknownKind(name, `it names ${own}, but is not valid JSON`)
+  }
   if (own !== undefined && own === document?.format) throw unknownKind(name, `it has the format ${own}`)
   if (text.trim() === '') throw unknownKind(name, 'it is empty')
   // Loaded on demand, because only these files need the parsers for all record formats.
@@ -154,7 +160,7 @@ function beginsExport(text: string): boolean {
   if (!line.startsWith('{')) return false
   // The first line may be truncated, because only the start of the file was read. In that case, use the first `format`
   // field, since the line's own `format` comes before any `format` field inside its transactions.
-  const format = parsed(line)?.format ?? OWN_FORMAT.exec(line)?.[1]
+  const format = parsed(line, FILE_JSON)?.format ?? OWN_FORMAT.exec(line)?.[1]
   return typeof format === 'string' && EXPORT_LINE.test(format)
 }
 
@@ -177,7 +183,9 @@ function rootOf(text: string): string | undefined {
 
 const ROOT = /^<(?:!DOCTYPE\s+)?(?:[^\s<>:]+:)?([^\s<>:/[]+)/
 
-function parsed(text: string): { readonly format?: unknown } | undefined {
+/** Returns `undefined` if the text is not JSON, or exceeds the limits. */
+function parsed(text: string, limits: JsonLimits): { readonly format?: unknown } | undefined {
+  if (jsonExcess(text, limits) !== undefined) return undefined
   try {
     return JSON.parse(text) ?? {}
   } catch {

@@ -6,7 +6,9 @@ import { concatBytes, fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } fro
 import { leafHash, MerkleTree, verifyInclusion } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { FILE_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
+import { jsonExcess } from '../../base/json-limits.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 /**
@@ -217,6 +219,8 @@ function unsealKey(place: DocumentPlace, sealed: Sealed, secret: Uint8Array): Ui
 }
 
 function readEnvelope(text: string): Envelope {
+  const excess = jsonExcess(text, FILE_JSON)
+  if (excess !== undefined) throw malformed(`it has ${excess}`)
   let envelope: Partial<Envelope>
   try {
     envelope = JSON.parse(withoutMark(text)) as Partial<Envelope>

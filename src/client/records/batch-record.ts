@@ -3,6 +3,7 @@ import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { FILE_JSON, refuseCostly } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
@@ -220,8 +221,9 @@ function parse(text: string): BatchRecordFile {
   return demandCovered(file as BatchRecordFile, MEMBERS)
 }
 
-/** Parses a record file. Returns an empty object if it is not JSON. @throws EtalonError `release/newer` */
+/** Parses a record file. Returns an empty object if it is not JSON. @throws EtalonError `proof/too-large`, `release/newer` */
 export function parseRecordFile<T>(text: string): Partial<T> {
+  refuseCostly(text, FILE_JSON, 'the record of a batch')
   let file: Partial<T> = {}
   try {
     file = (parseExactJson(withoutMark(text)) ?? {}) as Partial<T>

@@ -2,6 +2,7 @@ import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
 import { withoutMark } from '../../base/file-text.js'
+import { jsonExcess } from '../../base/json-limits.js'
 import { integer, list, optional, record, type Shape, text } from '../../base/shape.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
@@ -119,7 +120,8 @@ export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/
  */
 export function parseSeries(content: string): SeriesFile {
   if (content.length > SERIES_LENGTH_MAX) throw tooLarge(`has more than ${SERIES_LENGTH_MAX} characters`)
-  if (isTooComplex(content)) throw tooLarge('has more values, or more deeply nested ones, than a series can have')
+  const excess = jsonExcess(content, { depthMax: DEPTH_MAX, valuesMax: VALUES_MAX })
+  if (excess !== undefined) throw tooLarge(`has ${excess}`)
   const file = parsed(content)
   refuseNewer(newerFormat(file, 'the series'))
   if (file?.format !== 'etalon-series-1') throw notASeries('its format is not etalon-series-1')
@@ -134,34 +136,18 @@ export function parseSeries(content: string): SeriesFile {
   return file as SeriesFile
 }
 
-/** An upper bound on the JSON values in a valid series. Parsing many millions of values takes seconds and gigabytes. */
+/**
+ * Maximum number of JSON values in a series, which is more than a valid one has.
+ *
+ * Parsing many millions of values takes seconds and gigabytes.
+ * @limit values. Beyond the limit: `proof/too-large`
+ */
 const VALUES_MAX = SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10
-/** An upper bound on the nesting depth of a valid series. */
+/**
+ * Maximum nesting depth of a series.
+ * @limit levels. Beyond the limit: `proof/too-large`
+ */
 const DEPTH_MAX = 64
-
-/** Returns whether JSON exceeds `VALUES_MAX` or `DEPTH_MAX`, without parsing it. */
-function isTooComplex(content: string): boolean {
-  let values = 0
-  let depth = 0
-  let isInText = false
-  for (let at = 0; at < content.length && values <= VALUES_MAX && depth <= DEPTH_MAX; at++) {
-    const character = content[at]
-    if (character === '"') {
-      isInText = !isInText
-    } else if (isInText) {
-      // Skip an escaped character, which cannot end the string.
-      if (character === '\\') at += 1
-    } else if (character === '[' || character === '{') {
-      values += 1
-      depth += 1
-    } else if (character === ']' || character === '}') {
-      depth -= 1
-    } else if (character === ',') {
-      values += 1
-    }
-  }
-  return values > VALUES_MAX || depth > DEPTH_MAX
-}
 
 function parsed(content: string): Partial<SeriesFile> | null {
   try {

@@ -1,3 +1,4 @@
+import { type JsonLimits, jsonExcess } from '../../base/json-limits.js'
 import { MIB } from '../../base/units.js'
 
 /**
@@ -24,6 +25,13 @@ const SHORT_LENGTH_MAX = 1_100_000
  * @limit values. Beyond the limit: The response is treated as too long.
  */
 const VALUES_MAX = 262_144
+/**
+ * Maximum nesting depth of a response of more than 1.1 million characters, for a client that has several addresses.
+ * @limit levels. Beyond the limit: The response is treated as too long.
+ */
+const DEPTH_MAX = 128
+
+const RESPONSE_JSON: JsonLimits = { depthMax: DEPTH_MAX, valuesMax: VALUES_MAX, exemptLengthMax: SHORT_LENGTH_MAX }
 
 export class ResponseTooLong extends Error {
   override readonly name = 'ResponseTooLong'
@@ -32,20 +40,9 @@ export class ResponseTooLong extends Error {
 /** Reads a response's body, unless it would be too expensive to parse. @throws ResponseTooLong */
 export async function responseText(response: Response, bytesMax: number): Promise<string> {
   const text = await boundedText(response, bytesMax)
-  if (bytesMax <= RESPONSE_BYTES_MAX && text.length > SHORT_LENGTH_MAX && hasTooManyValues(text))
-    throw new ResponseTooLong(`its response has more than ${VALUES_MAX} values`)
+  const excess = bytesMax <= RESPONSE_BYTES_MAX ? jsonExcess(text, RESPONSE_JSON) : undefined
+  if (excess !== undefined) throw new ResponseTooLong(`its response has ${excess}`)
   return text
-}
-
-/**
- * Returns whether a text may have more than `VALUES_MAX` JSON values. It overestimates by counting every character that
- * can precede a value, even inside strings.
- */
-function hasTooManyValues(text: string): boolean {
-  const separator = /[,[{]/g
-  let count = 0
-  while (count <= VALUES_MAX && separator.test(text)) count += 1
-  return count > VALUES_MAX
 }
 
 /** Reads the body as text, and cancels the download as soon as it exceeds the limit. */

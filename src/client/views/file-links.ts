@@ -1,5 +1,7 @@
 import type { CryptoSuite } from '../../base/crypto/index.js'
+import { RECEIPTS_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
+import { jsonExcess } from '../../base/json-limits.js'
 import { readViewLinks, type ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { ViewLink } from '../../protocol/types/index.js'
 
@@ -16,6 +18,7 @@ interface WithLinks {
  * @param file its text, or its parsed JSON
  */
 export function linksIn(sha256: CryptoSuite['sha256'], file: unknown): readonly ViewLink[] {
+  if (typeof file === 'string' && jsonExcess(file, RECEIPTS_JSON) !== undefined) return []
   try {
     const { proof, views, link } = (typeof file === 'string' ? JSON.parse(withoutMark(file)) : file) as WithLinks
     return readViewLinks(sha256, proof?.views ?? views ?? (link ? [link] : [])).links

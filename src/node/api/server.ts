@@ -2,6 +2,7 @@ import fastify, { type FastifyError, type FastifyReply, type FastifyRequest } fr
 import { damageText, isDamage } from '../../base/damage.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../base/json-limits.js'
 import { registerAccess } from './access.js'
 import { boundBodies, boundConnections, boundForwarded } from './bounds.js'
 import { channelServer } from './channel.js'
@@ -29,6 +30,21 @@ export interface Api {
  * @limit bytes. Beyond the limit: `api/too-large`
  */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024
+/**
+ * Maximum number of values in a JSON request body, which is more than the largest arguments or batch can have.
+ * @limit values. Beyond the limit: `api/too-large`
+ */
+const REQUEST_VALUES_MAX = 65_536
+/**
+ * Maximum nesting depth of a JSON request body.
+ * @limit levels. Beyond the limit: `api/too-large`
+ */
+const REQUEST_DEPTH_MAX = 64
+const REQUEST_JSON: JsonLimits = {
+  depthMax: REQUEST_DEPTH_MAX,
+  valuesMax: REQUEST_VALUES_MAX,
+  exemptLengthMax: SHORT_JSON_LENGTH_MAX,
+}
 /** Default connection limit. A node overrides it with a value derived from the process's open-file limit. */
 const CONNECTIONS_MAX = 1_024
 
@@ -61,6 +77,8 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   // Use a strict JSON parser that rejects duplicate keys, and numbers that would change if parsed as doubles.
   app.removeContentTypeParser('application/json')
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) => {
+    const excess = jsonExcess(body, REQUEST_JSON)
+    if (excess !== undefined) return done(new ProblemError('api/too-large', `the body has ${excess}`))
     try {
       done(null, parseExactJson(body as string))
     } catch (error) {

@@ -1,6 +1,8 @@
 import type { Static, TObject } from 'typebox'
 import { Value } from 'typebox/value'
 import type { EtalonError } from '../../base/errors.js'
+import { FILE_JSON } from '../../base/file-json.js'
+import { jsonExcess } from '../../base/json-limits.js'
 import { parseJson } from '../../metrology/formats/containers/json-span.js'
 import { readTextFile } from './whole-file.js'
 
@@ -12,7 +14,10 @@ export function readDocument<T extends TObject>(
   schema: T,
   fail: (path: string, detail: string) => EtalonError,
 ): Static<T> {
-  const document = parseJson(readTextFile(path))
+  const text = readTextFile(path)
+  const excess = jsonExcess(text, FILE_JSON)
+  if (excess !== undefined) throw fail(path, `it has ${excess}`)
+  const document = parseJson(text)
   if (document === undefined) throw fail(path, 'it is not JSON')
   if (Value.Check(schema, document)) return document
   const first = Value.Errors(schema, document)[0]

@@ -4,7 +4,9 @@ import { passesGate } from '../../base/crypto/ed25519-gate.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
+import { FILE_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
+import { jsonExcess } from '../../base/json-limits.js'
 import { dictionary, integer, list, oneOf, optional, record, text } from '../../base/shape.js'
 import {
   type BlockHeader,
@@ -114,6 +116,8 @@ const fail = (detail: string): EtalonError =>
  * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))
  */
 export function parseGenesis(json: string): Genesis {
+  const excess = jsonExcess(json, FILE_JSON)
+  if (excess !== undefined) throw fail(`the genesis file has ${excess}`)
   let document: unknown
   try {
     document = parseExactJson(withoutMark(json))

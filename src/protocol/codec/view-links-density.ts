@@ -1,4 +1,4 @@
-import { exceedsJsonValues } from '../../base/json-values.js'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../base/json-limits.js'
 
 /**
  * Base limit on the number of JSON values in the view links received from a replica. One more value is allowed for
@@ -10,10 +10,21 @@ export const LINK_VALUES_MAX = 65_536
  * Genuine view links consist of keys, hashes and signatures, so they average more than this many bytes per JSON value.
  */
 const VALUE_BYTES_MIN = 32
+/**
+ * Maximum nesting depth of the view links received from a replica.
+ * @limit levels. Beyond the limit: The links are rejected without being parsed.
+ */
+const LINK_DEPTH_MAX = 64
+
+const LINKS_JSON: JsonLimits = {
+  depthMax: LINK_DEPTH_MAX,
+  valuesMax: LINK_VALUES_MAX,
+  lengthPerValue: VALUE_BYTES_MIN,
+  exemptLengthMax: SHORT_JSON_LENGTH_MAX,
+}
 
 /**
- * Returns whether a peer's JSON has too many values for its size to be genuine view links. Parsing it could block the
+ * Returns whether a peer's JSON is too deep, or has too many values for its size, to be genuine view links. Parsing it could block the
  * replica for seconds.
  */
-export const isTooDenseForLinks = (json: Uint8Array): boolean =>
-  exceedsJsonValues(json, LINK_VALUES_MAX + json.length / VALUE_BYTES_MIN)
+export const isTooDenseForLinks = (json: Uint8Array): boolean => jsonExcess(json, LINKS_JSON) !== undefined

@@ -107,7 +107,7 @@ export class Caller {
   readonly stop: () => Promise<void>
   readonly log: readonly LogLine[]
 
-  constructor(gateway: Gateway, log: readonly LogLine[] = []) {
+  constructor(gateway: Pick<Gateway, 'url' | 'stop'>, log: readonly LogLine[] = []) {
     this.log = log
     this.url = gateway.url
     this.stop = gateway.stop

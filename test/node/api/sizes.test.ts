@@ -66,3 +66,11 @@ it('the error for arguments that would overflow the stack states their nesting d
   await expect(client.query('any', 'any', JSON.parse(text))).rejects.toThrow(depth)
   expect((await expectProblem(await call(text), 400, 'api/invalid-request')).detail).toContain(depth)
 })
+
+it.each([
+  ['64 levels', `${'['.repeat(40_000)}${']'.repeat(40_000)}`],
+  ['65536 values', `[${'0,'.repeat(65_536)}0]`],
+])('a JSON body with more than %s is rejected without being parsed', async (limit, text) => {
+  const problem = await expectProblem(await post(`${node.url}/v1/query/any/any`, text), 413, 'api/too-large')
+  expect(problem.detail).toBe(`the body has more than ${limit} of JSON`)
+})

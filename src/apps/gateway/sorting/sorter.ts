@@ -14,11 +14,13 @@ import { type JudgedRow, keysFor, Placer, type Sorted } from './placer.js'
  */
 const ROUND_ROWS = 256
 /** Number of queue rows read at once. It is small because each row can be as large as a whole delivery. */
-const ROWS_AT_ONCE = 8
+const ROWS_AT_ONCE = 2
 /** Rows are collected into one job, which is judged and written as a unit, until they total this many characters. */
 const JOB_LENGTH = 192 * 1024
 /** Number of concurrent jobs per worker. Having several keeps the worker busy while one waits for directory rows. */
 const JOBS_PER_WORKER = 3
+/** No further job starts while the rows of the unwritten jobs total more than this many characters. */
+const RUNNING_LENGTH_MAX = 4 * 1024 * 1024
 /** How many times per pass an idle sorter checks for work. */
 const LOOKS_PER_PASS = 20
 
@@ -52,6 +54,17 @@ interface Round {
 
 /** Returns the number of the first row that may still be unprocessed, or the end of the round if there is none. */
 const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? end : queuedOfKey(key).number)
+
+/** Rows that are being judged, and their total length. */
+interface Job {
+  readonly judged: Promise<readonly JudgedRow[]>
+  readonly length: number
+}
+
+/** Returns whether the oldest job must be written before another starts. */
+const isFull = (running: readonly Job[], workers: number): boolean =>
+  running.length > JOBS_PER_WORKER * workers ||
+  running.reduce((sum, { length }) => sum + length, 0) > RUNNING_LENGTH_MAX
 
 /**
  * Processes the queued deliveries that the leader has released, and classifies each record as accepted, duplicate or
@@ -127,7 +140,7 @@ export class Sorter {
     // A gateway advances the queue's head only past rows that it knows have been processed, so the head of a shared
     // queue can lag. If this gateway has no rows of its own, advance the head with an empty write.
     if (own.length === 0 && firstOf(round) > store.counts[round.queue].first) await this.#write(round, [])
-    const running: Promise<readonly JudgedRow[]>[] = []
+    const running: Job[] = []
     for await (const rows of this.#jobsOf(own)) {
       const { admitted } = store.counts
       if (signal.aborted || admitted === null) return false
@@ -136,12 +149,10 @@ export class Sorter {
         .then((judged) => rows.map((row, index) => ({ ...row, deliveries: judged[index] ?? [] })))
       // The job is awaited later, in order. Until then, a failure must not count as an unhandled rejection.
       job.catch(() => undefined)
-      running.push(job)
-      if (running.length <= JOBS_PER_WORKER * workers) continue
-      const oldest = running.shift()
-      await this.#write(round, (await oldest) ?? [])
+      running.push({ judged: job, length: rows.reduce((sum, { text }) => sum + text.length, 0) })
+      while (isFull(running, workers)) await this.#write(round, (await running.shift()?.judged) ?? [])
     }
-    for (const job of running) await this.#write(round, await job)
+    for (const { judged } of running) await this.#write(round, await judged)
     return own.length > 0
   }
 

@@ -1,4 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
+import { FILE_JSON } from '../../../base/file-json.js'
+import { jsonExcess } from '../../../base/json-limits.js'
 import type { TankLevels } from '../../../client/index.js'
 import { FULL_PPM, LEVEL_PPM_MIN } from './log.js'
 
@@ -31,6 +33,8 @@ export function parseLists(text: string, isPercent: boolean): TankLevels {
 }
 
 function parseJson(text: string): Partial<Record<keyof TankLevels, unknown>> {
+  const excess = jsonExcess(text, FILE_JSON)
+  if (excess !== undefined) throw new EtalonError('cli/bad-arguments', `the file has ${excess}`, { remedy: LISTS })
   try {
     return JSON.parse(text) as Partial<Record<keyof TankLevels, unknown>>
   } catch (cause) {

@@ -1,3 +1,4 @@
+import { namesJsonExcess } from '../../../base/json-limits.js'
 import { readCorrected } from '../corrections.js'
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { meterFormatOf } from '../frozen/records/formats.js'
@@ -70,7 +71,9 @@ export function readContainer(
 
 /** Returns whether `readContainer` rejected a text only because of its size. */
 export const isTooLarge = (read: ReturnType<typeof readContainer>): boolean =>
-  read !== undefined && isProblem(read) && /more than \d+ (?:records|characters|elements)$/.test(read.problem)
+  read !== undefined && isProblem(read) && (OVER_LIMIT.test(read.problem) || namesJsonExcess(read.problem))
+
+const OVER_LIMIT = /more than \d+ (?:records|characters|elements)$/
 
 /** Classifies a text without records as an empty container (`[]`), a broken one (a problem), or no container at all. */
 function withoutRecords(text: string): readonly [] | Problem | undefined {
@@ -144,7 +147,10 @@ const isCertain = ({ doubt, text }: Content): boolean => doubt === undefined || 
 function open(content: Content, depth: number): Contents {
   const text = content.text.trim()
   const inner = recordsIn(text, depth)
-  if (isProblem(inner)) return content.doubt === undefined && inner !== TOO_MANY ? [content] : inner
+  if (isProblem(inner)) {
+    const isOverLimit = inner === TOO_MANY || namesJsonExcess(inner.problem)
+    return content.doubt === undefined && !isOverLimit ? [content] : inner
+  }
   if (inner.length === 0 || isWhole(text, inner)) return itself(content)
   const { chargeDetail } = content
   return inner.map((it) => ({

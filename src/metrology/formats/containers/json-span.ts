@@ -12,17 +12,27 @@ export interface JsonSpan {
  */
 const FILLER = /[\s\d,:.eE+-]+|true|false|null/y
 
-/** Returns the extent of the object, array or string that begins at `start`. Reads each character once. */
-export function jsonSpan(text: string, start: number): JsonSpan {
+/** Number of nesting levels whose start `jsonSpan` reports, to bound the memory for them. */
+const REPORTED_LEVELS = 65_536
+
+/**
+ * Returns the extent of the object, array or string that begins at `start`. Reads each character once.
+ * @param unclosed receives the start of the arrays and objects that are still open at the end
+ */
+export function jsonSpan(text: string, start: number, unclosed?: number[]): JsonSpan {
   let depth = 0
   for (let at = start; at < text.length; ) {
     const character = text.charAt(at)
     if (character === '"') {
       at = stringEnd(text, at)
       if (text[at] !== '"') return { end: at, isClosed: false }
-    } else if ('[{'.includes(character)) depth += 1
-    else if (']}'.includes(character)) depth -= 1
-    else {
+    } else if ('[{'.includes(character)) {
+      if (depth < REPORTED_LEVELS) unclosed?.push(at)
+      depth += 1
+    } else if (']}'.includes(character)) {
+      depth -= 1
+      if (depth < REPORTED_LEVELS) unclosed?.pop()
+    } else {
       FILLER.lastIndex = at
       if (depth === 0 || !FILLER.test(text)) return { end: at, isClosed: false }
       at = FILLER.lastIndex - 1

@@ -1,8 +1,7 @@
 import { fromBase64, fromUtf8 } from '../../../base/bytes.js'
-import type { Problem } from '../frozen/problem.js'
 import { chargeDetailOf } from './charge-detail.js'
 import { chargeItRecord } from './charge-it.js'
-import { type Content, detailContent, type Found, guess, unnamed } from './found.js'
+import { detailContent, type Found, guess, unnamed } from './found.js'
 import { joinedOcmf } from './split-ocmf.js'
 
 /**
@@ -58,10 +57,15 @@ function recordsOf(members: Members, publicKey: string | undefined): Found | und
     return [{ format: nameOf(format), text: message, publicKey }]
   }
   if (!Array.isArray(values)) return chargeItRecord(members)
-  return values.map((item: Members | null): Content | Problem => {
+  return signedValues(values, nameOf(encoding), publicKey)
+}
+
+/** Yields OCPI's signed values one by one, so that the search can stop at the record limit. */
+function* signedValues(values: readonly (Members | null)[], format: string, publicKey: string | undefined): Found {
+  for (const item of values) {
     const text = joinedOcmf(textOf(item?.plain_data), textOf(item?.signed_data), publicKey)
-    return typeof text === 'string' ? { format: nameOf(encoding), text, publicKey } : text
-  })
+    yield typeof text === 'string' ? { format, text, publicKey } : text
+  }
 }
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')

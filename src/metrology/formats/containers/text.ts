@@ -1,9 +1,11 @@
-import { isProblem, type Problem } from '../frozen/problem.js'
+import { isProblem } from '../frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../frozen/records/record.js'
 import { withExactTotals } from './charge-detail.js'
 import { CONTENT_LENGTH_MIN, type Found, guess, likely, unnamed } from './found.js'
 import { jsonSpan, parseJson } from './json-span.js'
+import { messageExcess } from './message-limits.js'
 import { messageRecords } from './messages.js'
+import { TextPositions } from './text-positions.js'
 import { xmlRecords } from './xml.js'
 
 /**
@@ -22,21 +24,22 @@ interface Piece {
 
 export function* textRecords(text: string): Found {
   const begin = new RegExp(BEGIN)
+  const positions = new TextPositions(text)
   for (let match = begin.exec(text); match !== null; match = begin.exec(text)) {
-    const { end, found } = pieceAt(text, match)
+    const { end, found } = pieceAt(text, match, positions)
     yield* found
     begin.lastIndex = Math.max(end, begin.lastIndex)
   }
 }
 
-function pieceAt(text: string, match: RegExpExecArray): Piece {
+function pieceAt(text: string, match: RegExpExecArray, positions: TextPositions): Piece {
   const [run, ocmf, alfen, pcdf, tag, json] = match
   const start = match.index
   if (ocmf !== undefined) return quotedOcmf(text, start) ?? ocmfAt(text, start)
   if (alfen !== undefined) return recordAt(text, start, ALFEN)
   if (pcdf !== undefined) return recordAt(text, start, PCDF)
   if (tag !== undefined) return xmlAt(text, start, tag)
-  if (json !== undefined) return jsonAt(text, start)
+  if (json !== undefined) return jsonAt(text, start, positions)
   const end = start + run.length
   // A JWS in the middle of a line is more likely an access token than a record.
   if (!isLine(text, start, end)) return { end, found: guess(run) }
@@ -122,27 +125,30 @@ const OCPP_FRAME = /\[\s*[2-4]\s*,\s*"[^"\n]*"\s*,/
  */
 export const isUnsignedOcpp = (text: string): boolean => OCPP_FRAME.test(text) && !SIGNED.test(text)
 
-function jsonAt(text: string, start: number): Piece {
-  const { end, isClosed } = jsonSpan(text, start)
+function jsonAt(text: string, start: number, positions: TextPositions): Piece {
+  const { end, isClosed } = positions.jsonAt(start)
   const json = text.slice(start, end)
   if (text[start - 1] === '|' && json.includes('"SD"')) {
-    return { end, found: [problemAt(text, start, 'has the signature of a record that does not begin with OCMF|')] }
+    return {
+      end,
+      found: [
+        { problem: `line ${positions.lineAt(start)} has the signature of a record that does not begin with OCMF|` },
+      ],
+    }
   }
   // Skip short fragments. Logs contain many small bracketed items, and a failed parse is slow.
   if (json.length < CONTENT_LENGTH_MIN && !SIGNED.test(json)) return { end, found: [] }
+  const excess = isClosed ? messageExcess(json) : undefined
+  if (excess !== undefined) return { end, found: [{ problem: `a message has ${excess}` }] }
   const message = isClosed ? parseJson(withExactTotals(json)) : undefined
   if (message !== undefined) return { end, found: messageRecords(message) }
   if (!SIGNED.test(json)) return { end, found: [] }
   if (start === 0 && !text.includes('\n')) return { end, found: [{ problem: 'the message is not JSON' }] }
-  const { problem } = problemAt(text, start, 'begins a message with signed data that is cut off or not JSON')
+  const problem = `line ${positions.lineAt(start)} begins a message with signed data that is cut off or not JSON`
   const lineEnd = text.includes('\n', start) ? text.indexOf('\n', start) : text.length
   const line = text.slice(start, lineEnd)
   // Report only this line as damaged and continue after it, because in a log the next line starts a new message.
   return SIGNED.test(line)
     ? { end: lineEnd, found: [{ ...unnamed(line), damage: problem }] }
     : { end, found: [{ problem }] }
-}
-
-function problemAt(text: string, at: number, fault: string): Problem {
-  return { problem: `line ${text.slice(0, at).split('\n').length} ${fault}` }
 }

@@ -14,7 +14,28 @@ const RECORD_ELEMENTS: ReadonlyMap<string, string> = new Map([
   ['signedMeterValue', 'signed-meter-value'],
 ])
 
+/**
+ * Maximum number of references, such as `&quot;`, between two tags of an XML container.
+ *
+ * The parser decodes them at once, which takes about 150 bytes for each.
+ * @limit references. Beyond the limit: The document is not read.
+ */
+const XML_REFERENCES_MAX = 524_288
+
+function hasTooManyReferences(xml: string): boolean {
+  if (xml.length <= XML_REFERENCES_MAX) return false
+  let references = 0
+  for (let at = 0; at < xml.length && references <= XML_REFERENCES_MAX; at++) {
+    if (xml[at] === '<') references = 0
+    else if (xml[at] === '&') references += 1
+  }
+  return references > XML_REFERENCES_MAX
+}
+
 export function xmlRecords(xml: string): Found | Problem {
+  if (hasTooManyReferences(xml)) {
+    return { problem: `the XML cannot be read: a text has more than ${XML_REFERENCES_MAX} references` }
+  }
   const text = withLineFeeds(xml)
   const document = parseXmlText(text)
   if (isProblem(document)) return { problem: `the XML cannot be read: ${document.problem}` }

@@ -305,6 +305,13 @@ describe('a quarantined record', () => {
     expect(answers.map(outcomes)).toEqual([[unreadable], [unreadable, unreadable, 'accepted']])
   })
 
+  it('loses its content if that has too many control characters to store', async () => {
+    const gateway = await world.start()
+    const detail = 'it has more than 524288 control characters'
+    expect(await gateway.deliver('\x02'.repeat(524_289))).toMatchObject([{ code: 'gateway/unreadable', detail }])
+    expect(await gateway.json('/v1/aside/1')).toMatchObject({ text: '' })
+  })
+
   it('appears in a paginated list with 100 entries per page', async () => {
     const gateway = await world.start()
     await gateway.deliver(Array.from({ length: 120 }, (_, i) => `OCMF|${i}`).join('\n'))

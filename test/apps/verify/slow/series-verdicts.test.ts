@@ -45,7 +45,7 @@ describe('a series is refused', () => {
     ['closings', () => withClosings(Array(SERIES_CLOSINGS_MAX + 1).fill(closing))],
     ['entries', () => withClosings(Array(2).fill({ ...closing, entries: Array(SERIES_ENTRIES_MAX / 2 + 1).fill(0) }))],
     ['values', () => honest.replace('"entries":[', `$&[${'0,'.repeat(4_000_000)}0]`)],
-    ['deeply nested ones', () => honest.replace('"entries":[', `$&${'['.repeat(100)}${']'.repeat(100)}`)],
+    ['more than 64 levels of JSON', () => honest.replace('"entries":[', `$&${'['.repeat(100)}${']'.repeat(100)}`)],
   ])('if it exceeds a limit, with an error that mentions "%s"', async (what, text) => {
     await expect(readSeries(newLight(), nativeSuite, text())).rejects.toMatchObject({
       code: 'proof/too-large',

@@ -1,0 +1,85 @@
+/**
+ * Bounds the cost of untrusted JSON before it is parsed. A length limit alone is not enough, because every two bytes
+ * (`[]`) can make `JSON.parse` allocate an object.
+ */
+
+/** What one reader accepts. */
+export interface JsonLimits {
+  /** Maximum nesting depth of arrays and objects. */
+  readonly depthMax: number
+  /** Maximum number of values below the top-level value. An empty array or object counts twice, and a member whose name begins with a digit four times. */
+  readonly valuesMax: number
+  /** If set, one more value is allowed for every this many characters, for content whose size has no fixed bound. */
+  readonly lengthPerValue?: number
+  /** JSON of up to this length is not checked, because it is cheap to parse whatever it holds. */
+  readonly exemptLengthMax?: number
+}
+
+/**
+ * Length up to which the JSON in a request, a message or a proof is parsed without a check of its depth and values.
+ * @limit characters. Beyond the limit: The reader's limits on levels and values apply.
+ */
+export const SHORT_JSON_LENGTH_MAX = 65_536
+
+/** V8 stores members with numeric names in an array, so that `{"34":0}` takes several times the memory of `{"a":0}`. */
+const NUMERIC_NAME_EXTRA = 3
+
+const [QUOTE, COMMA, COLON, BACKSLASH, ZERO, NINE] = [0x22, 0x2c, 0x3a, 0x5c, 0x30, 0x39]
+const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d]
+
+/**
+ * Returns the limit that JSON exceeds, such as `more than 64 levels of JSON`, or `undefined` if it may be parsed. It
+ * does not validate the syntax, and stops at the end of the first value, as a parser would. JSON inside a string needs
+ * its own check.
+ * @param json a text, or its UTF-8 bytes
+ */
+export function jsonExcess(json: string | Uint8Array, limits: JsonLimits): string | undefined {
+  const { depthMax, lengthPerValue = Number.POSITIVE_INFINITY, exemptLengthMax = 0 } = limits
+  if (json.length <= exemptLengthMax) return undefined
+  const valuesMax = limits.valuesMax + Math.floor(json.length / lengthPerValue)
+  let values = 0
+  let depth = 0
+  let stringStart = 0
+  for (let at = 0; at < json.length; at++) {
+    const code = codeAt(json, at)
+    if (code === OPEN_ARRAY || code === OPEN_OBJECT) {
+      depth += 1
+      values += 1
+    } else if (code === CLOSE_ARRAY || code === CLOSE_OBJECT) {
+      depth -= 1
+    } else if (code === COMMA) {
+      values += 1
+    } else if (code === QUOTE) {
+      stringStart = at + 1
+      at = closingQuote(json, at)
+    } else if (code === COLON) {
+      if (mayBeDigit(codeAt(json, stringStart))) values += NUMERIC_NAME_EXTRA
+    } else {
+      continue
+    }
+    if (depth <= 0) return undefined
+    if (depth > depthMax) return `more than ${depthMax} levels of JSON`
+    if (values > valuesMax) return `more than ${valuesMax} values of JSON`
+  }
+  return undefined
+}
+
+/** Returns whether a message ends with a result of `jsonExcess`. */
+export const namesJsonExcess = (message: string): boolean => /more than \d+ (?:levels|values) of JSON$/.test(message)
+
+/** An escape sequence can stand for a digit too. */
+const mayBeDigit = (code = 0): boolean => (code >= ZERO && code <= NINE) || code === BACKSLASH
+
+const codeAt = (json: string | Uint8Array, at: number): number | undefined =>
+  typeof json === 'string' ? json.charCodeAt(at) : json[at]
+
+/** Returns the index of the quote that closes the string at `start`, or the length of the JSON if there is none. */
+function closingQuote(json: string | Uint8Array, start: number): number {
+  for (let at = start; ; ) {
+    at = typeof json === 'string' ? json.indexOf('"', at + 1) : json.indexOf(QUOTE, at + 1)
+    if (at === -1) return json.length
+    let backslashes = 0
+    while (codeAt(json, at - backslashes - 1) === BACKSLASH) backslashes += 1
+    if (backslashes % 2 === 0) return at
+  }
+}
