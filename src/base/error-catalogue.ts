@@ -576,8 +576,9 @@ export const ERROR_GROUPS = {
       },
       'proof/too-large': {
         status: 400,
-        title: "The series exceeds the verifier's size limit",
-        remedy: 'Ask for a series that covers a shorter period.',
+        title: "The file exceeds the verifier's limits",
+        remedy:
+          'For a series, ask for one that covers a shorter period. Otherwise, ask the sender for the original file.',
       },
       'proof/too-old': {
         title: "The instrument's proof is older than the record being checked",

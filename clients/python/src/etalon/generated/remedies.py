@@ -366,7 +366,7 @@ REMEDIES: dict[str, str] = {
     "proof/not-proven": "Do not rely on it. Request it from a replica again.",
     "proof/not-stamped-in-time": "Do not rely on the file, unless someone has an earlier time stamp for it.",
     "proof/other-network": "Use the genesis file of the network that the proof names.",
-    "proof/too-large": "Ask for a series that covers a shorter period.",
+    "proof/too-large": "For a series, ask for one that covers a shorter period. Otherwise, ask the sender for the original file.",
     "proof/too-old": "Write a new one with `etalon meter proof`.",
     "read/behind": "Retry after the given time, or use another replica.",
     "read/overtaken": "Retry the query. If it fails again, make it read less.",
