@@ -58,7 +58,9 @@ describe('a replica', () => {
     await network.start(3, { warn: (_, text) => void warnings.push(text) })
     await isLevel(network, 3)
     cutOff(3, [1, 2])
-    await until(() => network.get(3).replica.network().voting === 2, 'it misses two voters')
+    // Replica 0 relays only one of the two.
+    const counts = ({ relayed = [], silent, voting }) => [voting, relayed.length, silent.length].join()
+    await until(() => counts(network.get(3).replica.network()) === '3,1,1', 'it misses two voters')
     expect(stale(3)).toBeUndefined()
     cutOff(3, [0])
     await until(() => warnings.includes('this replica may be behind the network'), 'it warns')
