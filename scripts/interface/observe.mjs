@@ -389,6 +389,16 @@ async function observerAnswers(voterUrl, load) {
 }
 
 /**
+ * Waits until the stopped observer no longer counts as holding the history, so that the status has the same fields
+ * however fast the machine is.
+ * @param {any} node
+ */
+async function awaitHistoryWarning(node) {
+  const deadlineMs = Date.now() + WAIT_MS_MAX
+  while (node.replica.status().history.warning === undefined && Date.now() < deadlineMs) await pause(100)
+}
+
+/**
  * @param {(path: string) => Promise<any>} load imports a module of the build
  * @param {string | undefined} main the compiled command line, if the build has a gateway
  * @returns {Promise<{ openApi: object, metrics: string, answers: [string, string[]][], gateway?: object }>}
@@ -422,8 +432,10 @@ export async function observe(load, main) {
     if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
     if (hasPrograms) answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
     if (await load('contracts/measuring/v1-3/contract.js')) answers.push(...(await deviceAnswers(run)))
-    if (await load('contracts/measuring/v1-4/contract.js'))
+    if (await load('contracts/measuring/v1-4/contract.js')) {
+      await awaitHistoryWarning(node)
       answers.push(...(await commandAnswers(run, COUNTER_COMMANDS)))
+    }
     if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {
