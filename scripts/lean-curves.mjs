@@ -21,12 +21,20 @@ const DEFINITION = new RegExp(
   'gms',
 )
 
+/** Checks of the curves' fixed definitions, options and table sizes, which never see a key, a signature or a message. */
+const CONSTANT_CHECKS =
+  /^((?:export )?function (?:validateField|validateObject|validatePointCons|validateTableBytes|validateW))\([^\n]*\) \{$.*?^\}/gms
+const EDWARDS_CHECKS = /^ *if \(FpLegendre\(Fp, CURVE\.[ad]\).*\n *throw .*\n/gm
+
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {
   name: 'lean-curves',
   /** @type {(code: string, id: string) => string | undefined} */
   transform: (code, id) =>
     id.includes('/@noble/curves/')
-      ? code.replace(DEFINITION, "$1$2() { throw new Error('not in the browser build') }")
+      ? code
+          .replace(DEFINITION, "$1$2() { throw new Error('not in the browser build') }")
+          .replace(CONSTANT_CHECKS, '$1(checked) { return checked }')
+          .replace(EDWARDS_CHECKS, '')
       : undefined,
 }

@@ -10,8 +10,14 @@ const BUFFER_DETECTION = /^util\.Buffer = \(function.*?^\}\)\(\);$/ms
 const UNUSED_ERROR = /^util\.(?:newError|ProtocolError) = .*$/gm
 /** Only map fields, signed or unknown fields, and reflection need these. */
 const UNUSED_HELPERS =
-  /^(?:util\.(?:isset =.*?util\.isSet|isObject|rawField|long(?:To|From)\w+|boolFromKey|lcFirst)|LongBits\.(?:fromHash|prototype\.(?:toHash|zz\w+))) = function.*?^\};$/gms
+  /^(?:util\.(?:isset =.*?util\.isSet|isObject|makeProp|rawField|long(?:To|From)\w+|boolFromKey|lcFirst)|LongBits\.(?:fromHash|prototype\.(?:toHash|zz\w+))) = function.*?^\};$/gms
+/** codec/protobuf.ts turns the Long library off, and nothing converts messages to JSON. */
+const LONG_DETECTION = /^util\.Long = .*?\}\)\(\);$/ms
+const LONG_DEFAULTS = /\$util\.Long \? \$util\.Long\.fromBits\([^)]*\) : 0/g
+const JSON_OPTIONS = /^util\.toJSONOptions = \{.*?^\};$/ms
 const UNUSED_KEY_PATTERNS = /^util\.key\d+Re = .*$/gm
+/** Shortcuts for short ASCII strings. `TextDecoder`, which reads all other strings, gives the same result. */
+const ASCII_SHORTCUTS = /^( *)if \(end - start >= TEXT_DECODER_MIN_LENGTH\)\s+(return [^\n]*;)\n.*?^\};$/gms
 /** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
 const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
 const WRITING_UNKNOWN = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
@@ -27,11 +33,15 @@ export const leanProtobuf = {
     if (id.endsWith('/protobufjs/src/util/minimal.js'))
       return code
         .replace(BUFFER_DETECTION, '')
+        .replace(LONG_DETECTION, '')
+        .replace(JSON_OPTIONS, '')
         .replace(UNUSED_ERROR, '')
         .replace(UNUSED_KEY_PATTERNS, '')
         .replace(UNUSED_HELPERS, '')
+    if (id.endsWith('/protobufjs/src/util/utf8.js')) return code.replace(ASCII_SHORTCUTS, '$1$2\n};')
     if (id.endsWith('/protobufjs/src/util/longbits.js')) return code.replace(UNUSED_HELPERS, '')
-    if (id.endsWith('/codec/generated/wire.js')) return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '')
+    if (id.endsWith('/codec/generated/wire.js'))
+      return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '').replace(LONG_DEFAULTS, '0')
     return undefined
   },
 }

@@ -71,7 +71,11 @@ function onlyMessagesOf(output) {
     .replace(definition, (whole, name) => (used.encode.has(name) || used.decode.has(name) ? whole : ''))
     .replace(method, (whole, name, direction) => (used[direction].has(name) ? whole : ''))
   const load = (id) => (id === WIRE ? code : undefined)
-  return { name: 'only-messages-of-client', load }
+  const oneOfHelpers = /^util\.oneOf[GS]etter = function.*?^\};$/gms
+  const needsOneOf = code.includes('$util.oneOf')
+  const transform = (source, id) =>
+    id.endsWith('/protobufjs/src/util/minimal.js') && !needsOneOf ? source.replace(oneOfHelpers, '') : undefined
+  return { name: 'only-messages-of-client', load, transform }
 }
 
 /** The single file for web pages has a size limit, so it does not collect attestations. */
