@@ -24,7 +24,7 @@ const LINKS_JSON: JsonLimits = {
 }
 
 /**
- * Returns whether a peer's JSON is too deep, or has too many values for its size, to be genuine view links. Parsing it could block the
- * replica for seconds.
+ * Returns whether a peer's JSON is too deep, or has too many values for its size, to be genuine view links. Parsing it
+ * could block the replica for seconds.
  */
 export const isTooDenseForLinks = (json: Uint8Array): boolean => jsonExcess(json, LINKS_JSON) !== undefined

@@ -18,6 +18,7 @@ const disk = join(files.folder, 'disk')
 mkdirSync(disk)
 const mount = () => spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=40m', 'tmpfs', disk]).status === 0
 const canMount = mount() && spawnSync('umount', [disk]).status === 0
+if (!canMount) console.warn('mounting a small disk needs root, so pruning on a full disk is not tested')
 const freeBytes = () => statfsSync(disk).bavail * statfsSync(disk).bsize
 let reserveBytes: number
 
