@@ -34,6 +34,8 @@ export interface Refuel {
   readonly timeMs: number
   /** The station. All rows for the same station share one object. */
   readonly place: Place | undefined
+  /** The pump's number at that station, without leading zeros. Absent if the row names none. */
+  readonly pump?: string
   readonly product: Exclude<Product, 'other'>
   /** Billed volume. It is negative if the row cancels another. */
   readonly litres: number

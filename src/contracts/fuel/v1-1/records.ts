@@ -35,6 +35,17 @@ export type StationListing = {
   readonly closed: boolean
 }
 
+/** What a fleet publishes about one pump, for the product and period of the station's result. Since 1.3.0. */
+export type ReportedPump = {
+  /** The pump's number, without leading zeros. */
+  readonly pump: string
+  readonly method: SurveyMethod
+  readonly deviationPpm: number
+  readonly uncertaintyPpm: number
+  readonly refuels: number
+  readonly vehicles: number
+}
+
 /** What a fleet publishes about one station and product. */
 export type ReportedResult = {
   readonly station: string
