@@ -85,6 +85,19 @@ const trip = (level) =>
   `"SECONDS";"PID";"VALUE";"UNITS"\n${[1, 2, 3, 4].map((it) => `"${it}.5";"Fuel level input";"${level}";"l"\n`).join('')}`
 
 describe('`etalon fuel pool`', () => {
+  const NOTE = 'with Grandma, Säule 03'
+  it.each([
+    ['Fuelio', fuelio(ROWS).replace('-40.0001,,', `-40.0001,,"${NOTE}"`).replace('to the', 'pump 4, to the')],
+    ['Fuelly', FUELLY.replace('"",0,0,30', `"${NOTE}",0,0,30`)],
+    ['Spritmonitor', SPRITMONITOR.replace('"";"Comet"', `"${NOTE}";"Comet"`)],
+    ['Drivvo', DRIVVO.replace('"Gas station"', '$&,"Notes"').replace('"Comet Mill"', `$&,"${NOTE}"`)],
+  ])('takes only the pump from a note in %s, and only at a known station', async (_, text) => {
+    const pooled = await pool({ 'a/export.csv': text }, '--product', 'diesel')
+    expect(pooled.rows.map((it) => it.pump)).toEqual(['3', '', ''])
+    expect(pooled.text + pooled.stdout + pooled.stderr).not.toMatch(/Grandma|doctor/)
+    expect((await readStatement([pooled.out])).refuels.map((it) => it.pump)).toEqual(['3', undefined, undefined])
+  })
+
   it.each([
     ['Fuelio', fuelio(ROWS), 'diesel', 'first'],
     [

@@ -6,7 +6,7 @@ import { columnNamed, plainTitle, titleList } from '../table/table.js'
 
 /** Finds the columns of a fuel statement or a station register by their titles. */
 
-/** The accepted titles for each column role, separated by commas, in order of preference. */
+/** The accepted titles for each column role, separated by commas, in order of preference. A role may have none. */
 export type Titles<Role extends string> = Readonly<Partial<Record<Role, string>>>
 
 /**
@@ -39,7 +39,7 @@ export class Columns<Role extends string> {
   constructor(head: readonly Row[], titles: Titles<Role>, named: readonly string[], forms?: Forms<Role>) {
     const chosen = chosenTitles(titles, named)
     const roles = Object.keys(titles) as Role[]
-    const titlesOf = (role: Role): string[] => titles[role]?.split(',') ?? []
+    const titlesOf = (role: Role): string[] => (titles[role] ? titles[role].split(',') : [])
     const known = new Set([...roles.flatMap(titlesOf), ...chosen.values()].map(keyOf))
     const patterns = roles.flatMap((role) =>
       forms?.[role] ? { role, form: new RegExp(`^(?:${forms[role]})${UNIT}$`) } : [],
@@ -65,6 +65,16 @@ export class Columns<Role extends string> {
       const index = keys.findIndex((key, i) => form.test(key) && !used.includes(i))
       if (index >= 0) this.#indexes.set(role, index)
     }
+  }
+
+  /**
+   * Maps a role to the first unused column whose title passes a test, unless the role has a column already. Unlike the
+   * titles given to the constructor, this cannot change the header or the other roles' columns.
+   */
+  claim(role: Role, isTitle: (title: string) => boolean): void {
+    const used = new Set(this.#indexes.values())
+    const index = this.header.cells.findIndex((title, i) => !used.has(i) && isTitle(title))
+    if (index >= 0 && !this.has(role)) this.#indexes.set(role, index)
   }
 
   has(role: Role): boolean {

@@ -1,7 +1,7 @@
 /**
  * Version of the rules for reading and joining files. Each report records it. Release 0.4.0 used version 1, and release
- * 0.5.0 used version 2. Any change to the refuels that are read, including those from level logs, needs a new version,
- * so that old reports can be reproduced.
+ * 0.5.0 used version 2. Version 4 differs from version 3 only in that it reads pumps. Any change to the refuels that are
+ * read, including those from level logs, needs a new version, so that old reports can be reproduced.
  */
-export const READING = 3
-export type Reading = 1 | 2 | 3
+export const READING = 4
+export type Reading = 1 | 2 | 3 | 4

@@ -77,6 +77,19 @@ export const orZero = (value: number): number => (Number.isNaN(value) ? 0 : valu
 export const inOrder = (a: Refuel, b: Refuel): number =>
   a.timeMs - b.timeMs || orZero(a.odometer) - orZero(b.odometer) || orZero(b.litres) - orZero(a.litres)
 
+/** Maximum time between two rows of one refuel. */
+const SAME_REFUEL_MS = 30 * 60_000
+
+/**
+ * Returns whether a vehicle's row `b` belongs to the same refuel as its earlier row `a`. Some statements have dates but
+ * no times, so the odometer readings must agree too.
+ */
+export const isSameRefuel = (a: Refuel, b: Refuel): boolean =>
+  a.place === b.place &&
+  a.product === b.product &&
+  b.timeMs - a.timeMs <= SAME_REFUEL_MS &&
+  !(Math.abs(b.odometer - a.odometer) > 1)
+
 /** Minimum number of rows needed to conclude that a recurring time of day is not a coincidence. */
 const FIXED_TIME_ROWS_MIN = 10
 

@@ -1,7 +1,8 @@
 import type { Row } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
-import { Columns, type Forms } from './columns.js'
+import { Columns, type Forms, type Titles } from './columns.js'
 import { PLACE_FORMS, PLACE_TITLES } from './places.js'
+import { isNozzleTitle, isPumpTitle } from './pumps.js'
 import type { Reading } from './reading.js'
 
 /** The columns of a statement. */
@@ -30,10 +31,10 @@ export const TITLES = {
 /** The additional columns in a club's pool, the file that combines its members' refuels. */
 const POOL_TITLES = { member: 'member', full: 'full' } as const
 
-export type Role = keyof typeof TITLES | keyof typeof POOL_TITLES
+export type Role = keyof typeof TITLES | keyof typeof POOL_TITLES | 'pump'
 
 /** Names of the columns that `--column` can set. */
-export const STATEMENT_COLUMNS = [...Object.keys(TITLES), ...Object.keys(POOL_TITLES), 'level']
+export const STATEMENT_COLUMNS = [...Object.keys(TITLES), ...Object.keys(POOL_TITLES), 'level', 'pump']
 
 const level = (when: string): string => `(?:fuel|tank|fueltank)?level(?:${when})|(?:${when})(?:fuel|tank)?level`
 
@@ -70,26 +71,46 @@ export function needBill(columns: Columns<Role>): void {
 
 /** @throws EtalonError `cli/bad-table`, `cli/usage` */
 export function columnsOf(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
+  if (reading < 4) return columnsWith(TITLES, head, named, reading)
+  const columns = columnsWith({ ...TITLES, pump: '' }, head, named, reading)
+  if (isBill(columns) && !named.includes('pump=')) {
+    for (const isTitle of [isPumpTitle, isNozzleTitle]) columns.claim('pump', isTitle)
+  }
+  return columns
+}
+
+function columnsWith(
+  titles: Titles<Role>,
+  head: readonly Row[],
+  named: readonly string[],
+  reading: Reading,
+): Columns<Role> {
   if (reading >= 3) {
-    const pool = new Columns(head, { ...TITLES, ...POOL_TITLES }, named, WITH_PLACES)
+    const pool = new Columns<Role>(head, { ...titles, ...POOL_TITLES }, named, WITH_PLACES)
     // A "Member" column alone does not identify a pool, because a cooperative's card statement may have one too.
     if (pool.has('member') && (pool.has('full') || named.some((it) => it.startsWith('member=')))) return pool
   }
   return fleetColumns(
+    titles,
     head,
     named.filter((it) => it !== 'member='),
     reading,
   )
 }
 
-function fleetColumns(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
-  const plain = new Columns<Role>(head, TITLES, named)
+function fleetColumns(
+  titles: Titles<Role>,
+  head: readonly Row[],
+  named: readonly string[],
+  reading: Reading,
+): Columns<Role> {
+  const plain = new Columns<Role>(head, titles, named)
   if (reading === 1) return plain
   // If the exact titles already give all needed columns, do not search for more station columns. An additional station
   // column would change the stations' keys, and invalidate the fleet's table of matched stations.
   const isWhole =
     isBill(plain) && plain.has('vehicle') && plain.has('date') && MEASURE_ROLES.some((it) => plain.has(it))
-  return new Columns<Role>(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)
+  return new Columns<Role>(head, titles, named, isWhole ? FORMS : WITH_PLACES)
 }
 
 /** Returns whether an option such as `vehicle=Unit No` can apply to a file. */

@@ -6,6 +6,7 @@ import { type Columns, plainText } from './columns.js'
 import { noRows } from './left-out.js'
 import { type Place, placeKey, placeLabel, plainNumber, refuseRounded } from './places.js'
 import { type Product, productReader } from './products.js'
+import { PumpColumn, withAgreedPumps } from './pumps.js'
 import type { Reading } from './reading.js'
 import type { FileRefuels, Refuel, StatementFile } from './refuel.js'
 import type { Role } from './statement-columns.js'
@@ -31,6 +32,7 @@ type Texts = Record<(typeof NUMBER_ROLES)[number], string[]>
  */
 type PartialRefuel = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & {
   readonly unitLitres: number
+  readonly pump?: string | undefined
   readonly pooled?: Pooled
 }
 type Pooled = Pick<Refuel, 'member' | 'followsGap'> & { readonly isRound?: boolean }
@@ -64,9 +66,10 @@ export class RowReader {
     const roles = NUMBER_ROLES.filter((role) => columns.has(role))
     const partials: PartialRefuel[] = []
     const times = new DateColumn()
+    const pumps = new PumpColumn()
     for await (const row of table.rows()) {
       if (row.line <= columns.header.line) continue
-      const refuel = this.#readRow(row, columns, file)
+      const refuel = this.#readRow(row, columns, file, pumps)
       if (typeof refuel === 'string') file.leftOut.add(row.line, refuel)
       else {
         this.#rows += 1
@@ -82,11 +85,12 @@ export class RowReader {
     if (!read.refuels.some(({ litres }) => litres > 0 || !file.isBill)) {
       throw noRows(file.isBill ? 'a refuel with a volume' : 'a refuel', file.leftOut)
     }
+    file.notes.push(...pumps.notes(columns.title('pump')))
     return read
   }
 
   /** Returns the fields that can be read from this row alone, or the reason why the row is not a refuel. */
-  #readRow(row: Row, columns: Columns<Role>, file: StatementFile): PartialRefuel | string {
+  #readRow(row: Row, columns: Columns<Role>, file: StatementFile, pumps: PumpColumn): PartialRefuel | string {
     const noData = whyNoData(row, columns.header)
     if (noData !== undefined) return noData
     if (widthOf(row) > columns.header.cells.length) return 'more cells than the header'
@@ -103,7 +107,8 @@ export class RowReader {
       for (const role of ['station', 'tax-id'] as const) refuseRounded(columns.cell(row, role), row.line)
     const place = this.#placeOf(JSON.stringify(PLACE_ROLES.map((role) => columns.cell(row, role))))
     const unitLitres = this.#litresPer(columns.cell(row, 'unit') || columns.title('volume'))
-    const refuel = { line: row.line, vehicle, place, product, unitLitres }
+    const pump = pumps.read(columns.cell(row, 'pump'), row.line)
+    const refuel = { line: row.line, vehicle, place, pump, product, unitLitres }
     return columns.has('member') ? { ...refuel, pooled: pooledOf(row, columns) } : refuel
   }
 
@@ -148,7 +153,7 @@ function refuelsOf(
   const [volume, amount] = [column('volume'), column('amount')]
   const [odometer, counter] = [column('odometer', 'thousands'), column('counter', 'thousands')]
   const [before, after, measured] = [column('level-before'), column('level-after'), column('measured')]
-  for (const [i, { line, vehicle, place, product, unitLitres, pooled }] of partials.entries()) {
+  for (const [i, { line, vehicle, place, pump, product, unitLitres, pooled }] of partials.entries()) {
     const timeMs = times[i] ?? Number.NaN
     if (Number.isNaN(timeMs)) {
       file.leftOut.add(line, 'no date, or one that is not formatted as a date')
@@ -168,10 +173,11 @@ function refuelsOf(
       counter: counter(i),
       rise: Number.isNaN(measured(i)) ? after(i) - before(i) : measured(i),
       level: after(i),
+      ...(pump !== undefined && { pump }),
       ...pooled,
     })
   }
-  return { file, refuels, stepLitres }
+  return { file, refuels: withAgreedPumps(refuels), stepLitres }
 }
 
 /**

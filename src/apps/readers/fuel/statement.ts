@@ -9,6 +9,7 @@ import { joinFiles } from './join/join.js'
 import { LeftOut } from './left-out.js'
 import { isLevelLog, type LevelLog, logNameOf, readLevelLog } from './logs/level-log.js'
 import { refuelsOfLogs, vehicleInLog } from './logs/refuels.js'
+import { withAgreedPumps } from './pumps.js'
 import { READING, type Reading } from './reading.js'
 import { type FileRefuels, fileName, type Refuel, type StatementFile } from './refuel.js'
 import { appliesTo, columnsOf, isBill, MEASURE_ROLES, needBill, type Role } from './statement-columns.js'
@@ -148,7 +149,7 @@ class StatementReader {
     const known = new Set(spellings.keys())
     const sampled = refuelsOfLogs(logs, (log, cell) => vehicleOf(vehicleInLog(log, cell, known)))
     const options = { reading: this.#reading, isForced: this.#options.forceJoin === true, spellings }
-    return { files, refuels: joinFiles([...read, ...sampled], options) }
+    return { files, refuels: withAgreedPumps(joinFiles([...read, ...sampled], options)) }
   }
 
   #check(columns: Columns<Role>): void {

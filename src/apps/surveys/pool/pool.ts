@@ -7,6 +7,7 @@ import type { Say } from '../../progress.js'
 import { plainText } from '../../readers/fuel/columns.js'
 import type { LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
 import { namedProducts, productReader } from '../../readers/fuel/products.js'
+import { withPump } from '../../readers/fuel/pumps.js'
 import { READING } from '../../readers/fuel/reading.js'
 import { inOrder } from '../../readers/fuel/refuel.js'
 import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.js'
@@ -53,7 +54,11 @@ export async function readPool(
   return members.map((member) => ({
     ...member,
     pseudonym: pseudonyms.get(member.refuels[0]) ?? null,
-    refuels: member.refuels.map((it) => ({ ...it, station: finder.find(it) })),
+    refuels: member.refuels.map((it) => {
+      const station = finder.find(it)
+      // A pump's number means nothing without its station.
+      return { ...withPump(it, station && it.pump), station }
+    }),
   }))
 }
 
@@ -123,12 +128,13 @@ const HEADER =
 
 /**
  * Returns the pooled statement as CSV. Refuels without a station are kept, because consumption is measured from one
- * refuel to the next.
+ * refuel to the next. The `pump` column exists only if a refuel has a pump.
  */
 export function poolText(members: readonly PooledMember[]): string {
   const numberOf = ({ pseudonym }: PooledMember): number => Number(pseudonym?.slice(1) ?? 0)
   const fixed = (value: number, digits: number): string =>
     Number.isNaN(value) ? '' : String(Number(value.toFixed(digits)))
+  const hasPumps = members.some(({ refuels }) => refuels.some((it) => it.pump !== undefined))
   const lines = members
     .toSorted((a, b) => numberOf(a) - numberOf(b))
     .flatMap(({ pseudonym, refuels }) =>
@@ -142,9 +148,9 @@ export function poolText(members: readonly PooledMember[]): string {
         const full = it.isRound ? 'no' : isFirst ? 'first' : 'yes'
         const readings = [fixed(it.odometer, 1), fixed(it.level - it.rise, 2), fixed(it.level, 2)]
         const own = [pseudonym, pseudonym, date, it.hasProduct ? product : '', fixed(it.litres, 3), full, ...readings]
-        return `${own.join()},${csvLine([id, name, address, city, taxId], ',')}`
+        return `${own.join()},${csvLine([id, name, address, city, taxId, ...(hasPumps ? [it.pump ?? ''] : [])], ',')}`
       }),
     )
   // Excel needs the byte order mark to detect UTF-8.
-  return `\uFEFF${HEADER}\r\n${lines.join('')}`
+  return `\uFEFF${HEADER}${hasPumps ? ',pump' : ''}\r\n${lines.join('')}`
 }

@@ -20,6 +20,7 @@ export type Role =
   | 'city'
   | 'latitude'
   | 'longitude'
+  | 'note'
 
 export interface AppRow {
   text(role: Role): string
@@ -47,7 +48,11 @@ export interface App {
 /** A table counts as an app's export if it has that app's columns for these roles and for its `mark`. */
 export const REQUIRED_ROLES = ['date', 'odometer', 'volume', 'fill'] as const
 
-const POSITION = { latitude: 'latitude, breitengrad', longitude: 'longitude, langengrad' } as const
+const SHARED_TITLES = {
+  latitude: 'latitude, breitengrad',
+  longitude: 'longitude, langengrad',
+  note: 'notes, note, bemerkung, observacao, observacoes, notas, nota, observacion, observaciones',
+} as const
 
 /** Matches normalized titles of app columns that are irrelevant to a refuel's fuel, volume, distance and station. */
 export const UNNEEDED_TITLE =
@@ -94,7 +99,7 @@ const FUELIO: App = {
     missed: 'missed',
     excluded: 'exclude distance',
     station: 'city',
-    ...POSITION,
+    ...SHARED_TITLES,
   },
   product(row) {
     const isOfTank = row.text('product') === '' || row.number('product') === 0
@@ -118,7 +123,7 @@ const DRIVVO: App = {
     product: 'fuel, combustivel, combustible',
     fill: 'filled tank completely, full tank, completou o tanque, tanque cheio, tanque lleno',
     station: 'gas station, petrol station, posto de combustivel, gasolinera',
-    ...POSITION,
+    ...SHARED_TITLES,
   },
   // The app abbreviates gasoline, as in "Gas Premium".
   product: (row) => ({
@@ -139,7 +144,7 @@ const FUELLY: App = {
     fill: 'partial fuelup',
     missed: 'missed fuelup',
     station: 'brand',
-    ...POSITION,
+    ...SHARED_TITLES,
   },
   product: () => ({ name: '' }),
   isFull: (row) => !row.flag('fill'),
@@ -171,7 +176,7 @@ const SPRITMONITOR: App = {
     fill: 'tankart, type',
     station: 'tankstelle, company',
     city: 'ort, location',
-    ...POSITION,
+    ...SHARED_TITLES,
   },
   product: (row) => coded('Spritmonitor', row.text('product'), SPRITMONITOR_PRODUCTS),
   isFull: (row) => [SPRITMONITOR_FULL, SPRITMONITOR_FIRST].includes(row.number('fill')),

@@ -10,6 +10,7 @@ import type { Product } from '../products.js'
 import type { FileRefuels, Refuel, StatementFile } from '../refuel.js'
 import { cachedByText, DateColumn, flagOf, GALLON_LITRES, numbersOf } from '../values.js'
 import { APPS, type App, type AppRow, REQUIRED_ROLES, type Role, UNNEEDED_TITLE } from './apps.js'
+import { pumpInNote } from './note.js'
 
 /** Reads the export of a private driver's fuel-log app. */
 
@@ -157,12 +158,14 @@ function refuelsOf(
     }
     // If two fuels were bought in one stop, the refuel cannot be used to judge either pump.
     const isMixed = text('second-fuel') !== ''
+    const pump = pumpInNote(text('note'))
     return {
       file,
       line,
       vehicle: '',
       timeMs,
       place: undefined,
+      ...(pump !== undefined && { pump }),
       position: positions[i],
       stationName: [...new Set([...text('station').split(/ -(?: |$)/), text('city')])].join(' ').trim(),
       product: product ?? 'gas',

@@ -1,6 +1,7 @@
 import { groupBy } from '../../../../base/group-by.js'
 import { DAY_MS } from '../../../../base/units.js'
 import type { Place } from '../places.js'
+import { withPump } from '../pumps.js'
 import type { Reading } from '../reading.js'
 import { type FileRefuels, hasClock, inOrder, orZero, type Refuel } from '../refuel.js'
 import { refuseDailyTotals, refuseFewPartners, refuseOtherVolumes } from './agreement.js'
@@ -142,6 +143,8 @@ function merge({ known, added }: Pair): void {
   const odometer = Number.isNaN(a.odometer) ? b.odometer : a.odometer
   const counter = Number.isNaN(a.counter) ? b.counter : a.counter
   const place = detailsOf(b.place) > detailsOf(a.place) ? b.place : a.place
-  known.refuel = { ...a, place, litres, isRound, odometer, counter, rise, level }
+  if (a.pump !== undefined && b.pump !== undefined && a.pump !== b.pump) known.isPumpDisputed = true
+  const pump = known.isPumpDisputed ? undefined : (a.pump ?? b.pump)
+  known.refuel = withPump({ ...a, place, litres, isRound, odometer, counter, rise, level }, pump)
   known.stepLitres = Math.min(known.stepLitres, added.stepLitres)
 }

@@ -28,6 +28,8 @@ const ZONE_PAIRS_MAX = 30_000
 export interface Entry {
   refuel: Refuel
   stepLitres: number
+  /** Set once two files have named different pumps for the refuel. */
+  isPumpDisputed?: true
   readonly hasClock: boolean
   /** The time of the refuel, or noon on its date if the file has no times of day. */
   readonly timeMs: number

@@ -1,0 +1,32 @@
+import { NUMBER_WORDS, PUMP_WORDS, pumpOf } from '../pumps.js'
+
+/** Finds the pump's number in a driver's note. Nothing else in the note is kept, because it is private. */
+
+/** Matches a pump and its number, but not the pumps in a note about repairs, such as "water pump 120". */
+const MENTION = new RegExp(
+  String.raw`(?<![\p{L}\d])(?<!(?:water|oil|air|tyre|tire|washer)[ -])(?:${PUMP_WORDS})[ -]{0,2}(?:(?:${NUMBER_WORDS})[.°]{0,2})?[ :#=]{0,4}(\d+)`,
+  'gu',
+)
+
+/** Each of these matches what follows a number that is not certainly one pump's. */
+const DOUBTS = [
+  // Part of a longer word or number, as in "3a", "3.49" or "12:30".
+  /^(?:\p{L}|[.,:]\d)/u,
+  // A quantity, as in "40 l" or "50 €".
+  /^ ?(?:[\p{Sc}%]|(?:l|lit(?:er|re|ro|ri)s?|gal(?:lon)?s?|km|mi|eur(?:os?)?|reais|bar|psi|times|mal)\b)/u,
+  // A choice, as in "3 or 4", "3/4" or "3?".
+  /^(?:[-–/+]\d| ?(?:[/+&]|or|and|oder|und|ou|of|en|et|[eoy]) \d| ?\?)/u,
+]
+
+/**
+ * Returns the pump that a note names, or `undefined` unless it clearly names exactly one.
+ * @example pumpInNote('Säule 03, mit Anhänger') // '3'
+ */
+export function pumpInNote(note: string): string | undefined {
+  const text = note.normalize('NFKD').replace(/\p{M}/gu, '').replace(/\s+/g, ' ').toLowerCase()
+  const pumps = Array.from(text.matchAll(MENTION), ({ 0: mention, 1: digits = '', index }) => {
+    const rest = text.slice(index + mention.length)
+    return DOUBTS.some((it) => it.test(rest)) ? undefined : pumpOf(digits)
+  })
+  return new Set(pumps).size === 1 ? pumps[0] : undefined
+}
