@@ -1,13 +1,13 @@
 import { inventStations } from '../../src/apps/demo/statements.js'
 import type { Refuel } from '../../src/apps/readers/fuel/refuel.js'
-import { CALCULATIONS, surveyRefuels } from '../../src/apps/surveys/survey.js'
+import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { Random } from '../../src/base/random.js'
 import { say } from '../../src/cli/output.js'
 import type { SurveyMethod } from '../../src/contracts/index.js'
 import { HABIT_STATIONS, HABITS, type Habit, habitStatement } from './habits.js'
 import { cityLedger, readTexts, report, reportedOf, verdictOn, YEAR } from './survey-run.js'
 
-/** Compares calculations 3 and 4 in towns where refuelling habits mimic a shortage. */
+/** Compares the current calculation with the one before in towns where refuelling habits mimic a shortage. */
 
 interface HabitWorld {
   readonly habit: Habit
@@ -29,12 +29,15 @@ const SENSITIVE = { ...WITH_BALANCE, foundShareMin: 0.9 }
 const WORLDS: Readonly<Record<string, HabitWorld>> = {
   'card-limit': { habit: HABITS.cardLimit, methods: ['counter'], targets: SENSITIVE },
   slope: { habit: HABITS.slope, methods: ['level', 'counter'], targets: SENSITIVE },
+  'slope-odometer': { habit: HABITS.slope, methods: ['level', 'odometer'], targets: WITH_BALANCE },
   'new-tanks': { habit: HABITS.newTanks, methods: ['level'], targets: SENSITIVE },
   'fills-both': { habit: HABITS.randomFills, methods: ['level', 'counter'], targets: WITH_BALANCE },
+  'fills-level-odometer': { habit: HABITS.randomFills, methods: ['level', 'odometer'], targets: WITH_BALANCE },
   'fills-level': { habit: HABITS.randomFills, methods: ['level'], targets: LEVELS_ALONE },
   'fills-counter': { habit: HABITS.randomFills, methods: ['counter'] },
   'fills-odometer': { habit: HABITS.randomFills, methods: ['odometer'] },
   'amounts-both': { habit: HABITS.randomAmounts, methods: ['level', 'counter'], targets: WITH_BALANCE },
+  'amounts-level-odometer': { habit: HABITS.randomAmounts, methods: ['level', 'odometer'], targets: WITH_BALANCE },
   'amounts-level': { habit: HABITS.randomAmounts, methods: ['level'], targets: LEVELS_ALONE },
 }
 
@@ -43,7 +46,7 @@ const WORLDS: Readonly<Record<string, HabitWorld>> = {
  * in which a single fleet's survey finds a station that is really short.
  */
 async function runWorld({ habit, methods }: HabitWorld, firstSeed: number, seeds: number) {
-  const counts = { adjusted: { accused: 0, suspects: 0, found: 0 }, balanced: { accused: 0, suspects: 0, found: 0 } }
+  const counts = { previous: { accused: 0, suspects: 0, found: 0 }, current: { accused: 0, suspects: 0, found: 0 } }
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const random = new Random(seed)
     const stations = inventStations(random, HABIT_STATIONS, 0.003)
@@ -52,12 +55,12 @@ async function runWorld({ habit, methods }: HabitWorld, firstSeed: number, seeds
     const honest: (readonly Refuel[])[] = []
     for (let i = 0; i < FLEETS; i++) honest.push(await statement(0))
     const cheated = await statement(SHORTAGE)
-    for (const name of ['adjusted', 'balanced'] as const) {
-      const calculation = CALCULATIONS[name]
+    for (const name of ['previous', 'current'] as const) {
+      const calculation = name === 'current' ? CURRENT_CALCULATION : CURRENT_CALCULATION - 1
       const ledger = cityLedger('1.2.0', stations, FLEETS)
       ledger.timeMs = Date.UTC(YEAR + 1, 0, 2)
       for (const [i, refuels] of honest.entries()) {
-        report(ledger, `fleet-${i}`, PERIOD, reportedOf(refuels, PERIOD, [], calculation))
+        report(ledger, `fleet-${i}`, PERIOD, reportedOf(refuels, PERIOD, { since: [], calculation }))
       }
       const verdicts = stations.map((it) => verdictOn(ledger, it))
       counts[name].accused += verdicts.filter((it) => it !== 'inconclusive').length
@@ -77,9 +80,10 @@ export async function runBalances(firstSeed: number, seeds: number) {
     const counts = await runWorld(world, firstSeed, seeds)
     worlds[name] = counts
     say(`${name}: ${JSON.stringify(counts)}`)
+    isMet &&= counts.current.accused <= counts.previous.accused
     if (world.targets === undefined) continue
     const { accusedShareMax, suspectsMax = counts.honest, foundShareMin = 0 } = world.targets
-    const { accused, suspects, found } = counts.balanced
+    const { accused, suspects, found } = counts.current
     isMet &&= accused <= accusedShareMax * counts.honest && suspects <= suspectsMax && found >= foundShareMin * seeds
   }
   return { worlds, isMet }

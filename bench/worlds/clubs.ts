@@ -6,7 +6,7 @@ import { type InventedStation, inventStations, normal, registerText } from '../.
 import { readLocatedStations } from '../../src/apps/readers/fuel/register.js'
 import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { poolText, readPool } from '../../src/apps/surveys/pool/pool.js'
-import { CALCULATIONS, surveyRefuels } from '../../src/apps/surveys/survey.js'
+import { surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { Random } from '../../src/base/random.js'
 import { say } from '../../src/cli/output.js'
 import { YEAR } from './survey-run.js'
@@ -14,15 +14,7 @@ import { YEAR } from './survey-run.js'
 /** One year of an automobile club in one town, from its members' files to the leads of its survey. */
 
 type Counts = Record<
-  | 'short'
-  | 'shortLeads'
-  | 'previousShortLeads'
-  | 'slight'
-  | 'slightLeads'
-  | 'honest'
-  | 'honestLeads'
-  | 'townsAccusing'
-  | 'victimLeads',
+  'short' | 'shortLeads' | 'slight' | 'slightLeads' | 'honest' | 'honestLeads' | 'townsAccusing' | 'victimLeads',
   number
 >
 
@@ -89,18 +81,14 @@ async function runTown(world: ClubWorld, seed: number): Promise<Counts> {
     writeFileSync(register, registerText(stations, true))
     writeFileSync(pool, poolText(await readPool(join(folder, 'members'), await readLocatedStations(register), {}, say)))
     const { refuels } = await readStatement([pool])
-    const leadsWith = (calculation: number): Set<string> => {
-      const { results } = surveyRefuels(refuels, { from: `${YEAR}-01`, to: `${YEAR}-12` }, { calculation })
-      return new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place.id))
-    }
-    const current = leadsWith(CALCULATIONS.balanced)
-    const leadsIn = (from: number, to: number, leads = current): number =>
+    const { results } = surveyRefuels(refuels, { from: `${YEAR}-01`, to: `${YEAR}-12` })
+    const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place.id))
+    const leadsIn = (from: number, to: number): number =>
       stations.slice(from, to).filter(({ id }) => leads.has(id)).length
     const honestLeads = leadsIn(4, STATIONS)
     return {
       short: 2,
       shortLeads: leadsIn(0, 2),
-      previousShortLeads: leadsIn(0, 2, leadsWith(CALCULATIONS.adjusted)),
       slight: 2,
       slightLeads: leadsIn(2, 4),
       honest: STATIONS - 4,

@@ -6,8 +6,8 @@ import { columns } from '../../src/cli/table.js'
 import { usableCores } from '../../src/node/machine/cgroup.js'
 import { WorkerPool } from '../../src/sim/search/worker-pool.js'
 import { runBalances } from './balances.js'
-import { runCalculations, runTowns } from './calculations.js'
 import { runClubs } from './clubs.js'
+import { runPumps } from './pumps.js'
 import { reportOf, type WorldReport } from './report.js'
 import type { Outcome } from './run-world.js'
 import { runOwnSurveys } from './survey-run.js'
@@ -19,6 +19,7 @@ import {
   surveyReport,
   surveyTable,
 } from './survey-worlds.js'
+import { runTowns } from './towns.js'
 import type { Job } from './worker.js'
 import { DELAYS, WORLD_BY_NAME, WORLDS } from './worlds.js'
 import { runYears } from './years.js'
@@ -170,12 +171,8 @@ worldsCommand('towns', 100)
     printing((firstSeed, seeds) => runTowns(firstSeed, seeds, flags.methods))(flags),
   )
 
-worldsCommand('calculations', 1)
-  .description('the worlds of `surveys` under calculations 3 and 4')
-  .action(printing(runCalculations))
-
 worldsCommand('balances', 40)
-  .description('towns where refuelling habits mimic a shortage, under calculations 3 and 4')
+  .description('towns where refuelling habits mimic a shortage')
   .action(printing(runBalances))
 
 worldsCommand('years', 3)
@@ -187,6 +184,10 @@ worldsCommand('weekends', 2).description("fraud at weekends in the fleets' own s
 worldsCommand('clubs', 20)
   .description("an automobile club's survey, from its members' files")
   .action(printing(runClubs))
+
+worldsCommand('pumps', 40)
+  .description('short stations and short pumps among private cars whose gauges saturate')
+  .action(printing(runPumps))
 
 try {
   await program.parseAsync()

@@ -12,7 +12,7 @@ import type { Refuel } from '../../src/apps/readers/fuel/refuel.js'
 import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
-import { resultsOf } from '../../src/apps/surveys/results.js'
+import { type ResultOptions, resultsOf } from '../../src/apps/surveys/results.js'
 import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { groupBy } from '../../src/base/group-by.js'
 import { Random } from '../../src/base/random.js'
@@ -71,7 +71,7 @@ export async function runOwnSurveys(world: SurveyWorld, seed: number) {
 }
 
 export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: boolean): Promise<SurveyOutcome> {
-  return judgeCity(world, await inventCity(world, seed), monthly, CURRENT_CALCULATION)
+  return judgeCity(world, await inventCity(world, seed), monthly)
 }
 
 interface City {
@@ -80,14 +80,14 @@ interface City {
   readonly fleets: readonly (readonly Refuel[])[]
 }
 
-export async function inventCity(world: SurveyWorld, seed: number): Promise<City> {
+async function inventCity(world: SurveyWorld, seed: number): Promise<City> {
   const random = new Random(seed)
   const stations = inventStations(random, world.stations, world.bias)
   const short = new Set(stations.filter(() => random.chance(SHORT_SHARE) && world.shortage > 0))
   return { stations, short, fleets: await statementsOf(world, random, stations, short) }
 }
 
-export function judgeCity(world: SurveyWorld, city: City, monthly: boolean, calculation: number): SurveyOutcome {
+function judgeCity(world: SurveyWorld, city: City, monthly: boolean): SurveyOutcome {
   const { stations, short, fleets } = city
   const ledger = cityLedger('1.2.0', stations, fleets.length)
   const ever = {
@@ -103,7 +103,7 @@ export function judgeCity(world: SurveyWorld, city: City, monthly: boolean, calc
         ledger,
         `fleet-${i}`,
         period,
-        i < (world.liars ?? 0) ? lies(stations, short, i) : reportedOf(refuels, period, [], calculation),
+        i < (world.liars ?? 0) ? lies(stations, short, i) : reportedOf(refuels, period, { since: [] }),
       )
     }
     for (const station of stations) ever[verdictOn(ledger, station, world.leftOut)].add(station)
@@ -176,16 +176,14 @@ export async function readTexts(texts: readonly string[]): Promise<readonly Refu
   }
 }
 
-/** @param since see `ResultOptions` */
 export function reportedOf(
   refuels: readonly Refuel[],
   period: Period,
-  since?: readonly [string, string][],
-  calculation: number = CURRENT_CALCULATION,
+  options: Partial<Pick<ResultOptions, 'since' | 'calculation' | 'withPumps'>> = {},
 ): readonly ReportedResult[] {
   const places = [...new Set(refuels.flatMap(({ place }) => place ?? []))]
   const matches = places.map((place) => [placeKey(place), `${REGION}/${place.id}`] as const)
-  return resultsOf(refuels, { ...period, calculation, matches, ...(since && { since }) }).results
+  return resultsOf(refuels, { ...period, calculation: CURRENT_CALCULATION, matches, ...options }).results
 }
 
 /**
@@ -226,6 +224,11 @@ export function verdictOn(ledger: MemoryLedger, { id }: InventedStation, leftOut
   const evidence = resultOf<StationEvidence>(stored)
   const rules = { ...evidence.rules, leftOut: leftOut ?? evidence.rules.leftOut }
   return judgeStation({ ...evidence, rules }, ledger.timeMs)?.stationVerdict ?? 'inconclusive'
+}
+
+/** Returns whether the station or one of its pumps is a suspect. */
+export function isSuspect(ledger: MemoryLedger, station: InventedStation): boolean {
+  return verdictOn(ledger, station) === 'suspect'
 }
 
 function coveredOf(fleets: readonly (readonly Refuel[])[], stations: readonly InventedStation[]): InventedStation[] {

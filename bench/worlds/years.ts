@@ -86,7 +86,12 @@ function play(version: string, lives: readonly Life[], fleets: readonly (readonl
     const period = { from: monthOf(fromMs), to: monthOf(startMs(month)) }
     for (const [i, all] of fleets.entries()) {
       const refuels = all.filter(({ timeMs }) => timeMs >= fromMs && timeMs < ledger.timeMs)
-      report(ledger, `fleet-${i}`, period, reportedOf(refuels, period, version === '1.1.0' ? undefined : [...since]))
+      report(
+        ledger,
+        `fleet-${i}`,
+        period,
+        reportedOf(refuels, period, version === '1.1.0' ? {} : { since: [...since] }),
+      )
     }
     for (const life of lives) count(outcome, life, month, verdictOn(ledger, life.station) === 'suspect')
   }

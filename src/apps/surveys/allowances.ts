@@ -8,7 +8,7 @@ import { type Estimate, sumOf } from './statistics.js'
 
 /**
  * Allowances for two innocent explanations of an apparent shortage: fuel above the level sensor's range, and vehicles
- * that change over time. Calculation 4 (see `CALCULATIONS` in survey.ts) applies both allowances, and neither can make
+ * that change over time. Calculations 4 and later apply both allowances, and neither can make
  * a station look worse.
  */
 
@@ -65,11 +65,14 @@ interface Means {
 
 /**
  * Returns a function that averages a station's allowances over its vehicles. Each vehicle is weighted by the inverse of
- * its variance in the comparison.
+ * its variance in the comparison. The credit is capped at `unseenFuel`, if that was measured (see unseen-fuel.ts).
  */
-export function allowancesIn(all: readonly Series[], corrected: Valuation): (comparison: Comparison) => Allowances {
+export function allowancesIn(
+  all: readonly Series[],
+  corrected: Valuation,
+): (comparison: Comparison, unseenFuel?: number) => Allowances {
   const means = new Map(all.map((series) => [series, meansOf(series, corrected)]))
-  return ({ place, sources }) => {
+  return ({ place, sources }, unseenFuel = Number.POSITIVE_INFINITY) => {
     const average = (name: keyof Means) => {
       const each = sources.map(({ series, member, variance }) => {
         const own = means.get(series)?.get(place) as Means
@@ -84,7 +87,7 @@ export function allowancesIn(all: readonly Series[], corrected: Valuation): (com
     const drift = average('drift')
     const hasDrifted = drift.mean > DRIFT_ERRORS * drift.error
     return {
-      credit: average('credit').mean,
+      credit: Math.min(average('credit').mean, unseenFuel),
       fuller: average('fuller').mean,
       contemporary: hasDrifted ? average('contemporary').mean : undefined,
     }

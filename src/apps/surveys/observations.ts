@@ -31,7 +31,7 @@ export type LeaveOut = (refuel: Refuel, reason: string) => void
  */
 const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full at or above this share of the vehicle's highest level. */
-const FULL_SHARE = 0.95
+export const FULL_SHARE = 0.95
 /** The highest level reading is discarded as a glitch if it exceeds the next highest by more than this factor. */
 const GLITCH_FACTOR = 1.1
 /** A level counts as empty up to this fraction of the vehicle's highest level. */
@@ -49,7 +49,7 @@ interface Range {
 }
 
 /**
- * Returns the sensor range for calculations 1 and 2 (see `CALCULATIONS` in survey.ts), which ignore the lower dead zone
+ * Returns the sensor range for calculations 1 and 2, which ignore the lower dead zone
  * and do not filter glitches.
  */
 export const trustedRange = (refuels: readonly Refuel[]): Range => ({

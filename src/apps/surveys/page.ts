@@ -2,16 +2,17 @@ import { fileName, type StatementFile } from '../readers/fuel/refuel.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import { fields, html, list, section, table, webPage } from '../verify/page.js'
 import type { Period } from './period.js'
-import type { StationResult } from './station-result.js'
 import {
   balanceTexts,
   contrastTexts,
   fileRows,
   headline,
+  type ListedResult,
   notProven,
   placeText,
   resultRows,
   summaryRows,
+  withLeadPumps,
 } from './summary.js'
 import type { Survey } from './survey.js'
 
@@ -40,7 +41,7 @@ function shortened(label: string): string {
 }
 
 /** Draws each result as a point, with a bar of two standard deviations to each side. */
-function plot(results: readonly StationResult[]): string {
+function plot(results: readonly ListedResult[]): string {
   const largest = Math.max(...results.map((it) => Math.abs(percentOf(it.deviationPpm))))
   const range = [10, 20, 40].find((it) => it > 1.2 * largest) ?? 80
   const x = (percent: number): string =>
@@ -64,7 +65,7 @@ function plot(results: readonly StationResult[]): string {
 }
 
 export function surveyPage(survey: Survey, period: Period, files: readonly StatementFile[]): string {
-  const { results } = survey
+  const results = withLeadPumps(survey.results)
   const contrasts = contrastTexts(results)
   const balances = balanceTexts(results.slice(0, PAGE_RESULTS_MAX))
   const tone = results.some(({ verdict }) => verdict === 'lead') ? 'bad' : 'open'

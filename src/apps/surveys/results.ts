@@ -1,10 +1,10 @@
 import { groupBy } from '../../base/group-by.js'
 import { PERIOD_MONTHS_MIN } from '../../contracts/fuel/v1-1/months.js'
-import type { ReportedResult } from '../../contracts/fuel/v1-1/records.js'
+import type { ReportedPump, ReportedResult } from '../../contracts/fuel/v1-1/records.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
-import type { StationResult } from './station-result.js'
+import type { PumpResult, StationResult } from './station-result.js'
 import { toPpm } from './statistics.js'
 import { type Survey, surveyRefuels } from './survey.js'
 
@@ -16,6 +16,10 @@ export interface ResultOptions extends Period {
   readonly matches: readonly (readonly [key: string, station: string])[]
   /** The month of the last inspection or sale, for the stations that had one. Absent if the network runs fuel 1.1.0. */
   readonly since?: readonly (readonly [station: string, month: string])[]
+  /** Whether the network accepts pumps and uncredited deviations, as fuel 1.3.0 and later do. */
+  readonly withPumps?: boolean
+  /** The month of the last inspection of single pumps. */
+  readonly pumpsSince?: readonly (readonly [station: string, pump: string, month: string])[]
 }
 
 export interface Results {
@@ -54,7 +58,11 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
  * whole period's spread is used as a minimum.
  */
 function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
-  const last = surveyRefuels(refuels, lastMonths, { calculation: whole.calculation, leaveOut: () => undefined })
+  const last = surveyRefuels(refuels, lastMonths, {
+    calculation: whole.calculation,
+    withPumps: false,
+    leaveOut: () => undefined,
+  })
   const byPlace = groupBy(last.results, ({ place }) => place)
   return ({ place, product, method, balance }: StationResult): ReportedResult['recent'] => {
     const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
@@ -68,9 +76,28 @@ function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: 
   }
 }
 
+/**
+ * Returns the first month in which a pump's refuels count: the month after its inspection, if that falls within the
+ * period. Returns `undefined` if too few months remain.
+ */
+function firstMonthOfPump({ from, to }: Period, since: string | undefined): string | undefined {
+  if (since === undefined || since < from || since >= to) return from
+  const after = { from: monthAfter(since, 1), to }
+  return monthsOf(after) >= PERIOD_MONTHS_MIN ? after.from : undefined
+}
+
+/** Returns the figures that a station's result and a pump's have in common. */
+function figuresOf(found: StationResult | PumpResult, withUncredited: boolean): Omit<ReportedPump, 'pump'> {
+  const { method, deviationPpm, uncertaintyPpm, refuels, vehicles, uncreditedPpm = deviationPpm } = found
+  const isCredited = withUncredited && uncreditedPpm !== deviationPpm
+  return { method, deviationPpm, uncertaintyPpm, refuels, vehicles, ...(isCredited && { uncreditedPpm }) }
+}
+
 export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): Results {
   const matches = new Map(options.matches)
   const since = new Map(options.since)
+  const { calculation, withPumps = false } = options
+  const pumpsSince = new Map(options.pumpsSince?.map(([station, pump, month]) => [`${station} ${pump}`, month]))
   const placesOf = groupBy(new Set(refuels.flatMap(({ place }) => place ?? [])), (place) =>
     matches.get(placeKey(place)),
   )
@@ -91,21 +118,39 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
     for (const place of places)
       choosers.set(place, (timeMs) => standIns.at(isWhole ? 0 : indexAt(monthOf(timeMs))) as Place)
   }
-  const divided = refuels.map((refuel) => {
+  const firstMonthOf = (place: Place | undefined, pump: string): string | undefined => {
+    const { station, period = options } = (place && parts.get(place)) ?? {}
+    return firstMonthOfPump(period, pumpsSince.get(`${station} ${pump}`))
+  }
+  const divided = refuels.map((refuel): Refuel => {
     const place = choosers.get(refuel.place)?.(refuel.timeMs) ?? refuel.place
-    return place === refuel.place ? refuel : { ...refuel, place }
+    if (refuel.pump === undefined) return place === refuel.place ? refuel : { ...refuel, place }
+    // A refuel from before its pump's inspection still counts for the station.
+    const { pump, ...unnumbered } = refuel
+    const first = firstMonthOf(place, pump)
+    return { ...(first !== undefined && monthOf(refuel.timeMs) >= first ? refuel : unnumbered), place }
   })
-  const whole = surveyRefuels(divided, options, { calculation: options.calculation })
+  const whole = surveyRefuels(divided, options, { calculation, withPumps })
   const lastMonths = { from: monthAfter(options.to, 1 - PERIOD_MONTHS_MIN), to: options.to }
   const isLonger = ({ from, to }: Period): boolean => to === lastMonths.to && from < lastMonths.from
   const recentOf = options.since && isLonger(options) ? recentEstimates(divided, lastMonths, whole) : undefined
   const results = whole.results.flatMap((found) => {
-    const { place, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles } = found
+    const { place, product } = found
     const { station, period } = parts.get(place) ?? {}
     if (station === undefined || period === undefined) return []
     const recent = isLonger(period) ? recentOf?.(found) : undefined
-    const figures = { station, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles }
-    return { ...figures, ...(monthsOf(period) < monthsOf(options) && period), ...(recent && { recent }) }
+    const pumps = (found.pumps ?? []).map((it): ReportedPump => {
+      const from = firstMonthOf(place, it.pump) ?? period.from
+      return { pump: it.pump, ...figuresOf(it, withPumps), ...(from > period.from && { from }) }
+    })
+    return {
+      station,
+      product,
+      ...figuresOf(found, withPumps),
+      ...(monthsOf(period) < monthsOf(options) && period),
+      ...(recent && { recent }),
+      ...(pumps.length > 0 && { pumps }),
+    }
   })
   const keyOf = ({ station, product, from }: ReportedResult): string => `${station} ${product} ${from}`
   const unmatched = whole.results.filter(({ place }) => !parts.has(place))

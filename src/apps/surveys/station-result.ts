@@ -36,11 +36,22 @@ export interface StationResult {
   readonly contrast?: Contrast
   /** The credit for fuel that may lie above the level sensors' range. Any shortage was reduced by up to this amount. */
   readonly creditPpm?: number
+  /** The deviation without that credit. Absent if there is no credit, and in calculation versions before 5. */
+  readonly uncreditedPpm?: number
   /** The result of the fuel balance check. Absent in calculation versions before 4. */
   readonly balance?: BalanceCheck
+  /** The pumps that could be judged for this product, by number. Absent in calculation versions before 5. */
+  readonly pumps?: readonly PumpResult[]
+}
+
+export interface PumpResult extends Omit<StationResult, 'place' | 'product' | 'contrast' | 'pumps'> {
+  readonly pump: string
 }
 
 const ODDS_MILLI = lnMilli(SURVEY_RULES.odds)
+
+export const isAccused = ({ verdict, pumps = [] }: StationResult): boolean =>
+  verdict === 'lead' || pumps.some((it) => it.verdict === 'lead')
 
 type Finding = Estimate & Pick<StationResult, 'place' | 'product' | 'refuels' | 'vehicles'>
 
@@ -60,7 +71,7 @@ export function resultOf(finding: Finding, method: SurveyMethod, creditPpm = 0):
     method,
     evidenceMilli,
     verdict,
-    detectablePpm: detectable(estimate.uncertaintyPpm, marginPpm, creditPpm),
+    detectablePpm: detectable(estimate.uncertaintyPpm, marginPpm, creditPpm, ODDS_MILLI),
     ...(creditPpm > 0 && { creditPpm }),
   }
 }
@@ -72,11 +83,17 @@ export function resultOf(finding: Finding, method: SurveyMethod, creditPpm = 0):
  */
 const FOUR_OF_FIVE = 1.3
 
-function detectable(uncertaintyPpm: number, marginPpm: number, creditPpm: number): number | null {
+/** Returns the smallest shortage that reaches the odds four times out of five, or `null` if it exceeds 50 %. */
+export function detectable(
+  uncertaintyPpm: number,
+  marginPpm: number,
+  creditPpm: number,
+  oddsMilli: number,
+): number | null {
   let [low, high] = [0, RESULT_PPM_MAX]
   while (high - low > 500) {
     const middle = Math.round((low + high) / 2)
-    if (evidenceOf({ deviationPpm: -middle, uncertaintyPpm }, marginPpm) >= ODDS_MILLI) high = middle
+    if (evidenceOf({ deviationPpm: -middle, uncertaintyPpm }, marginPpm) >= oddsMilli) high = middle
     else low = middle
   }
   const share = 1 - Math.exp(-(high + creditPpm + FOUR_OF_FIVE * uncertaintyPpm) / 1e6)

@@ -1,21 +1,42 @@
+import { groupBy } from '../../base/group-by.js'
 import { placeLabel } from '../readers/fuel/places.js'
 import type { StatementFile } from '../readers/fuel/refuel.js'
 import { droppedFields } from '../readers/table/dropped.js'
+import { deviationOf } from '../verify/fuel/figures.js'
 import { counted, oddsText, type Row } from '../verify/fuel/report.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import type { Period } from './period.js'
 import type { BalanceCheck, StationResult } from './station-result.js'
+import { sumOf } from './statistics.js'
 import type { Survey } from './survey.js'
 
 /** Formats a survey as JSON, and as text for both the terminal and the web page. */
 
-export const resultJson = ({ place, ...result }: StationResult) => ({
+export const resultJson = ({ place, pumps = [], ...result }: StationResult) => ({
   station: placeLabel(place),
   name: place.name,
   address: place.address,
   city: place.city,
   ...result,
+  pumps,
 })
+
+/** The result of a station, or of one of its pumps. */
+export type ListedResult = Omit<StationResult, 'pumps'> & { readonly pump?: string }
+
+const isLead = ({ verdict }: Pick<StationResult, 'verdict'>): boolean => verdict === 'lead'
+
+/** Follows each station's result with those of its pumps that are leads. */
+export const withLeadPumps = (results: readonly StationResult[]): ListedResult[] =>
+  results.flatMap(({ pumps = [], ...result }) => [
+    result,
+    ...pumps.filter(isLead).map((it) => ({ ...it, place: result.place, product: result.product })),
+  ])
+
+const pumpCount = (results: readonly StationResult[], pick: typeof isLead = () => true): number =>
+  sumOf([...groupBy(results, ({ place }) => place).values()], (ofStation) => {
+    return new Set(ofStation.flatMap(({ pumps = [] }) => pumps.filter(pick).map(({ pump }) => pump))).size
+  })
 
 export const filesJson = (files: readonly StatementFile[]) =>
   files.map(({ path, part, columns, leftOut, joined, notes }) => ({
@@ -40,9 +61,14 @@ export function headline({ results, isPool }: Survey): string {
   const needed = isPool ? 'six members who' : 'three vehicles that'
   if (results.length === 0) return `No station can be judged: none has ${needed} also refuel elsewhere.`
   const stations = new Set(results.map(({ place }) => place)).size
-  const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place)).size
-  if (leads === 0) return `None of ${counted(stations, 'station')} shows a shortage beyond chance.`
-  return `${leads} of ${counted(stations, 'station')} ${leads === 1 ? 'shows' : 'show'} a shortage beyond chance.`
+  const leads = new Set(results.filter(isLead).map(({ place }) => place)).size
+  const [pumps, leadPumps] = [pumpCount(results), pumpCount(results, isLead)]
+  const shows = (count: number): string => `${count > 1 ? 'show' : 'shows'} a shortage beyond chance`
+  const ofStations = `${leads || 'None'} of ${counted(stations, 'station')} ${shows(leads)}`
+  if (leadPumps === 0) return `${ofStations}.`
+  const ofPumps = `${leadPumps} of ${counted(pumps, 'pump')}`
+  if (leads === 0) return `${ofPumps} ${shows(leadPumps)}, but no whole station does.`
+  return `${leads} of ${counted(stations, 'station')} and ${ofPumps} ${shows(leads + leadPumps)}.`
 }
 
 /** Credits for saturated sensors below this size are not mentioned in the summary. */
@@ -73,8 +99,11 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
       ? []
       : [['not judged', `${counted(stations, 'station')} with too few vehicles to compare (${volume})`]]
   if (survey.results.length === 0) return [compared, ...unjudged]
+  const pumps = pumpCount(survey.results)
+  const judgedPumps: Row[] = pumps === 0 ? [] : [['pumps', `${pumps} judged separately; only leads are listed`]]
   return [
     compared,
+    ...judgedPumps,
     ...unjudged,
     ['smallest detectable shortage', `${percent(bestPpm)} at best, ${percent(medianPpm)} at a typical station`],
     ['spread between stations', `${scatters.join(', ')}, among honest stations`],
@@ -82,11 +111,12 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
   ]
 }
 
-export const placeText = ({ place }: Pick<StationResult, 'place'>): string =>
+export const placeText = ({ place, pump }: Pick<ListedResult, 'place' | 'pump'>): string =>
+  (pump === undefined ? '' : `pump ${pump} of `) +
   [...new Set([placeLabel(place), place.name, place.address, place.city])].filter((it) => it !== '').join(', ')
 
 /** Returns the table of results, with a header row. */
-export const resultRows = (results: readonly StationResult[]): string[][] => [
+export const resultRows = (results: readonly ListedResult[]): string[][] => [
   ['verdict', 'deviation', 'odds of a shortage', 'detectable', 'product', 'method', 'refuels', 'vehicles', 'station'],
   ...results.map((it) => [
     it.verdict,
@@ -119,14 +149,18 @@ function balanceText({ verdict, estimate }: BalanceCheck): string {
 }
 
 /** Says for each lead whether a balance confirms it. */
-export const balanceTexts = (results: readonly StationResult[]): string[] =>
-  results.flatMap(({ verdict, balance, creditPpm = 0, product, place }) => {
+export const balanceTexts = (results: readonly ListedResult[]): string[] =>
+  results.flatMap(({ verdict, balance, creditPpm = 0, uncreditedPpm, ...result }) => {
     if (verdict !== 'lead' || balance === undefined) return []
+    const without =
+      uncreditedPpm === undefined
+        ? ''
+        : ` Without that credit, the deviation is ${(100 * deviationOf(uncreditedPpm)).toFixed(1)} %.`
     const credit =
       creditPpm < NOTABLE_CREDIT_PPM
         ? ''
-        : ` The shortage shown excludes ${percent(creditPpm)} that may lie above the level sensors' range.`
-    return `Lead for ${product} at ${placeText({ place })}: ${balanceText(balance)}${credit}`
+        : ` The shortage shown excludes ${percent(creditPpm)} that may lie above the level sensors' range.${without}`
+    return `Lead for ${result.product} at ${placeText(result)}: ${balanceText(balance)}${credit}`
   })
 
 function joinedRows({ joined }: Pick<StatementFile, 'joined'>): Row[] {
@@ -154,11 +188,11 @@ export function fileRows(
 
 const NOT_PROVEN = [
   'A lead is a reason to test the pump, and no evidence of fraud. A jerrycan filled on the same bill looks the same, even in a fuel balance. Without a balance, so can a tank filled to the brim. Poor fuel can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
-  '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at only one of several dispensers.',
+  '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at one of several pumps unless the files have pump numbers.',
 ] as const
 
 const MEMBERS_CAN_LIE =
-  'Members log their own refuels. Each counts for at most four per station, and the highest and the lowest member are dropped, but a few who collude can still accuse a station or cover for it.'
+  'Members log their own refuels. Each counts for at most four per station, and the highest and the lowest member are dropped, but a few who collude can still accuse a station or cover for it. A pump is easier to frame than a station.'
 
 export const notProven = ({ isPool }: Survey): readonly string[] =>
   isPool ? [...NOT_PROVEN, MEMBERS_CAN_LIE] : NOT_PROVEN

@@ -10,7 +10,7 @@ import { loopsOf } from './loops.js'
 import { hasUnevenFills } from './uneven-fills.js'
 
 /**
- * Chooses each station's result in calculation 4 (see `CALCULATIONS` in survey.ts). A fuel balance (see balance.ts) can
+ * Chooses each station's result in calculations 4 and later. A fuel balance (see balance.ts) can
  * confirm or overrule the comparison with other stations, but never accuses a station by itself.
  */
 

@@ -3,6 +3,7 @@ import { readStatement, type StatementOptions } from '../../../apps/readers/fuel
 import { STATEMENT_COLUMNS } from '../../../apps/readers/fuel/statement-columns.js'
 import { surveyPage } from '../../../apps/surveys/page.js'
 import { type PeriodOptions, periodOf } from '../../../apps/surveys/period.js'
+import { isAccused } from '../../../apps/surveys/station-result.js'
 import {
   balanceTexts,
   contrastTexts,
@@ -14,6 +15,7 @@ import {
   resultRows,
   sensitivityOf,
   summaryRows,
+  withLeadPumps,
 } from '../../../apps/surveys/summary.js'
 import { CURRENT_CALCULATION, calculationsFor, surveyRefuels } from '../../../apps/surveys/survey.js'
 import { EtalonError } from '../../../base/errors.js'
@@ -56,13 +58,13 @@ export const withStatementOptions = addingOptions<StatementOptions & PeriodOptio
 
 export const survey = withStatementOptions(
   command('survey')
-    .description("find stations that under-deliver in a fleet's statement or a club's pool, offline")
+    .description("find stations and pumps that under-deliver in a fleet's statement or a club's pool, offline")
     .argument(...STATEMENTS)
     .option('--page <file>', 'write a web page with a plot of the stations')
     .option('--limit <n>', 'number of results to print; leads are always printed', '10')
     .option(
       '--calculation <n>',
-      'repeat an older survey: 1 for a fleet, 2 for a pool, 3 for either',
+      'repeat an older survey: 1 for a fleet, 2 for a pool, 3 or 4 for either',
       String(CURRENT_CALCULATION),
     ),
 ).action(async (paths, options) => {
@@ -77,13 +79,13 @@ export const survey = withStatementOptions(
   }
   const found = surveyRefuels(refuels, period, { calculation, withContrasts: true })
   const { results, ...totals } = found
-  const shown = results.filter(({ verdict }, i) => i < limit || verdict === 'lead')
+  const shown = results.filter((it, i) => i < limit || isAccused(it))
   const more =
     results.length > shown.length ? `\nand ${results.length - shown.length} more; raise --limit to see them` : ''
   const parts = [
     card(headline(found), summaryRows(found, period)),
-    ...(shown.length === 0 ? [] : [columns(resultRows(shown)) + more]),
-    ...[...contrastTexts(results), ...balanceTexts(results)].map((text) => wrap(text)),
+    ...(shown.length === 0 ? [] : [columns(resultRows(withLeadPumps(shown))) + more]),
+    ...[...contrastTexts(results), ...balanceTexts(withLeadPumps(results))].map((text) => wrap(text)),
     ...files.map((file) => card(fileName(file), fileRows(file))),
     ...notProven(found).map((text) => wrap(text)),
   ]

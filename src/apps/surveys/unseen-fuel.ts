@@ -1,0 +1,122 @@
+import { groupBy } from '../../base/group-by.js'
+import { median } from '../../base/median.js'
+import type { Place } from '../readers/fuel/places.js'
+import type { Refuel } from '../readers/fuel/refuel.js'
+import { type Difference, MEMBER_REFUELS_MAX, trimmedByMember } from './members.js'
+import { METHODS } from './methods.js'
+import { FULL_SHARE, isReading, sensorRange } from './observations.js'
+import { type Estimate, sumOf } from './statistics.js'
+
+/**
+ * Measures the fuel that level sensors miss at a station. That fuel is still burnt, so the trips next to the refuel
+ * cover more distance per point of level than the vehicle's other trips. A fuller tank lengthens the trip from the
+ * station, and a gauge that reads high on its forecourt the trip to it. A short pump does neither, because the bill
+ * plays no part.
+ */
+
+/** Returns an upper estimate of ln(1 + unmeasured fuel / measured fuel), or `undefined` if there are too few trips. */
+export type UnseenFuel = (place: Place, product: Refuel['product']) => number | undefined
+
+/** A vehicle's journey between two consecutive refuels. */
+interface Trip {
+  readonly from: Refuel
+  readonly to: Refuel
+  /** ln(distance / drop in level) */
+  readonly value: number
+}
+
+/** Whether a trip starts at the station, ends there, or both. */
+type Kind = 'from' | 'to' | 'round'
+
+/** How one vehicle's trips from or to a station differ from its trips elsewhere. `variance` is relative. */
+interface Gap extends Difference {
+  readonly place: Place
+  readonly product: Refuel['product']
+  readonly kind: Kind
+}
+
+const KINDS: readonly Kind[] = ['from', 'to', 'round']
+/** Minimum number of vehicles or members behind the mean of one kind of trip. */
+const DRIVERS_MIN = 6
+/** The estimate is raised by this many standard errors, because too small a credit accuses an honest station. */
+const SAFETY_ERRORS = 1
+/** Minimum number of a vehicle's trips that avoid the station. */
+const OTHER_TRIPS_MIN = 3
+
+/** @param histories each vehicle's refuels in the period, in chronological order */
+export function unseenFuelOf(histories: readonly (readonly Refuel[])[]): UnseenFuel {
+  const gaps = histories.flatMap((history) =>
+    [...groupBy(tripsOf(history), ({ to }) => to.product).values()].flatMap((trips) => gapsOf(plausible(trips))),
+  )
+  const byPlace = groupBy(gaps, ({ place }) => place)
+  return (place, product) => {
+    const own = byPlace.get(place)?.filter((it) => it.product === product) ?? []
+    const [from, to, round] = KINDS.map((kind) => meanOf(own.filter((it) => it.kind === kind)))
+    if (from === undefined || to === undefined) return undefined
+    const oneWay = { deviation: from.deviation + to.deviation, variance: from.variance + to.variance }
+    const { deviation, variance } = round === undefined ? oneWay : combined(oneWay, round)
+    return Math.max(0, deviation + SAFETY_ERRORS * Math.sqrt(variance))
+  }
+}
+
+/** Returns the trips that start with a full tank, because only such refuels get the credit. */
+function tripsOf(history: readonly Refuel[]): Trip[] {
+  const fullLevel = FULL_SHARE * sensorRange(history).topLevel
+  return history.flatMap((to, i) => {
+    const from = history[i - 1]
+    if (from?.product !== to.product || to.followsGap || !isReading(from.odometer) || !isReading(to.odometer)) return []
+    const distance = to.odometer - from.odometer
+    const drop = from.level - (to.level - to.rise)
+    return from.level >= fullLevel && distance > 0 && drop > 0 ? { from, to, value: Math.log(distance / drop) } : []
+  })
+}
+
+/** Drops the trips that a typing error or an unlisted refuel explains better. */
+function plausible(trips: readonly Trip[]): Trip[] {
+  const usual = median(trips.map(({ value }) => value))
+  return trips.filter(({ value }) => Math.abs(value - usual) <= Math.log(METHODS.odometer.implausible))
+}
+
+/** Compares one vehicle's trips from and to each station with those that avoid it. */
+function gapsOf(trips: readonly Trip[]): Gap[] {
+  const totalOf = (some: readonly Trip[]): number => sumOf(some, (it) => it.value)
+  const total = totalOf(trips)
+  const visits = trips.flatMap((trip) =>
+    [...new Set([trip.from.place, trip.to.place])].flatMap((place) => (place === undefined ? [] : { place, trip })),
+  )
+  return [...groupBy(visits, ({ place }) => place)].flatMap(([place, visited]) => {
+    const adjoining = visited.map(({ trip }) => trip)
+    const others = trips.length - adjoining.length
+    if (others < OTHER_TRIPS_MIN) return []
+    const elsewhere = (total - totalOf(adjoining)) / others
+    const { member, product } = (adjoining[0] as Trip).to
+    return [...groupBy(adjoining, (it) => kindOf(it, place))].map(([kind, own]) => {
+      const counted = member === undefined ? own.length : Math.min(own.length, MEMBER_REFUELS_MAX)
+      const value = totalOf(own) / own.length - elsewhere
+      return { place, product, kind, member, value, variance: 1 / counted + 1 / others }
+    })
+  })
+}
+
+/** Returns the weighted mean, with a variance that comes from how much the drivers disagree. */
+function meanOf(gaps: readonly Gap[]): Estimate | undefined {
+  const isPool = gaps[0]?.member !== undefined
+  const drivers = isPool ? new Set(gaps.map(({ member }) => member)).size : gaps.length
+  if (drivers < DRIVERS_MIN) return undefined
+  const counted: readonly Difference[] = isPool ? trimmedByMember(gaps) : gaps
+  const weight = sumOf(counted, (it) => 1 / it.variance)
+  const deviation = sumOf(counted, (it) => it.value / it.variance) / weight
+  const squares = sumOf(counted, (it) => ((it.value - deviation) / it.variance) ** 2)
+  return { deviation, variance: (squares * counted.length) / (counted.length - 1) / weight ** 2 }
+}
+
+function kindOf({ from, to }: Trip, place: Place): Kind {
+  if (from.place !== place) return 'to'
+  return to.place === place ? 'round' : 'from'
+}
+
+/** Returns the inverse-variance weighted mean of two estimates. */
+function combined(a: Estimate, b: Estimate): Estimate {
+  const share = b.variance / (a.variance + b.variance) || 0
+  return { deviation: share * a.deviation + (1 - share) * b.deviation, variance: share * a.variance }
+}
