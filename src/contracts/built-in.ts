@@ -11,6 +11,7 @@ import type { DeployedCode, SystemContracts } from './engine/system-contracts.js
 import { fuel } from './fuel/contract.js'
 import { fuel11 } from './fuel/v1-1/contract.js'
 import { fuel12 } from './fuel/v1-2/contract.js'
+import { fuel13 } from './fuel/v1-3/contract.js'
 import { governance } from './governance/contract.js'
 import { contractSettings, contractVersions } from './governance/records.js'
 import { governance23 } from './governance/v2-3/contract.js'
@@ -52,6 +53,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   governance25,
   measuring13,
   measuring14,
+  fuel13,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

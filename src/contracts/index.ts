@@ -141,6 +141,10 @@ export type {
   EarlierFinding,
   FormerOwner,
   FuelProduct,
+  JudgedPump,
+  PumpInspection,
+  PumpResult,
+  ReportedPump,
   ReportedResult,
   StationEvidence,
   StationFinding,
@@ -153,6 +157,8 @@ export type {
   SurveyResult,
 } from './fuel/v1-1/records.js'
 export { judgeStation } from './fuel/v1-2/judge.js'
+export { judgePumps, type PumpEvidence } from './fuel/v1-3/judge.js'
+export type { StationAnswer } from './fuel/v1-3/queries.js'
 export type {
   BuiltInCalls,
   FuelMethods,

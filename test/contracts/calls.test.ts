@@ -3,6 +3,7 @@ import { type Contract, defineMethod, type Json, type Method, type Query } from 
 import { object } from '../../src/contracts/engine/type.js'
 import type { fuel } from '../../src/contracts/fuel/contract.js'
 import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.js'
+import type { changes as fuel13 } from '../../src/contracts/fuel/v1-3/contract.js'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.js'
 import type { governance } from '../../src/contracts/governance/contract.js'
 import type { changes as governance24 } from '../../src/contracts/governance/v2-4/contract.js'
@@ -25,7 +26,7 @@ type Calls = Record<'methods' | 'queries', object>
 type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K], keyof N[K]> & N[K] }
 
 interface Contracts {
-  readonly fuel: Changed<typeof fuel, typeof fuel11>
+  readonly fuel: Changed<Changed<typeof fuel, typeof fuel11>, typeof fuel13>
   readonly governance: Changed<Changed<typeof governance, typeof governance24>, typeof governance25>
   readonly identity: typeof identity
   readonly logbook: typeof logbook

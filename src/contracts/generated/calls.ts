@@ -20,17 +20,8 @@ import type {
   VehicleRecord,
 } from '../fuel/records.js'
 import type { JudgedStation } from '../fuel/v1-1/queries.js'
-import type {
-  EarlierFinding,
-  FormerOwner,
-  StationFinding,
-  StationInspection,
-  StationListing,
-  StationRegister,
-  StationVerdict,
-  SurveyRecord,
-  SurveyResult,
-} from '../fuel/v1-1/records.js'
+import type { StationListing, StationRegister, SurveyRecord } from '../fuel/v1-1/records.js'
+import type { StationAnswer } from '../fuel/v1-3/queries.js'
 import type {
   CandidatesRecord,
   ParametersRecord,
@@ -188,7 +179,7 @@ export interface FuelMethods {
     readonly updated: number
   }
 
-  /** Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless the existing one is better evidence. */
+  /** Reports the next results of a fleet's survey, optionally with single pumps. Each replaces the organization's result and pumps for that station and product, unless the existing one is better evidence. */
   reportSurvey(args: {
     readonly results: readonly {
       readonly station: string
@@ -198,6 +189,15 @@ export interface FuelMethods {
       readonly uncertaintyPpm: number
       readonly refuels: number
       readonly vehicles: number
+      readonly pumps?: readonly {
+        readonly method: 'counter' | 'level' | 'odometer'
+        readonly deviationPpm: number
+        readonly uncertaintyPpm: number
+        readonly refuels: number
+        readonly vehicles: number
+        readonly pump: string
+        readonly from?: string
+      }[]
       readonly from?: string
       readonly to?: string
       readonly recent?: {
@@ -216,7 +216,7 @@ export interface FuelMethods {
     readonly offset: number
     readonly replace?: boolean
   }): {
-    readonly survey: string
+    readonly survey: Digest
     readonly received: number
     readonly total: number
     readonly counted: number
@@ -227,10 +227,11 @@ export interface FuelMethods {
     readonly stations: number
   }
 
-  /** Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible. */
+  /** Records an inspection of a listed station, or of only one of its pumps. Only periods that begin later count, and an earlier accusation stays visible. */
   inspectStation(args: {
     readonly station: string
     readonly passed: boolean
+    readonly pump?: string
     readonly dateMs?: number
     readonly note?: string
   }): {
@@ -396,20 +397,8 @@ export interface FuelQueries {
     readonly complete: boolean
   }
 
-  /** The verdict on a listed station, with the result of each organization, the last inspection and a former owner. */
-  stationVerdict(args: { readonly station: string; readonly timeMs: number }): StationListing & {
-    readonly stationVerdict: StationVerdict
-    /** `null` if there are no results that count. */
-    readonly finding: StationFinding | null
-    readonly inspection: StationInspection | null
-    readonly earlier: EarlierFinding | null
-    /** Whether the station failed its last inspection. Since 1.2.0. */
-    readonly failedInspection?: boolean
-    /** Who ran the station before it changed hands. Since 1.2.0. */
-    readonly former?: FormerOwner
-  } & {
-    readonly results: readonly SurveyResult[]
-  }
+  /** The verdicts on a listed station and its pumps, with the results of each organization, the last inspection and a former owner. */
+  stationVerdict(args: { readonly station: string; readonly timeMs: number }): StationAnswer
 
   /** The next page of a region's listed stations. An empty page marks the end. */
   listedStations(args: { readonly region: string; readonly after?: string }): {

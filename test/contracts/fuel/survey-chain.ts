@@ -112,3 +112,9 @@ export class SurveyChain extends Chain {
     return (await this.ranking(changes)).stations.map(({ station }) => station.slice(3))
   }
 }
+
+/** Returns a pump's figures for a result's `pumps`. */
+export function pump(number: number, percent: number, changes: object = {}) {
+  const { station: _, product: __, ...figures } = result('', percent)
+  return { ...figures, pump: String(number), ...changes }
+}

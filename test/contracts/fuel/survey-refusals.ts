@@ -1,15 +1,15 @@
 import { hashOf } from '../support.js'
-import { result, SurveyChain } from './survey-chain.js'
+import { pump, result, SurveyChain } from './survey-chain.js'
 
-/** Produces every refusal that fuel 1.1.0 and 1.2.0 add, for refusals.test.ts. */
+/** Produces every refusal that fuel 1.1.0 to 1.3.0 add, for refusals.test.ts. */
 
-const call = (method: string, from: string, args: object) => () => new SurveyChain('1.2.0').do(method, from, args).code
+const call = (method: string, from: string, args: object) => () => new SurveyChain('1.3.0').do(method, from, args).code
 const report = (changes: object) => () => {
-  const chain = new SurveyChain('1.2.0')
+  const chain = new SurveyChain('1.3.0')
   return chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', -1)], changes)).code
 }
 const ask = (query: string, args: object) => () =>
-  new SurveyChain('1.2.0').read<string>(query, args).catch((error: Error) => error.message)
+  new SurveyChain('1.3.0').read<string>(query, args).catch((error: Error) => error.message)
 
 export const SURVEY_CASES = {
   'fuel.listStations fuel/foreign-register': call('listStations', 'inmetro', {
@@ -21,6 +21,7 @@ export const SURVEY_CASES = {
   'fuel.reportSurvey fuel/bad-period': report({ from: '2026-05' }),
   'fuel.reportSurvey fuel/survey-mismatch': report({ offset: 1, total: 2 }),
   'fuel.reportSurvey fuel/unlisted-station': report({ results: [result('x', 0)] }),
+  'fuel.reportSurvey fuel/duplicate-pump': report({ results: [result('a', 0, { pumps: [pump(3, 0), pump(3, -1)] })] }),
   'fuel.withdrawResults fuel/unlisted-station': call('withdrawResults', 'bus', { stations: ['sp/x'] }),
   'fuel.withdrawResults fuel/no-result': call('withdrawResults', 'bus', { stations: ['sp/a'] }),
   'fuel.stationRanking fuel/unknown-register': ask('stationRanking', { region: 'rj', timeMs: 0 }),

@@ -10,6 +10,7 @@ import { judgeStation, rankAt } from './judge.js'
 import {
   type EarlierFinding,
   type FormerOwner,
+  type JudgedPump,
   listings,
   registers,
   type StationEvidence,
@@ -38,6 +39,10 @@ export type JudgedStation = StationListing & {
   readonly failedInspection?: boolean
   /** Who ran the station before it changed hands. Since 1.2.0. */
   readonly former?: FormerOwner
+  /** The station's pumps. Those that need an inspection come first. Since 1.3.0. */
+  readonly pumps?: readonly JudgedPump[]
+  /** Number of further pumps that did not fit in the answer, if any. Since 1.3.0. */
+  readonly morePumps?: number
 }
 
 /** The version-specific rules for judging and ranking a station. */
@@ -46,6 +51,8 @@ export interface Judge {
   rankAt(evidence: StationEvidence, timeMs: TimeMs): string | null
   /** Normalizes a place name, so that different spellings compare equal. */
   folded(place: string): string
+  /** Drops details from rows that would not all fit in an answer. */
+  shortened?(stations: readonly JudgedStation[]): readonly JudgedStation[]
 }
 
 /**
@@ -126,7 +133,8 @@ export const rankingBy = (judge: Judge) =>
     async handler(ctx, { region, timeMs, limit = 20, place }) {
       const register: StationRegister = registers.need(ctx, region, 'fuel/unknown-register')
       const { first, complete } = await mostUrgent(ctx, { region, timeMs, limit, place }, judge)
-      const stations = fitting(first.map(({ evidence }) => judge.judged(evidence, timeMs)))
+      const rows = first.map(({ evidence }) => judge.judged(evidence, timeMs))
+      const stations = fitting(judge.shortened?.(rows) ?? rows)
       return { register, stations, complete: complete && stations.length === first.length }
     },
   })

@@ -44,7 +44,18 @@ export type ReportedPump = {
   readonly uncertaintyPpm: number
   readonly refuels: number
   readonly vehicles: number
+  /** The first month, if the pump was inspected during the station's period. */
+  readonly from?: string
 }
+
+/** One organization's result for a pump and product. Since 1.3.0. */
+export type PumpResult = ReportedPump &
+  Pick<SurveyResult, 'organization' | 'product' | 'from' | 'to' | 'evidenceMilli' | 'untilMs'> & {
+    /** Number of pumps that the organization reported for this station and product. */
+    readonly among: number
+    /** Set if the result no longer counts, because it began before an inspection or under a former owner. */
+    readonly past?: 'earlier' | 'former'
+  }
 
 /** What a fleet publishes about one station and product. */
 export type ReportedResult = {
@@ -62,10 +73,12 @@ export type ReportedResult = {
   readonly to?: string
   /** The estimate for the result's last three months. Since 1.2.0. */
   readonly recent?: { readonly deviationPpm: number; readonly uncertaintyPpm: number }
+  /** The results for single pumps. Since 1.3.0. */
+  readonly pumps?: readonly ReportedPump[]
 }
 
 /** One organization's current result for a station and product. */
-export type SurveyResult = Omit<ReportedResult, 'station'> & {
+export type SurveyResult = Omit<ReportedResult, 'station' | 'pumps'> & {
   readonly organization: string
   /** Id of the report. */
   readonly survey: Digest
@@ -131,6 +144,25 @@ export type StationInspection = {
   readonly note: string
 }
 
+/** An inspection of only one pump. Since 1.3.0. */
+export type PumpInspection = StationInspection & { readonly pump: string }
+
+/** A pump with its verdict. In its findings, `stationVerdict` is the verdict on the pump. Since 1.3.0. */
+export type JudgedPump = {
+  readonly pump: string
+  readonly verdict: StationVerdict
+  /** `null` if there are no results that count. */
+  readonly finding: StationFinding | null
+  /** The pump's own last inspection, or `null` if it has had none since that of the whole station. */
+  readonly inspection: PumpInspection | null
+  /** Whether the pump failed its own last inspection. */
+  readonly failedInspection: boolean
+  /** A lead or suspect finding from periods that began before an inspection of the pump or the station. */
+  readonly earlier: StationFinding | null
+  /** A lead or suspect finding from the time of a former owner. */
+  readonly former: StationFinding | null
+}
+
 /** A lead or suspect finding from periods that began before an inspection. */
 export type EarlierFinding = { readonly finding: StationFinding; readonly inspection: StationInspection }
 
@@ -166,6 +198,10 @@ export type StationEvidence = {
   readonly former?: FormerOwner
   /** Set if the station has changed hands but has never been surveyed or inspected. Since 1.2.0. */
   readonly isUnsurveyed?: true
+  /** The results for single pumps, which never affect the station's own verdict. Since 1.3.0. */
+  readonly pumpResults?: readonly PumpResult[]
+  /** The last inspection of each pump that has had one since the whole station. Since 1.3.0. */
+  readonly pumpInspections?: readonly PumpInspection[]
 }
 
 /** A fleet's report, which may span several transactions. */

@@ -1,4 +1,5 @@
-import { defineQuery, type Refusals } from '../../engine/contract.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
+import { defineQuery, type QueryContext, type Refusals } from '../../engine/contract.js'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { fuel11 } from '../v1-1/contract.js'
 import * as queries from '../v1-1/queries.js'
@@ -16,25 +17,32 @@ const LETTERS = [
 
 const withoutAccent = (letter: string): string => LETTERS.find((forms) => forms.includes(letter))?.[0] ?? letter
 
+export const folded = (place: string): string =>
+  queries.folded(place.replaceAll(/[\u0300-\u036f]/g, '').replaceAll(/[\u00c0-\u021b]/g, withoutAccent))
+
 const stationRanking = queries.rankingBy({
   judged,
   rankAt: (evidence, timeMs) => rankOf(judged(evidence, timeMs), timeMs),
-  folded: (place) =>
-    queries.folded(place.replaceAll(/[\u0300-\u036f]/g, '').replaceAll(/[\u00c0-\u021b]/g, withoutAccent)),
+  folded,
 })
+
+export function verdictOn(
+  ctx: QueryContext<'fuel/unlisted-station'>,
+  { station, timeMs }: { readonly station: string; readonly timeMs: TimeMs },
+): queries.JudgedStation & { readonly results: readonly SurveyResult[] } {
+  const listing = listings.need(ctx, station, 'fuel/unlisted-station')
+  const evidence = stationEvidence.get(ctx.state, station)
+  if (evidence !== undefined) return { ...judged(evidence, timeMs), results: evidence.results }
+  const nothing = { finding: null, inspection: null, earlier: null }
+  return { ...listing, ...nothing, stationVerdict: 'inconclusive', failedInspection: false, results: [] }
+}
 
 const stationVerdict = defineQuery({
   summary:
     'The verdict on a listed station, with the result of each organization, the last inspection and a former owner.',
   args: queries.stationVerdict.args,
   refusals: ['fuel/unlisted-station'],
-  handler(ctx, { station, timeMs }): queries.JudgedStation & { readonly results: readonly SurveyResult[] } {
-    const listing = listings.need(ctx, station, 'fuel/unlisted-station')
-    const evidence = stationEvidence.get(ctx.state, station)
-    if (evidence !== undefined) return { ...judged(evidence, timeMs), results: evidence.results }
-    const nothing = { finding: null, inspection: null, earlier: null }
-    return { ...listing, ...nothing, stationVerdict: 'inconclusive', failedInspection: false, results: [] }
-  },
+  handler: verdictOn,
 })
 
 const refusals = {

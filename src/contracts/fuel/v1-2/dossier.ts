@@ -30,9 +30,9 @@ import {
 } from './judge.js'
 import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
 
-/** In version 1.2.0, all changes to a station's evidence and rank go through this file. */
+/** Since version 1.2.0, all changes to a station's evidence and rank go through this file. */
 
-type Context = MethodContext<never, 'fuel/station-judged'>
+export type Context<Event extends string = never> = MethodContext<never, 'fuel/station-judged' | Event>
 type Past = 'earlier' | 'former'
 
 /** The results behind the evidence's `earlier` and `former` findings, with one per organization and product. */
@@ -47,18 +47,36 @@ const WITH_RECENT_MAX = 48
 const isSameSeat = (a: SurveyResult, b: SurveyResult): boolean =>
   a.organization === b.organization && a.product === b.product
 
+type Figures = Pick<SurveyResult, 'from' | 'to' | 'method' | 'uncertaintyPpm' | 'evidenceMilli'>
+
 /**
- * Adds results that no longer count to a list of past results, keeping one per organization and product. If two end in
- * the same month, the new one wins unless it starts later or is much less precise. If they end in different months, the
- * one with the stronger evidence wins.
+ * Returns whether a result replaces a known past one. If they end in the same month, the new one wins unless it starts
+ * later or is much less precise. If they end in different months, the one with the stronger evidence wins.
  */
+export function isBetterPast(result: Figures, known: Figures): boolean {
+  const isFuller = result.from <= known.from && !isThinner(result, known, SURVEY_RULES)
+  return known.to === result.to ? isFuller : result.evidenceMilli > known.evidenceMilli
+}
+
+/** Returns whether a period lies in the former owner's time. One that spans two owners is attributed to neither. */
+export const isOfFormer = ({ from, to }: Figures, { former }: StationEvidence): boolean =>
+  former !== undefined && startMsOf(from) > former.fromMs && startMsOf(to) <= former.untilMs
+
+/** What a later version adds to a station when it is saved. */
+export interface Annex {
+  readonly evidence: StationEvidence
+  /** The times at which `rankAt` changes. */
+  readonly times: readonly TimeMs[]
+  /** Returns a rank that applies if it is more urgent than the station's own. */
+  rankAt(timeMs: TimeMs): string | null
+}
+
+/** Adds results that no longer count to a list of past results, keeping one per organization and product. */
 function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[]): readonly SurveyResult[] {
   let all = past
   for (const { recent: _, ...result } of added.map(unmarked)) {
     const known = all.find((it) => isSameSeat(it, result)) ?? result
-    const isFuller = result.from <= known.from && !isThinner(result, known, SURVEY_RULES)
-    const isBetter = known.to === result.to ? isFuller : result.evidenceMilli > known.evidenceMilli
-    if (isBetter) all = [...all.filter((it) => it !== known), result]
+    if (isBetterPast(result, known)) all = [...all.filter((it) => it !== known), result]
   }
   return all.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli).slice(0, STATION_RESULTS_MAX)
 }
@@ -86,13 +104,17 @@ export class Dossier {
     this.#setAside()
   }
 
+  get evidence(): StationEvidence {
+    return this.#evidence
+  }
+
   get inspection(): StationInspection | null {
     return this.#evidence.inspection
   }
 
   add(reported: SurveyResult, replace: boolean): Standing {
     if (reported.untilMs <= this.#ctx.timeMs) return 'expired'
-    const { results, former } = this.#evidence
+    const { results } = this.#evidence
     const current = results.find((it) => isSameSeat(it, reported))
     const others = results.filter((it) => it !== current)
     if (others.length >= STATION_RESULTS_MAX) return 'station-full'
@@ -102,9 +124,7 @@ export class Dossier {
     const { surveys } = this.#ctx.settings<SurveySettings>()
     const standing = standingBeside(result, current, this.#evidence, surveys, replace)
     if (standing === 'before-sale') {
-      // A period that spans two owners cannot be attributed to either.
-      const isOfFormer = former && startMsOf(result.from) > former.fromMs && startMsOf(result.to) <= former.untilMs
-      if (isOfFormer) this.#past.former = withPast(this.#past.former, [result])
+      if (isOfFormer(result, this.#evidence)) this.#past.former = withPast(this.#past.former, [result])
       return standing
     }
     if (standing === 'before-inspection') this.#past.earlier = withPast(this.#past.earlier, [result])
@@ -162,14 +182,18 @@ export class Dossier {
   /** Judges the station again, and stores it. */
   save(): JudgedStation {
     const { state, timeMs } = this.#ctx
-    const evidence = this.#judgedAgain()
+    const annex = this.annex(this.#judgedAgain())
+    const { evidence } = annex
+    this.#evidence = evidence
     const { station, city, area } = evidence.listing
     const { results, earlier, former } = evidence
     const ends = [...endsOf(results), earlier?.finding.untilMs, former?.finding?.untilMs, failedUntilMs(evidence)]
-    const times = [...new Set(ends.map((it = timeMs) => Math.max(it, timeMs))).add(timeMs)].sort((a, b) => a - b)
+    const times = [...new Set([...ends, ...annex.times].map((it = timeMs) => Math.max(it, timeMs))).add(timeMs)].sort(
+      (a, b) => a - b,
+    )
     const outlook = times.map((fromMs) => {
       const then = judged(evidence, fromMs)
-      return { fromMs, finding: then.finding, rank: rankOf(then, fromMs) }
+      return { fromMs, finding: then.finding, rank: firstOf([rankOf(then, fromMs), annex.rankAt(fromMs)]) }
     })
     const rank = firstOf(outlook.map((it) => it.rank))
     const region = regionOf(station)
@@ -187,6 +211,14 @@ export class Dossier {
     const now = judged(evidence, timeMs)
     this.#ctx.emit('fuel/station-judged', { ...eventOf(now), outlook: outlook.map(abridged) })
     return now
+  }
+
+  protected annex(evidence: StationEvidence): Annex {
+    return { evidence, times: [], rankAt: () => null }
+  }
+
+  protected markSurveyed(): void {
+    this.#isSurveyed = true
   }
 
   #counts({ from }: SurveyResult): boolean {

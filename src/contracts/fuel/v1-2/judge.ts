@@ -85,7 +85,7 @@ export function judgeStation(evidence: Judged, timeMs: TimeMs): StationFinding |
 
 export const urgencyOf = (finding: StationFinding | null): number => URGENCY[finding?.stationVerdict ?? 'inconclusive']
 
-export const endsOf = (results: readonly SurveyResult[]): readonly TimeMs[] =>
+export const endsOf = (results: readonly Pick<SurveyResult, 'untilMs'>[]): readonly TimeMs[] =>
   [...new Set(results.map(({ untilMs }) => untilMs))].sort((a, b) => a - b)
 
 /**
@@ -118,6 +118,12 @@ export function judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation
   }
 }
 
+/** What the rank of a station or pump depends on. */
+type Ranked = Pick<JudgedStation, 'finding' | 'inspection'> & {
+  readonly earlier: { readonly finding: StationFinding } | null
+  readonly former?: { readonly finding: StationFinding | null }
+}
+
 /** Urgency of past accusations. They rank between leads and inconclusive stations. */
 const PAST_URGENCY = 2
 /** The rank of a station that failed its inspection without being accused: first among those with `PAST_URGENCY`. */
@@ -137,7 +143,7 @@ export const failedUntilMs = ({ inspection }: Pick<Judged, 'inspection'>): TimeM
  * until it passes one, or until `FAILED_RANK_MS` has elapsed. During that time, an accusation from before the
  * inspection keeps its full urgency until it expires.
  */
-export function rankOf(station: JudgedStation, timeMs: TimeMs): string | null {
+export function rankOf(station: Ranked, timeMs: TimeMs): string | null {
   const { finding, earlier, former } = station
   const hasFailed = timeMs < (failedUntilMs(station) ?? 0)
   return firstOf([

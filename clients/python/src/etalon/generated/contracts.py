@@ -12,8 +12,11 @@ _FuelListStationsStationsRequired = TypedDict("_FuelListStationsStationsRequired
 _FuelListStationsStationsOptional = TypedDict("_FuelListStationsStationsOptional", {"address": str, "city": str, "area": str, "taxId": str, "closed": bool, "newOwner": bool}, total=False)
 class FuelListStationsStations(_FuelListStationsStationsRequired, _FuelListStationsStationsOptional): ...
 FuelReportSurveyResultsRecent = TypedDict("FuelReportSurveyResultsRecent", {"deviationPpm": int, "uncertaintyPpm": int})
+_FuelReportSurveyResultsPumpsRequired = TypedDict("_FuelReportSurveyResultsPumpsRequired", {"pump": str, "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
+_FuelReportSurveyResultsPumpsOptional = TypedDict("_FuelReportSurveyResultsPumpsOptional", {"from": str}, total=False)
+class FuelReportSurveyResultsPumps(_FuelReportSurveyResultsPumpsRequired, _FuelReportSurveyResultsPumpsOptional): ...
 _FuelReportSurveyResultsRequired = TypedDict("_FuelReportSurveyResultsRequired", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
-_FuelReportSurveyResultsOptional = TypedDict("_FuelReportSurveyResultsOptional", {"from": str, "to": str, "recent": FuelReportSurveyResultsRecent}, total=False)
+_FuelReportSurveyResultsOptional = TypedDict("_FuelReportSurveyResultsOptional", {"from": str, "to": str, "recent": FuelReportSurveyResultsRecent, "pumps": Sequence[FuelReportSurveyResultsPumps]}, total=False)
 class FuelReportSurveyResults(_FuelReportSurveyResultsRequired, _FuelReportSurveyResultsOptional): ...
 GovernanceProposeChangesAdd = TypedDict("GovernanceProposeChangesAdd", {"kind": Literal["add"], "organization": str, "consensusKey": str, "peerId": str, "addresses": Sequence[str]})
 GovernanceProposeChangesRemove = TypedDict("GovernanceProposeChangesRemove", {"kind": Literal["remove"], "replica": int})
@@ -189,16 +192,16 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._call("fuel", "listStations", _given({"region": region, "stations": stations}), idempotency_key, valid_until)
 
     def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults], replace: bool | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless the existing one is better evidence."""
+        """Reports the next results of a fleet's survey, optionally with single pumps. Each replaces the organization's result and pumps for that station and product, unless the existing one is better evidence."""
         return self._call("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results, "replace": replace}), idempotency_key, valid_until)
 
     def withdraw_results(self, *, stations: Sequence[str], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Withdraws the calling organization's results at the given stations, including from earlier accusations."""
         return self._call("fuel", "withdrawResults", _given({"stations": stations}), idempotency_key, valid_until)
 
-    def inspect_station(self, *, station: str, passed: bool, note: str | None = None, date_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible."""
-        return self._call("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms}), idempotency_key, valid_until)
+    def inspect_station(self, *, station: str, passed: bool, note: str | None = None, date_ms: int | None = None, pump: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Records an inspection of a listed station, or of only one of its pumps. Only periods that begin later count, and an earlier accusation stays visible."""
+        return self._call("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms, "pump": pump}), idempotency_key, valid_until)
 
     def verdict(self, *, dispenser: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
@@ -237,7 +240,7 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._read("fuel", "stationRanking", _given({"region": region, "timeMs": time_ms, "limit": limit, "place": place}), confirmed, fresh)
 
     def station_verdict(self, *, station: str, time_ms: int, confirmed: bool = False, fresh: bool = False) -> Answered:
-        """The verdict on a listed station, with the result of each organization, the last inspection and a former owner."""
+        """The verdicts on a listed station and its pumps, with the results of each organization, the last inspection and a former owner."""
         return self._read("fuel", "stationVerdict", _given({"station": station, "timeMs": time_ms}), confirmed, fresh)
 
     def listed_stations(self, *, region: str, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:

@@ -84,6 +84,7 @@ REMEDIES: dict[str, str] = {
     "fuel/beyond-tank": "Check the unit (microlitres) and the registered tank capacity.",
     "fuel/commitment-mismatch": "Reveal the committed reading with its nonce.",
     "fuel/commitment-reused": "Commit with a new nonce.",
+    "fuel/duplicate-pump": "Report each pump once per station and product.",
     "fuel/foreign-organization": "Submit as the organization named in the detail.",
     "fuel/foreign-register": "Ask the authority named in the detail to update it, or choose another region.",
     "fuel/inconsistent-inspection": "Check the sign of the error and the `passed` argument.",

@@ -1,0 +1,19 @@
+/**
+ * Maximum number of pumps in one reported result.
+ * @limit pumps. Beyond the limit: `runtime/invalid-arguments`
+ */
+export const PUMPS_MAX = 32
+/**
+ * Maximum number of pump results per station, including those from before an inspection or sale. Fewer are kept if the
+ * station's own results need the room in its state value.
+ * @limit results. Beyond the limit: The organization with the most results loses its least important one.
+ */
+export const STATION_PUMP_RESULTS_MAX = 192
+/**
+ * Maximum number of pumps per station whose own inspection is kept.
+ * @limit pumps. Beyond the limit: The oldest inspection is dropped, passed ones first.
+ */
+export const PUMP_INSPECTIONS_MAX = 32
+
+/** A pump's number: 1 to 999, without leading zeros. */
+export const PUMP_PATTERN = '^[1-9][0-9]{0,2}$'
