@@ -10,6 +10,12 @@ export const MOVED = '1006'
 
 const shortage = ({ id }) => (id === SHORT ? 0.1 : 0)
 
+/** Returns a function that picks two pumps in turn. Builds without pumps ignore it. */
+function twoPumps() {
+  let refuels = 0
+  return () => 1 + (refuels++ % 2)
+}
+
 function lastSixMonths() {
   const now = new Date(Date.now())
   const [fromMs, untilMs] = [6, 0].map((ago) => Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - ago))
@@ -26,7 +32,7 @@ export async function inventSurveys(load) {
   const { Random } = await load('base/random.js')
   const random = new Random(1)
   const stations = inventStations(random, 8, 0.003)
-  const fleet = { vehicles: 12, refuels: 20, ...lastSixMonths(), noise: 0.01, habit: 0.002, shortage }
+  const fleet = { vehicles: 12, refuels: 20, ...lastSixMonths(), noise: 0.01, habit: 0.002, shortage, pump: twoPumps() }
   const statement = (name, method) => [...statementLines(random, stations, { ...fleet, name, method })].join('')
   const listed = stations.map((it) => (it.id === MOVED ? { ...it, address: '90 Ring Way' } : it))
   return { register: registerText(listed), level: statement('A', 'level'), counter: statement('B', 'counter') }
@@ -43,7 +49,7 @@ export async function inventClub(load, folder) {
   const { Random } = await load('base/random.js')
   const random = new Random(2)
   const stations = inventStations(random, 8, 0.003)
-  const driver = { ...lastSixMonths(), product: 'gasoline', refuels: 24, route: () => 0, shortage }
+  const driver = { ...lastSixMonths(), product: 'gasoline', refuels: 24, route: () => 0, shortage, pump: twoPumps() }
   for (let i = 10; i < 60; i++) {
     const loggedShare = i % 5 === 0 ? 0 : 0.8
     writeDriver(join(folder, `members/driver-${i}`), random, stations, { ...driver, loggedShare })

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Random } from '../../base/random.js'
-import { type InventedStation, normal, popularStation, positionOf, uniform } from './statements.js'
+import { type InventedStation, normal, type PumpPicker, popularStation, positionOf, uniform } from './statements.js'
 
 /** Simulates private drivers and the files that they submit: a Fuelio export and a Torque log. */
 
@@ -14,7 +14,9 @@ export interface InventedDriver {
   /** Share of the refuels that an OBD log covers. */
   readonly loggedShare: number
   /** Returns the share of a billed volume that does not reach the tank. */
-  readonly shortage: (station: InventedStation) => number
+  readonly shortage: (station: InventedStation, pump?: number) => number
+  /** The driver writes the pump into the refuel's note. */
+  readonly pump?: PumpPicker
   /**
    * Returns how the route to a station affects fuel economy: the natural logarithm of the km per litre on that route
    * divided by the car's usual km per litre.
@@ -46,7 +48,7 @@ const FUELIO_HEAD = `"## Vehicle"
 "Name","DistUnit","FuelUnit"
 "My car","0","0"
 "## Log"
-"Data","Odo (km)","Fuel (litres)","Full","latitude (optional)","longitude (optional)","Missed","FuelType"
+"Data","Odo (km)","Fuel (litres)","Full","latitude (optional)","longitude (optional)","Missed","FuelType","Notes (optional)"
 `
 const TORQUE_HEAD = 'Device Time,Fuel Level (From Engine ECU)(%)\n'
 
@@ -76,7 +78,8 @@ export function writeDriver(
     odometer += (room - missingLitres) * kmPerLitre * Math.exp(driver.route(station)) * error(ODOMETER)
     missingLitres = random.chance(PARTIAL_SHARE) ? 0.4 * room : 0
     const delivered = room - missingLitres
-    const billed = delivered / (1 - driver.shortage(station))
+    const pump = driver.pump?.(station)
+    const billed = delivered / (1 - driver.shortage(station, pump))
     const position = random.chance(LOCATED_SHARE)
       ? positionOf(station).map((it) => (it + GPS_DEGREES * normal(random)).toFixed(5))
       : [0, 0]
@@ -88,6 +91,7 @@ export function writeDriver(
       ...position,
       0,
       driver.product === 'diesel' ? 201 : 110,
+      pump === undefined ? '' : `pump ${pump}`,
     ]
     refuels.push(`${cells.map((it) => `"${it}"`).join()}\n`)
     if (!random.chance(driver.loggedShare)) continue

@@ -14,6 +14,9 @@ export interface InventedStation {
   readonly bias: number
 }
 
+/** Picks the pump of a refuel. Returns `undefined` if the receipt shows no pump number. */
+export type PumpPicker = (station: InventedStation) => number | undefined
+
 export interface InventedFleet {
   /** Prefix of the fleet's number plates. */
   readonly name: string
@@ -27,7 +30,9 @@ export interface InventedFleet {
   readonly noise: number
   readonly habit: number
   /** Returns the share of a billed volume that does not reach the tank. */
-  readonly shortage: (station: InventedStation, timeMs: number, vehicle: number) => number
+  readonly shortage: (station: InventedStation, timeMs: number, vehicle: number, pump?: number) => number
+  /** Without it, the statement has no pump column. */
+  readonly pump?: PumpPicker
   /** If set, level sensors saturate at about 90 %, and most drivers fill the tank at some stations. */
   readonly saturates?: boolean
 }
@@ -93,7 +98,7 @@ export function* statementLines(
   stations: readonly InventedStation[],
   fleet: InventedFleet,
 ): Generator<string> {
-  yield `Vehicle,Driver,Date,Station ID,Station,Address,City,Product,Litres,${MEASURED_TITLES[fleet.method]}\n`
+  yield `Vehicle,Driver,Date,Station ID,Station,Address,City,Product,Litres,${MEASURED_TITLES[fleet.method]}${fleet.pump ? ',Pump' : ''}\n`
   const stepMs = (fleet.untilMs - fleet.fromMs) / fleet.refuels
   for (let vehicle = 0; vehicle < fleet.vehicles; vehicle++) {
     const own = stationsOf(random, stations).map((station) => ({ station, habit: fleet.habit * normal(random) }))
@@ -108,7 +113,8 @@ export function* statementLines(
       const before = 8 + 15 * uniform(random)
       const fillsUp = fleet.saturates === true && random.chance(Number(station.id) % 2 === 0 ? 0.9 : 0.2)
       const delivered = fillsUp ? (TANK_LITRES * (100 - before)) / 100 : 25 + 20 * uniform(random)
-      const billed = delivered / (1 - fleet.shortage(station, timeMs, vehicle))
+      const pump = fleet.pump?.(station)
+      const billed = delivered / (1 - fleet.shortage(station, timeMs, vehicle, pump))
       const measured = delivered * Math.exp(station.bias + habit + fleet.noise * heavyTailed(random))
       usedLitres += measured * gain
       const after = Math.min(fullAt, before + (100 * measured) / TANK_LITRES)
@@ -120,7 +126,7 @@ export function* statementLines(
       const time = new Date(timeMs).toISOString().slice(0, 19).replace('T', ' ')
       const { id, name, address, city } = station
       const who = `${fleet.name}-${1_000 + vehicle},Driver ${fleet.name} ${vehicle}`
-      yield `${who},${time},${id},${name},${address},${city},Diesel,${billed.toFixed(2)},${reading}\n`
+      yield `${who},${time},${id},${name},${address},${city},Diesel,${billed.toFixed(2)},${reading}${fleet.pump ? `,${pump ?? ''}` : ''}\n`
     }
   }
 }

@@ -8,6 +8,7 @@ import {
   type InventedFleet,
   type InventedStation,
   inventStations,
+  type PumpPicker,
   registerText,
   statementLines,
 } from '../demo/statements.js'
@@ -27,7 +28,24 @@ const STATIONS = 24
 /** The station that under-delivers, and by how much. */
 const SHORT_STATION = '1004'
 const SHORTAGE = 0.1
+/** The pump that under-delivers at an otherwise honest station. */
+const SHORT_PUMP = { station: '1001', pump: 3, shortage: 0.1 } as const
+/** The busiest stations have `PUMPS` numbered pumps each. The others' receipts show no pump number. */
+const NUMBERED_STATIONS = ['1001', '1002', '1003']
+const PUMPS = 4
 const MONTHS = 6
+
+/** Returns the shortage of a refuel in a town where `shortStation` and `SHORT_PUMP` under-deliver. */
+function shortageAt({ id }: InventedStation, pump: number | undefined, shortStation: string): number {
+  if (id === SHORT_PUMP.station && pump === SHORT_PUMP.pump) return SHORT_PUMP.shortage
+  return id === shortStation ? SHORTAGE : 0
+}
+
+/** Returns a function that picks pumps. It has its own random generator, so it does not affect the other values. */
+function pumpPicker(): PumpPicker {
+  const random = new Random(2)
+  return ({ id }) => (NUMBERED_STATIONS.includes(id) ? 1 + random.below(PUMPS) : undefined)
+}
 
 /** The demo organizations that run a fleet, with the measuring method and noise of their fuel statements. */
 const FLEETS: readonly Pick<InventedFleet, 'name' | 'method' | 'noise' | 'habit'>[] = [
@@ -48,6 +66,7 @@ function writeClub(
   // Use a separate random generator. This step is skipped when the scene is replayed, so using the scene's generator
   // would change all later values.
   const random = new Random(1)
+  const pump = pumpPicker()
   for (let i = 1; i <= CLUB_MEMBERS; i++) {
     writeDriver(join(folder, `driver-${String(i).padStart(2, '0')}`), random, stations, {
       ...period,
@@ -55,7 +74,8 @@ function writeClub(
       refuels: 4 * MONTHS,
       loggedShare: i % 5 === 2 ? 0 : 0.8,
       route: () => 0,
-      shortage: ({ id }) => (id === SHORT_GASOLINE_STATION ? SHORTAGE : 0),
+      pump,
+      shortage: (station, number) => shortageAt(station, number, SHORT_GASOLINE_STATION),
     })
   }
 }
@@ -63,8 +83,8 @@ function writeClub(
 const silent = (): void => undefined
 
 /**
- * The demo scene for surveys. An authority registers a town's stations, and three fleets detect the station that
- * under-delivers. A club's data reveals a second such station.
+ * The demo scene for surveys. An authority registers a town's stations, and three fleets detect a station and a
+ * single pump that under-deliver. A club's data reveals a second such station.
  */
 export const surveyScene: Scene = {
   name: 'surveys',
@@ -82,9 +102,11 @@ export const surveyScene: Scene = {
       const { added } = planImport((await readRegister(path)).entries, [])
       await listStations(clientOf('utility'), DEMO_REGION, added, silent)
     })
+    const shortage: InventedFleet['shortage'] = (station, _timeMs, _vehicle, pump) =>
+      shortageAt(station, pump, SHORT_STATION)
+    const common = { ...period, vehicles: 40, refuels: 24, shortage, pump: pumpPicker() }
     for (const fleet of FLEETS) {
-      const shortage: InventedFleet['shortage'] = ({ id }) => (id === SHORT_STATION ? SHORTAGE : 0)
-      const lines = [...statementLines(random, stations, { ...fleet, ...period, vehicles: 40, refuels: 24, shortage })]
+      const lines = [...statementLines(random, stations, { ...fleet, ...common })]
       await step(fleet.name, async () => {
         const at = (file: string): string => join(folder, fleet.name, file)
         writeFileSync(at(DEMO_STATEMENT), lines.join(''))
