@@ -20,6 +20,7 @@ import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
 import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'
 import {
   BUILT_IN_CONTRACTS,
+  judgePumps,
   judgeStation,
   type ReportedResult,
   type StationEvidence,
@@ -228,7 +229,9 @@ export function verdictOn(ledger: MemoryLedger, { id }: InventedStation, leftOut
 
 /** Returns whether the station or one of its pumps is a suspect. */
 export function isSuspect(ledger: MemoryLedger, station: InventedStation): boolean {
-  return verdictOn(ledger, station) === 'suspect'
+  const stored = ledger.state.get(`fuel/station-evidence/${REGION}/${station.id}`)
+  const pumps = stored === undefined ? [] : judgePumps(resultOf<StationEvidence>(stored), ledger.timeMs)
+  return [verdictOn(ledger, station), ...pumps.map(({ verdict }) => verdict)].includes('suspect')
 }
 
 function coveredOf(fleets: readonly (readonly Refuel[])[], stations: readonly InventedStation[]): InventedStation[] {

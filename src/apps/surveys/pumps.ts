@@ -1,6 +1,7 @@
 import { groupBy } from '../../base/group-by.js'
 import { lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
+import { PUMPS_MAX } from '../../contracts/fuel/v1-3/limits.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { type JudgingOptions, judgePlaces } from './judge-places.js'
@@ -11,8 +12,6 @@ import { detectable, isAccused, type PumpResult, type StationResult } from './st
  * would still need the credit for saturated sensors, because nozzles and slopes differ too, and it could not show a
  * shortage that all pumps share.
  */
-
-const PUMPS_MAX = 32
 
 /** Stands in for one pump of a station. Its refuels without a pump number form one more, which gets no verdict. */
 interface PumpPlace extends Place {

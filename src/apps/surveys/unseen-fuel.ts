@@ -5,7 +5,7 @@ import type { Refuel } from '../readers/fuel/refuel.js'
 import { type Difference, MEMBER_REFUELS_MAX, trimmedByMember } from './members.js'
 import { METHODS } from './methods.js'
 import { FULL_SHARE, isReading, sensorRange } from './observations.js'
-import { type Estimate, sumOf } from './statistics.js'
+import { type Estimate, huberWeight, NOISE_MIN, sumOf } from './statistics.js'
 
 /**
  * Measures the fuel that level sensors miss at a station. That fuel is still burnt, so the trips next to the refuel
@@ -28,7 +28,7 @@ interface Trip {
 /** Whether a trip starts at the station, ends there, or both. */
 type Kind = 'from' | 'to' | 'round'
 
-/** How one vehicle's trips from or to a station differ from its trips elsewhere. `variance` is relative. */
+/** How one vehicle's trips from or to a station differ from its trips elsewhere. `variance` is in units of one trip's. */
 interface Gap extends Difference {
   readonly place: Place
   readonly product: Refuel['product']
@@ -42,16 +42,23 @@ const DRIVERS_MIN = 6
 const SAFETY_ERRORS = 1
 /** Minimum number of a vehicle's trips that avoid the station. */
 const OTHER_TRIPS_MIN = 3
+const ITERATIONS = 10
 
 /** @param histories each vehicle's refuels in the period, in chronological order */
 export function unseenFuelOf(histories: readonly (readonly Refuel[])[]): UnseenFuel {
-  const gaps = histories.flatMap((history) =>
-    [...groupBy(tripsOf(history), ({ to }) => to.product).values()].flatMap((trips) => gapsOf(plausible(trips))),
+  const series = histories.flatMap((history) =>
+    [...groupBy(tripsOf(history), ({ to }) => to.product).values()].map(plausible),
   )
-  const byPlace = groupBy(gaps, ({ place }) => place)
+  const tripVariance = typicalVariance(series)
+  const byPlace = groupBy(series.flatMap(gapsOf), ({ place }) => place)
   return (place, product) => {
     const own = byPlace.get(place)?.filter((it) => it.product === product) ?? []
-    const [from, to, round] = KINDS.map((kind) => meanOf(own.filter((it) => it.kind === kind)))
+    const [from, to, round] = KINDS.map((kind) =>
+      meanOf(
+        own.filter((it) => it.kind === kind),
+        tripVariance,
+      ),
+    )
     if (from === undefined || to === undefined) return undefined
     const oneWay = { deviation: from.deviation + to.deviation, variance: from.variance + to.variance }
     const { deviation, variance } = round === undefined ? oneWay : combined(oneWay, round)
@@ -71,6 +78,8 @@ function tripsOf(history: readonly Refuel[]): Trip[] {
   })
 }
 
+const totalOf = (trips: readonly Trip[]): number => sumOf(trips, ({ value }) => value)
+
 /** Drops the trips that a typing error or an unlisted refuel explains better. */
 function plausible(trips: readonly Trip[]): Trip[] {
   const usual = median(trips.map(({ value }) => value))
@@ -79,7 +88,6 @@ function plausible(trips: readonly Trip[]): Trip[] {
 
 /** Compares one vehicle's trips from and to each station with those that avoid it. */
 function gapsOf(trips: readonly Trip[]): Gap[] {
-  const totalOf = (some: readonly Trip[]): number => sumOf(some, (it) => it.value)
   const total = totalOf(trips)
   const visits = trips.flatMap((trip) =>
     [...new Set([trip.from.place, trip.to.place])].flatMap((place) => (place === undefined ? [] : { place, trip })),
@@ -98,16 +106,36 @@ function gapsOf(trips: readonly Trip[]): Gap[] {
   })
 }
 
-/** Returns the weighted mean, with a variance that comes from how much the drivers disagree. */
-function meanOf(gaps: readonly Gap[]): Estimate | undefined {
+/** Returns the variance of one trip for the median driver. */
+function typicalVariance(series: readonly (readonly Trip[])[]): number {
+  const usable = series.filter((trips) => trips.length > OTHER_TRIPS_MIN)
+  const byDriver = groupBy(usable, ([trip]) => trip?.to.member ?? trip?.to.vehicle)
+  const varianceOf = (trips: readonly Trip[]): number => {
+    const mean = totalOf(trips) / trips.length
+    return sumOf(trips, ({ value }) => (value - mean) ** 2) / (trips.length - 1)
+  }
+  return Math.max(NOISE_MIN ** 2, median([...byDriver.values()].map((own) => median(own.map(varianceOf)))))
+}
+
+/**
+ * Returns a robust mean. Its variance grows if the drivers disagree, but does not shrink if a few agree by chance
+ * or by collusion.
+ */
+function meanOf(gaps: readonly Gap[], tripVariance: number): Estimate | undefined {
   const isPool = gaps[0]?.member !== undefined
   const drivers = isPool ? new Set(gaps.map(({ member }) => member)).size : gaps.length
   if (drivers < DRIVERS_MIN) return undefined
   const counted: readonly Difference[] = isPool ? trimmedByMember(gaps) : gaps
-  const weight = sumOf(counted, (it) => 1 / it.variance)
-  const deviation = sumOf(counted, (it) => it.value / it.variance) / weight
-  const squares = sumOf(counted, (it) => ((it.value - deviation) / it.variance) ** 2)
-  return { deviation, variance: (squares * counted.length) / (counted.length - 1) / weight ** 2 }
+  let deviation = median(counted.map(({ value }) => value))
+  const weightOf = ({ value, variance }: Difference): number =>
+    huberWeight(value - deviation, tripVariance * variance) / variance
+  for (let i = 0; i < ITERATIONS; i++) {
+    deviation = sumOf(counted, (it) => it.value * weightOf(it)) / sumOf(counted, weightOf)
+  }
+  const weight = sumOf(counted, weightOf)
+  const squares = sumOf(counted, (it) => ((it.value - deviation) * weightOf(it)) ** 2)
+  const observed = (squares * counted.length) / (counted.length - 1) / weight ** 2
+  return { deviation, variance: Math.max(observed, tripVariance / weight) }
 }
 
 function kindOf({ from, to }: Trip, place: Place): Kind {
@@ -117,6 +145,6 @@ function kindOf({ from, to }: Trip, place: Place): Kind {
 
 /** Returns the inverse-variance weighted mean of two estimates. */
 function combined(a: Estimate, b: Estimate): Estimate {
-  const share = b.variance / (a.variance + b.variance) || 0
+  const share = b.variance / (a.variance + b.variance)
   return { deviation: share * a.deviation + (1 - share) * b.deviation, variance: share * a.variance }
 }
