@@ -1,10 +1,11 @@
 import { groupBy } from '../../base/group-by.js'
 import type { EtalonClient } from '../../client/index.js'
-import { lnMilli } from '../../contracts/fuel/v1-1/judge.js'
+import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { type ReportedResult, type StationEvidence, stationEvidence } from '../../contracts/fuel/v1-1/records.js'
 import type { SurveyRules } from '../../contracts/fuel/v1-1/settings.js'
 import { evidenceWithRecent, figuresOf } from '../../contracts/fuel/v1-2/judge.js'
 import { standingBeside } from '../../contracts/fuel/v1-2/standing.js'
+import { isAccusing } from '../../contracts/fuel/v1-3/judge.js'
 import type { ReportFile } from './report-file.js'
 
 /** Tells a fleet what its report will do to the evidence on the ledger, before anything is sent. */
@@ -32,6 +33,7 @@ const WARNINGS = {
   thinner: 'rests on less data than your result with the same end month, which is kept unless you add --replace',
   erases: 'replaces one of yours that is newer or rests on more refuels',
   clears: 'without a shortage replaces one of yours that shows a shortage',
+  'clears-pump': 'replaces one of yours that shows a shortage at a pump, and does not show it any more',
   copy: "has the same figures as another organization's, so it is not a second opinion",
   'before-inspection': 'began before the last inspection, and counts only as an earlier finding',
   'before-sale': 'began before the owner changed, and does not count for the new one',
@@ -39,6 +41,22 @@ const WARNINGS = {
 
 /** Maximum number of stations named in one warning. */
 const NAMED_MAX = 8
+
+/** Returns whether a result that counts would end one of the organization's accusations against a pump. */
+function clearsPump(
+  organization: string,
+  { product, pumps = [] }: ReportedResult,
+  stored: StationEvidence,
+  { odds, marginsPpm }: SurveyRules,
+): boolean {
+  const accused = pumps
+    .filter((it) => isAccusing({ evidenceMilli: evidenceOf(it, marginsPpm[it.method]), among: pumps.length }, odds))
+    .map(({ pump }) => pump)
+  return (stored.pumpResults ?? [])
+    .filter((it) => it.organization === organization && it.product === product)
+    .filter(({ past, untilMs }) => past === undefined && untilMs > Date.now())
+    .some((it) => isAccusing(it, odds) && !accused.includes(it.pump))
+}
 
 export function warningsOf(
   report: ReportFile,
@@ -60,7 +78,8 @@ export function warningsOf(
     if (kept.some((it) => it !== current && figuresOf(it) === figuresOf(result))) return 'copy'
     const [oddsMilli, ownMilli] = [lnMilli(rules.odds), evidenceWithRecent(result, rules.marginsPpm[result.method])]
     const counts = current !== undefined && standingBeside(current, undefined, stored, rules, false) === 'counts'
-    return counts && current.evidenceMilli >= oddsMilli && ownMilli < oddsMilli ? 'clears' : undefined
+    if (counts && current.evidenceMilli >= oddsMilli && ownMilli < oddsMilli) return 'clears'
+    return clearsPump(report.organization, reported, stored, rules) ? 'clears-pump' : undefined
   }
   return [...groupBy(results, effectOf)].flatMap(([effect, some]) => {
     const stations = [...new Set(some.map(({ station }) => station))]

@@ -15,13 +15,19 @@ import { hasNewOwner, registerId } from './matching.js'
 export async function surveyRules(client: EtalonClient): Promise<SurveyRules> {
   const { surveys } = (await client.query('fuel', 'parameters', {})) as { readonly surveys?: SurveyRules }
   if (surveys !== undefined) return surveys
-  const remedy = 'Have its organizations switch to fuel 1.2.0, as docs/how-to/upgrade.md describes.'
+  const remedy = 'Have its organizations switch to fuel 1.3.0, as docs/how-to/upgrade.md describes.'
   throw EtalonError.reported('runtime/unknown-method', 'the network runs fuel 1.0.0, which has no surveys', remedy)
 }
 
-/** Returns whether the network runs fuel 1.2.0 or later, which supports dates, owners and partial periods. */
-export async function hasDates(client: EtalonClient, { station }: StationListing): Promise<boolean> {
-  return 'failedInspection' in (await client.query('fuel', 'stationVerdict', { station, timeMs: 0 }))
+/**
+ * Returns what the network's version of `fuel` supports: dates, owners and partial periods since 1.2.0, and pumps since
+ * 1.3.0.
+ * @param station any listed station
+ * @throws EtalonError `fuel/unlisted-station`
+ */
+export async function featuresOf(client: EtalonClient, station: string) {
+  const answer = await client.query('fuel', 'stationVerdict', { station, timeMs: 0 })
+  return { hasDates: 'failedInspection' in answer, hasPumps: 'pumps' in answer }
 }
 
 /** @throws EtalonError `fuel/unknown-register` */

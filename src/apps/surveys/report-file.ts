@@ -51,6 +51,10 @@ const ReportFile = Type.Object(
     matches: Type.Array(Type.Tuple([Type.String(), Type.String()])),
     /** Pairs of a station and the month of its last inspection or sale. Absent if the network ran fuel 1.1.0. */
     since: Type.Optional(Type.Array(Type.Tuple([Type.String(), Month]))),
+    /** Set if the network ran fuel 1.3.0 or later, so that the results include pumps and uncredited deviations. */
+    withPumps: Type.Optional(Type.Literal(true)),
+    /** The station, pump and month of each inspection of a single pump during the period. */
+    pumpsSince: Type.Optional(Type.Array(Type.Tuple([Type.String(), Type.String(), Month]))),
     /**
      * A random value that prevents others from guessing the statement and checking the guess against the report id. It
      * is empty until the file is written.

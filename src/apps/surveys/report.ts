@@ -12,7 +12,7 @@ import {
   stationEvidence,
   surveys,
 } from '../../contracts/fuel/v1-1/records.js'
-import { digestAfter, REPORTED_RESULTS_MAX } from '../../contracts/fuel/v1-1/report.js'
+import { digestAfter } from '../../contracts/fuel/v1-1/report.js'
 import { sinceMsOf } from '../../contracts/fuel/v1-2/standing.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import type { Say } from '../progress.js'
@@ -27,8 +27,9 @@ import {
   type StatementOptions,
 } from '../readers/fuel/statement.js'
 import { counted } from '../verify/fuel/report.js'
+import { callsOf } from './calls.js'
 import { readEvidence, warningsOf } from './effects.js'
-import { chunks, hasDates, readListings, resultOf, surveyRules } from './listings.js'
+import { featuresOf, readListings, resultOf, surveyRules } from './listings.js'
 import { Matches } from './matches-file.js'
 import { Matcher } from './matching.js'
 import { monthOf, type PeriodOptions, periodOf } from './period.js'
@@ -110,6 +111,9 @@ async function hashesOf(paths: readonly string[]): Promise<string[]> {
   return hashes
 }
 
+const WITHOUT_PUMPS =
+  "the network has not switched to fuel 1.3.0, so the report has only the stations' results, without their pumps"
+
 export interface ReportOptions extends StatementOptions, PeriodOptions {
   readonly organization: string
   readonly region: string
@@ -139,7 +143,13 @@ export async function prepareReport(client: EtalonClient, given: readonly string
   const matches = await Matches.read(statement.refuels, listings, region, options.matches)
   const evidence = await readEvidence(client, region, new Set(matches.pairs.map(([, station]) => station)))
   const since = [...evidence].map(([station, it]): [string, string] => [station, monthOf(sinceMsOf(it))])
-  const isDated = await hasDates(client, listings[0] as StationListing)
+  const { hasDates, hasPumps } = await featuresOf(client, (listings[0] as StationListing).station)
+  const isWithin = (month: string): boolean => month >= from && month < to
+  const pumpsSince = [...evidence]
+    .flatMap(([station, { pumpInspections = [] }]) =>
+      pumpInspections.map(({ pump, at }): [string, string, string] => [station, pump, monthOf(at.timeMs)]),
+    )
+    .filter(([, , month]) => isWithin(month))
   const report: ReportFile = {
     format: 'etalon-fuel-report-1',
     reading: READING,
@@ -150,12 +160,14 @@ export async function prepareReport(client: EtalonClient, given: readonly string
     calculation: CURRENT_CALCULATION,
     ...(await inputsOf(paths, options, statement)),
     matches: matches.pairs,
-    ...(isDated && { since: since.filter(([, month]) => month >= from && month < to) }),
+    ...(hasDates && { since: since.filter(([, month]) => isWithin(month)) }),
+    ...(hasPumps && { withPumps: true }),
+    ...(pumpsSince.length > 0 && { pumpsSince }),
     salt: '',
   }
   const { published, unmatched } = compute(statement, report, listings)
   matches.write(new Set([...published.flatMap(({ places }) => places), ...unmatched.map(({ place }) => place)]))
-  const replace = isDated && options.replace === true
+  const replace = hasDates && options.replace === true
   const warnings = warningsOf(
     report,
     published.map(({ result }) => result),
@@ -163,6 +175,7 @@ export async function prepareReport(client: EtalonClient, given: readonly string
     rules,
     replace,
   )
+  if (!hasPumps && statement.refuels.some(({ pump }) => pump !== undefined)) warnings.push(WITHOUT_PUMPS)
   return { report, statement, published, unmatched, replace, warnings }
 }
 
@@ -195,7 +208,7 @@ export async function submitReport(
   const already = (await recordOf(client, report))?.received ?? 0
   const missing = published.slice(already).map(({ result }) => result)
   let [offset, counting] = [already, 0]
-  for (const results of chunks(missing, REPORTED_RESULTS_MAX)) {
+  for (const results of callsOf(missing)) {
     const done = resultOf(await client.submit('fuel', 'reportSurvey', { ...head, offset, results }))
     offset = done.received
     counting += done.counted

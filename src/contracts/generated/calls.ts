@@ -189,6 +189,7 @@ export interface FuelMethods {
       readonly uncertaintyPpm: number
       readonly refuels: number
       readonly vehicles: number
+      readonly uncreditedPpm?: number
       readonly pumps?: readonly {
         readonly method: 'counter' | 'level' | 'odometer'
         readonly deviationPpm: number
@@ -197,6 +198,7 @@ export interface FuelMethods {
         readonly vehicles: number
         readonly pump: string
         readonly from?: string
+        readonly uncreditedPpm?: number
       }[]
       readonly from?: string
       readonly to?: string

@@ -50,6 +50,24 @@ export const enactRules = (driver: Driver, changed: object): Promise<void> =>
 export const spansYears = ({ genesis }: Driver): boolean =>
   !['1.0.0', '1.1.0'].includes(genesis.contracts?.fuel ?? '1.0.0')
 
+/** Returns whether the network started with fuel 1.3.0 or later, which knows pumps. */
+export const hasPumps = (driver: Driver): boolean => spansYears(driver) && driver.genesis.contracts?.fuel !== '1.2.0'
+
+/** Returns a pump's result by levels, with an uncertainty of 1 %. */
+export function pump(number: number, deviationPpm: number, more: object = {}) {
+  const { station: _, product: __, ...figures } = result('', deviationPpm)
+  return { ...figures, pump: String(number), ...more }
+}
+
+/** Draws up to four pumps, of which the first is short. Versions before 1.3.0 draw nothing. */
+function somePumps(world: World): object {
+  if (!hasPumps(world.driver) || world.chance(0.3)) return {}
+  const pumps = Array.from({ length: world.below(5) }, (_, i) =>
+    pump(i + 1, world.between(-15_000, 15_000) - (i === 0 ? 60_000 : 0), { method: world.pick(METHODS) }),
+  )
+  return { pumps, uncreditedPpm: world.maybe(0.3, -world.below(120_000)) }
+}
+
 /** Draws the arguments that 1.2.0 added. Earlier versions draw nothing, so their seeds keep their calls. */
 const later = (world: World, draw: () => object): object => (spansYears(world.driver) ? draw() : {})
 
@@ -66,6 +84,7 @@ const someResult = (world: World, station: string, usualPpm: number) =>
     ...later(world, () => ({
       recent: world.maybe(0.3, { deviationPpm: -world.below(120_000), uncertaintyPpm: world.between(4_000, 30_000) }),
     })),
+    ...somePumps(world),
   })
 
 const someListing = (world: World, id: string) => ({

@@ -13,6 +13,7 @@ import {
   spansYears,
 } from '../generate/surveys.js'
 import { ODD_CHARACTERS, World } from '../generate/world.js'
+import { pumpParts } from './fuel-pumps.js'
 import { inspection, VERDICT_PARTS, withdrawal } from './fuel-verdicts.js'
 import { YEARS_PARTS } from './fuel-years.js'
 import { admit } from './governance.js'
@@ -202,5 +203,6 @@ export async function fuelSurveys(driver: Driver): Promise<void> {
   for (const part of [...VERDICT_PARTS, registers, periods, reportInParts, fullStation, places, longRows, manyStations])
     await driver.aside(() => part(driver))
   for (const part of spansYears(driver) ? YEARS_PARTS : []) await driver.aside(() => part(driver))
+  for (const part of pumpParts(driver)) await driver.aside(() => part(driver))
   for (const seed of [1, 2, 3]) await driver.aside(() => runSurveys(new World(driver, seed), 'years', 16))
 }

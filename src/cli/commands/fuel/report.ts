@@ -9,8 +9,10 @@ import {
   surveyIdOf,
 } from '../../../apps/surveys/report-file.js'
 import { filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
+import { deviationOf } from '../../../apps/verify/fuel/figures.js'
 import { counted } from '../../../apps/verify/fuel/report.js'
 import { deviationText, listingText } from '../../../apps/verify/fuel/station-report.js'
+import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.js'
 import { reading, submittingAs } from '../../command.js'
 import { CheckFailed, failUnless, printResult, say } from '../../output.js'
 import { readerOf, submittingClient } from '../../submit/submit-call.js'
@@ -104,6 +106,12 @@ const reportJson = (
   unmatched: unmatched.map(resultJson),
 })
 
+function figureCells(it: ReportedResult | ReportedPump, product: string): string[] {
+  const uncredited =
+    it.uncreditedPpm === undefined ? '' : ` (${(100 * deviationOf(it.uncreditedPpm)).toFixed(1)} % without credit)`
+  return [product, it.method, deviationText(it) + uncredited, String(it.refuels), String(it.vehicles)]
+}
+
 function reportText({ organization, region, from, to }: ReportFile, { published, unmatched }: Computed): string {
   const head = [
     'station',
@@ -117,21 +125,26 @@ function reportText({ organization, region, from, to }: ReportFile, { published,
     'listed as',
     'in the statement',
   ]
-  const rows = published.map(({ result, listing, places, isCorrected }) => [
-    result.station,
-    result.product,
-    result.method,
-    deviationText(result),
-    String(result.refuels),
-    String(result.vehicles),
-    result.from === undefined ? 'all' : `${result.from} to ${result.to}`,
-    result.recent === undefined ? '-' : deviationText(result.recent),
-    listing === undefined ? 'not listed' : listingText(listing),
-    `${isCorrected ? 'matched by the fleet: ' : ''}${places.map((place) => placeText({ place })).join('; ')}`,
+  const rows = published.flatMap(({ result, listing, places, isCorrected }) => [
+    [
+      result.station,
+      ...figureCells(result, result.product),
+      result.from === undefined ? 'all' : `${result.from} to ${result.to}`,
+      result.recent === undefined ? '-' : deviationText(result.recent),
+      listing === undefined ? 'not listed' : listingText(listing),
+      `${isCorrected ? 'matched by the fleet: ' : ''}${places.map((place) => placeText({ place })).join('; ')}`,
+    ],
+    ...(result.pumps ?? []).map((it) => {
+      const first = it.from ?? result.from
+      const months = first === undefined ? 'all' : `${first} to ${result.to ?? to}`
+      return [`  pump ${it.pump}`, ...figureCells(it, result.product), months, '-', '', '']
+    }),
   ])
+  const pumps = rows.length - published.length
+  const count = `${counted(published.length, 'result')}${pumps === 0 ? '' : `, with ${counted(pumps, 'pump')}`}`
   const withheld = unmatched.map((it) => [it.verdict, it.product, deviationText(it), placeText(it)])
   return [
-    escaped(`${organization} on ${region}, ${from} to ${to}: ${counted(rows.length, 'result')}`),
+    escaped(`${organization} on ${region}, ${from} to ${to}: ${count}`),
     ...(rows.length === 0 ? [] : [indent(columns([head, ...rows]))]),
     ...(withheld.length === 0
       ? []

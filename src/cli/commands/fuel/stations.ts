@@ -1,10 +1,14 @@
+import { pumpOf } from '../../../apps/readers/fuel/pumps.js'
 import { readDate } from '../../../apps/readers/table/dates.js'
+import { featuresOf } from '../../../apps/surveys/listings.js'
 import { defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
 import type { MethodResult } from '../../../client/calls/typed.js'
 import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.js'
-import { submitting } from '../../command.js'
+import { type SubmitOptions, submitting } from '../../command.js'
 import { usage } from '../../output.js'
-import { submitCall } from '../../submit/submit-call.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
+import { submitterOf } from '../../submit/submitter.js'
 
 /** Commands that change the evidence on listed stations. */
 
@@ -19,11 +23,27 @@ function dayMs(text: string): number {
   return timeMs
 }
 
+/** Returns the number given with `--pump`, after checking that the network can record an inspection of one pump. */
+async function checkedPump(text: string, station: string, options: SubmitOptions): Promise<string> {
+  const pump = pumpOf(text.trim())
+  if (pump === undefined) throw usage(`invalid --pump "${text}"`, "Write the pump's number, from 1 to 999.")
+  const { hasPumps } = await featuresOf(readerOf(options, submitterOf(options)), station)
+  if (hasPumps) return pump
+  const remedy =
+    'Have its organizations switch, as docs/how-to/upgrade.md describes. Without --pump, an inspection covers the whole station.'
+  throw EtalonError.reported(
+    'runtime/invalid-arguments',
+    '--pump needs fuel 1.3.0, but the network runs an older version',
+    remedy,
+  )
+}
+
 export const inspect = submitting('inspect')
-  .description('record an inspection of a listed station')
+  .description('record an inspection of a listed station, or of one of its pumps')
   .argument('<station>', 'REGION/ID of the station')
   .option('--passed', 'the station passed the inspection')
   .option('--failed', 'the station failed the inspection')
+  .option('--pump <number>', 'the only pump that was inspected (default: all); requires fuel 1.3.0')
   .option('--date <day>', 'inspection date, such as 2026-03-31 (default: now); requires fuel 1.2.0')
   .option('--note <text>', 'remark of up to 200 characters, visible to anyone who can read the ledger')
   .action(async (station, options) => {
@@ -31,21 +51,25 @@ export const inspect = submitting('inspect')
     const { passed = false, failed = false, note } = options
     if (passed === failed) throw usage('an inspection needs one outcome', 'Pass either --passed or --failed.')
     const dateMs = options.date === undefined ? undefined : dayMs(options.date)
+    const pump = options.pump === undefined ? undefined : await checkedPump(options.pump, station, options)
     await submitCall(
       'fuel',
       'inspectStation',
-      { station, passed, ...defined({ note, dateMs }) },
+      { station, passed, ...defined({ note, dateMs, pump }) },
       options,
       ({ result }) => {
         const { earlierVerdict } = result as MethodResult<'fuel', 'inspectStation'>
         const earlier = earlierVerdict === null ? '' : `; the earlier verdict ${earlierVerdict} stays visible`
-        return `${station} ${passed ? 'passed' : 'failed'}; only later months count${earlier}`
+        const [subject, scope] = pump === undefined ? [station, ''] : [`pump ${pump} of ${station}`, ' for this pump']
+        return `${subject} ${passed ? 'passed' : 'failed'}; only later months count${scope}${earlier}`
       },
     )
   })
 
 export const withdraw = submitting('withdraw')
-  .description("withdraw your organization's results at listed stations, for example after a wrong match")
+  .description(
+    "withdraw your organization's results at listed stations and their pumps, for example after a wrong match",
+  )
   .argument('<stations...>', `REGION/ID of up to ${REPORTED_RESULTS_MAX} stations`)
   .action(async (ids, options) => {
     const stations = [...new Set(ids)]

@@ -44,6 +44,8 @@ export type ReportedPump = {
   readonly uncertaintyPpm: number
   readonly refuels: number
   readonly vehicles: number
+  /** The deviation without the credit for saturated level sensors. It does not affect the verdict. */
+  readonly uncreditedPpm?: number
   /** The first month, if the pump was inspected during the station's period. */
   readonly from?: string
 }
@@ -73,6 +75,8 @@ export type ReportedResult = {
   readonly to?: string
   /** The estimate for the result's last three months. Since 1.2.0. */
   readonly recent?: { readonly deviationPpm: number; readonly uncertaintyPpm: number }
+  /** The deviation without the credit for saturated level sensors. It does not affect the verdict. Since 1.3.0. */
+  readonly uncreditedPpm?: number
   /** The results for single pumps. Since 1.3.0. */
   readonly pumps?: readonly ReportedPump[]
 }
@@ -131,6 +135,8 @@ export type StationFinding = {
   readonly to?: string
   /** The median deviation over the last three months, among the results that report one. Since 1.2.0. */
   readonly recentPpm?: number
+  /** For a lead or suspect, the median deviation without credits, if any result had one. Since 1.3.0. */
+  readonly uncreditedPpm?: number
 }
 
 /** An on-site inspection of a station. */

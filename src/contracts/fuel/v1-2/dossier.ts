@@ -39,8 +39,8 @@ type Past = 'earlier' | 'former'
 const pastResults = table<readonly SurveyResult[], [past: Past, station: string]>('past-results')
 
 /**
- * Once a station has this many results, further ones are stored without their `recent` figures, which would not fit in
- * its record. Their evidence still includes those figures.
+ * Once a station has this many results, further ones are stored without `recent` and `uncreditedPpm`, which would not
+ * fit in its record. Their evidence still includes the recent figures.
  */
 const WITH_RECENT_MAX = 48
 
@@ -119,8 +119,8 @@ export class Dossier {
     const others = results.filter((it) => it !== current)
     if (others.length >= STATION_RESULTS_MAX) return 'station-full'
     this.#isSurveyed = true
-    const { recent: _, ...withoutRecent } = reported
-    const result = others.length < WITH_RECENT_MAX ? reported : withoutRecent
+    const { recent: _, uncreditedPpm: __, ...abridgedResult } = reported
+    const result = others.length < WITH_RECENT_MAX ? reported : abridgedResult
     const { surveys } = this.#ctx.settings<SurveySettings>()
     const standing = standingBeside(result, current, this.#evidence, surveys, replace)
     if (standing === 'before-sale') {

@@ -61,6 +61,13 @@ export function periodOf(results: readonly SurveyResult[]): Pick<SurveyResult, '
   return { from: months[0] as string, to: months.at(-1) as string }
 }
 
+/** Adds `uncreditedPpm` to an accusation, if any of the results behind it has one. Version 1.2.0 accepts none. */
+export function withUncredited(finding: StationFinding, used: readonly SurveyResult[], rules: Rules): StationFinding {
+  if (finding.stationVerdict === 'inconclusive' || used.every((it) => it.uncreditedPpm === undefined)) return finding
+  const uncredited = used.map((it) => ({ ...it, deviationPpm: it.uncreditedPpm ?? it.deviationPpm }))
+  return { ...finding, uncreditedPpm: (judgeResults(uncredited, rules) as StationFinding).deviationPpm }
+}
+
 function findingOf(results: readonly SurveyResult[], rules: Rules): StationFinding | null {
   const originals = results.filter(({ copyMilli }) => copyMilli === undefined)
   const finding = judgeResults(originals, rules)
@@ -68,7 +75,8 @@ function findingOf(results: readonly SurveyResult[], rules: Rules): StationFindi
   const used = originals.filter(({ product }) => product === finding.product)
   const recents = used.flatMap((it) => (it.recent === undefined ? [] : { ...it, ...it.recent }))
   const recent = judgeResults(recents, rules)
-  return { ...finding, ...periodOf(used), ...(recent !== null && { recentPpm: recent.deviationPpm }) }
+  const dated = { ...finding, ...periodOf(used), ...(recent !== null && { recentPpm: recent.deviationPpm }) }
+  return withUncredited(dated, used, rules)
 }
 
 /**

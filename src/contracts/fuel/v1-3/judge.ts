@@ -33,7 +33,12 @@ function judgeProduct(results: readonly PumpResult[], rules: Rules): StationFind
   const odds = rules.odds * testsOf(results, rules.leftOut)
   const originals = withoutCopies(results).map((it) => ({ ...it, survey: '' }))
   const joint = { ...(judgeResults(originals, { ...rules, odds }) as StationFinding), ...station.periodOf(originals) }
-  if (joint.stationVerdict === 'suspect' || joint.evidenceMilli >= lnMilli(odds)) return joint
+  const isJoint = joint.stationVerdict === 'suspect' || joint.evidenceMilli >= lnMilli(odds)
+  return station.withUncredited(isJoint ? joint : byAccusers(joint, results, rules), originals, rules)
+}
+
+/** Decides between `lead` and `inconclusive` if the combined odds are too low. */
+function byAccusers(joint: StationFinding, results: readonly PumpResult[], rules: Rules): StationFinding {
   const [accuser, another] = withoutCopies(results.filter((it) => isAccusing(it, rules.odds)))
   if (accuser === undefined) return { ...joint, stationVerdict: 'inconclusive', loneAccuser: null }
   const { organization, deviationPpm, evidenceMilli } = accuser

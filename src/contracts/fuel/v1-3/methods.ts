@@ -40,10 +40,12 @@ export const inspectStation = defineMethod({
 })
 
 const { method, deviationPpm, uncertaintyPpm, refuels, vehicles } = RESULT
-const FIGURES = { method, deviationPpm, uncertaintyPpm, refuels, vehicles }
+const uncreditedPpm = Type.Optional(deviationPpm)
+const FIGURES = { method, deviationPpm, uncertaintyPpm, refuels, vehicles, uncreditedPpm }
 
 const Result = object({
   ...before.RESULT,
+  uncreditedPpm,
   pumps: Type.Optional(
     Type.Array(object({ pump: Pump, ...FIGURES, from: Type.Optional(Month) }), { maxItems: PUMPS_MAX }),
   ),
