@@ -13,10 +13,10 @@ _FuelListStationsStationsOptional = TypedDict("_FuelListStationsStationsOptional
 class FuelListStationsStations(_FuelListStationsStationsRequired, _FuelListStationsStationsOptional): ...
 FuelReportSurveyResultsRecent = TypedDict("FuelReportSurveyResultsRecent", {"deviationPpm": int, "uncertaintyPpm": int})
 _FuelReportSurveyResultsPumpsRequired = TypedDict("_FuelReportSurveyResultsPumpsRequired", {"pump": str, "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
-_FuelReportSurveyResultsPumpsOptional = TypedDict("_FuelReportSurveyResultsPumpsOptional", {"from": str}, total=False)
+_FuelReportSurveyResultsPumpsOptional = TypedDict("_FuelReportSurveyResultsPumpsOptional", {"uncreditedPpm": int, "from": str}, total=False)
 class FuelReportSurveyResultsPumps(_FuelReportSurveyResultsPumpsRequired, _FuelReportSurveyResultsPumpsOptional): ...
 _FuelReportSurveyResultsRequired = TypedDict("_FuelReportSurveyResultsRequired", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
-_FuelReportSurveyResultsOptional = TypedDict("_FuelReportSurveyResultsOptional", {"from": str, "to": str, "recent": FuelReportSurveyResultsRecent, "pumps": Sequence[FuelReportSurveyResultsPumps]}, total=False)
+_FuelReportSurveyResultsOptional = TypedDict("_FuelReportSurveyResultsOptional", {"from": str, "to": str, "recent": FuelReportSurveyResultsRecent, "uncreditedPpm": int, "pumps": Sequence[FuelReportSurveyResultsPumps]}, total=False)
 class FuelReportSurveyResults(_FuelReportSurveyResultsRequired, _FuelReportSurveyResultsOptional): ...
 GovernanceProposeChangesAdd = TypedDict("GovernanceProposeChangesAdd", {"kind": Literal["add"], "organization": str, "consensusKey": str, "peerId": str, "addresses": Sequence[str]})
 GovernanceProposeChangesRemove = TypedDict("GovernanceProposeChangesRemove", {"kind": Literal["remove"], "replica": int})
