@@ -1,5 +1,5 @@
 import type { EtalonClient } from '../../src/client/index.js'
-import type { ReportedResult } from '../../src/contracts/index.js'
+import type { ReportedPump, ReportedResult } from '../../src/contracts/index.js'
 
 /** A name that a page, a terminal or a spreadsheet could take for code. The contract refuses control characters. */
 export const ODD_NAME = `=1+1 <img src=x onerror=alert(1)> "Zé's" \u202e\u2028;--`
@@ -25,22 +25,29 @@ const result = (id: string, percent: number, changes: Partial<ReportedResult> = 
 /** The ranking after `surveyStations`. The stations `mistaken` and `unknown` have no result. */
 export const RANKED = ['short', 'hilly', 'accused', 'visited', 'fair'].map((id) => `sp/${id}`)
 
+interface Network {
+  client(replica: number, organization: number): EtalonClient
+}
+
+async function submit(client: EtalonClient, method: string, args: object): Promise<void> {
+  const { status, code, detail } = await client.submit('fuel', method, args as never)
+  if (status !== 'done') throw new Error(`fuel.${method}: ${code}: ${detail}`)
+}
+
+const reporter =
+  (region: string, survey: string) =>
+  (client: EtalonClient, endedAgo: number, results: readonly ReportedResult[]): Promise<void> => {
+    const head = { survey, region, from: monthsAgo(endedAgo + 5), to: monthsAgo(endedAgo) }
+    return submit(client, 'reportSurvey', { ...head, calculation: 1, total: results.length, offset: 0, results })
+  }
+
 /**
  * Lists the stations of the region `sp`, on which nmi and utility then report. The results of utility expire first.
  * @param network `Nodes` or `Processes` with at least four organizations; replica 0 must run
  */
-export async function surveyStations(network: {
-  client(replica: number, organization: number): EtalonClient
-}): Promise<void> {
+export async function surveyStations(network: Network): Promise<void> {
   const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
-  const submit = async (client: EtalonClient, method: string, args: object): Promise<void> => {
-    const { status, code, detail } = await client.submit('fuel', method, args as never)
-    if (status !== 'done') throw new Error(`fuel.${method}: ${code}: ${detail}`)
-  }
-  const report = (client: EtalonClient, endedAgo: number, results: readonly ReportedResult[]): Promise<void> => {
-    const head = { survey: 'a'.repeat(64), region: 'sp', from: monthsAgo(endedAgo + 5), to: monthsAgo(endedAgo) }
-    return submit(client, 'reportSurvey', { ...head, calculation: 1, total: results.length, offset: 0, results })
-  }
+  const report = reporter('sp', 'a'.repeat(64))
   const stations = ['short', 'hilly', 'accused', 'visited', 'fair', 'mistaken', 'unknown'].map((id, i) => ({
     id,
     name: id === 'accused' ? ODD_NAME : `Posto ${id}`,
@@ -55,4 +62,29 @@ export async function surveyStations(network: {
   await report(utility, 3, [result('short', -9, { method: 'counter', uncertaintyPpm: 18_000 }), ...common])
   await submit(nmi, 'withdrawResults', { stations: ['sp/mistaken'] })
   await submit(utility, 'inspectStation', { station: 'sp/visited', passed: true, note: ODD_NAME })
+}
+
+/**
+ * Lists the stations of the region `mg`, which are all inconclusive as a whole. At `mixed`, pump 3 is a suspect, and nmi
+ * alone accuses pump 12. At `sealed`, pump 2 was a suspect until it failed its inspection. At `framed`, only nmi accuses
+ * pump 1. At `cleared`, it did so too, but then reported again without pumps. The results of utility expire first.
+ */
+export async function surveyPumps(network: Network): Promise<void> {
+  const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
+  const report = reporter('mg', 'b'.repeat(64))
+  const stations = ['mixed', 'sealed', 'framed', 'cleared'].map((id) => ({ id, name: `Posto ${id}`, city: 'Betim' }))
+  await submit(nmi, 'listStations', { region: 'mg', stations })
+  const at = (id: string, percents: Readonly<Record<string, number>>): ReportedResult => {
+    const pumps = Object.entries(percents).map(([pump, percent]): ReportedPump => {
+      const { method, deviationPpm } = result(id, percent)
+      return { pump, method, deviationPpm, uncertaintyPpm: 15_000, refuels: 12, vehicles: 6 }
+    })
+    return result(id, -1, { station: `mg/${id}`, pumps })
+  }
+  const sealed = at('sealed', { 1: 0, 2: -8 })
+  const accused = [at('framed', { 1: -15 }), at('cleared', { 1: -15 })]
+  await report(nmi, 1, [at('mixed', { 1: 0.5, 3: -12, 12: -9 }), sealed, ...accused])
+  await report(utility, 3, [at('mixed', { 1: 0, 3: -11, 12: 0 }), sealed])
+  await reporter('mg', 'c'.repeat(64))(nmi, 1, [at('cleared', {})])
+  await submit(utility, 'inspectStation', { station: 'mg/sealed', pump: '2', passed: false, note: ODD_NAME })
 }

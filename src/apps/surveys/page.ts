@@ -1,5 +1,5 @@
 import { fileName, type StatementFile } from '../readers/fuel/refuel.js'
-import { deviationText } from '../verify/fuel/station-report.js'
+import { deviationText } from '../verify/fuel/phrases.js'
 import { fields, html, list, section, table, webPage } from '../verify/page.js'
 import type { Period } from './period.js'
 import {

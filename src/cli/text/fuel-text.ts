@@ -1,4 +1,4 @@
-import type { FuelReport, Row } from '../../apps/verify/fuel/report.js'
+import { type FuelReport, type Row, tablesOf } from '../../apps/verify/fuel/report.js'
 import { columns, indent, wrap } from '../table.js'
 
 /** Wraps each long text over several rows. Only the first of those rows has the label. */
@@ -10,11 +10,12 @@ const wrapped = (rows: readonly Row[]): readonly Row[] =>
   )
 
 /** Formats the verdict on a station or a dispenser for a terminal. */
-export function fuelText({ sentence, summary, table, notProven }: FuelReport): string {
+export function fuelText(report: FuelReport): string {
+  const { sentence, summary, notProven } = report
   const parts = [
     wrap(sentence),
     indent(columns(wrapped(summary))),
-    table.rows.length < 2 ? '' : `${table.title}\n${indent(columns(table.rows))}`,
+    ...tablesOf(report).map(({ title, rows }) => `${title}\n${indent(columns(rows))}`),
     `Not proven\n${indent(columns(wrapped(notProven.map((text) => ['-', text]))))}`,
   ]
   return parts.filter((it) => it !== '').join('\n\n')

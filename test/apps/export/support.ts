@@ -27,7 +27,7 @@ import {
 import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
 import { eventually, type Nodes, type Processes, WAIT_MS_MAX } from '../../support/processes.js'
-import { surveyStations } from '../../support/surveyed-stations.js'
+import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 
 /** Returns the queries that the how-to shows or links to under a heading, in its order. */
@@ -108,7 +108,7 @@ export async function populate(network: Nodes | Processes): Promise<void> {
   const instruments = meters(submit).then(() => measuring(submit, clientOf('maker')))
   await Promise.all([instruments, fuel(submit), logbook(submit), refused])
   await program(submit, network)
-  await surveyStations(network)
+  await Promise.all([surveyStations(network), surveyPumps(network)])
 }
 
 async function meters(submit: Submit): Promise<void> {

@@ -3,13 +3,16 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { dispenserReport, groupReport } from '../../../src/apps/verify/fuel/dispenser-report.js'
 import { oddsText } from '../../../src/apps/verify/fuel/report.js'
+import { stationReport } from '../../../src/apps/verify/fuel/station-report.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { ConfirmingClient } from '../../../src/cli/connect/confirming-client.js'
+import { fuelText } from '../../../src/cli/text/fuel-text.js'
 import { emptyFinding } from '../../../src/contracts/fuel/methods/analyse.js'
+import type { JudgedPump, JudgedStation, PumpResult } from '../../../src/contracts/index.js'
 import { resume } from '../../stored/resume.js'
 import { etalon, fixtureCopies } from '../../stored/support.js'
 import { Nodes } from '../../support/processes.js'
-import { ODD_NAME, RANKED, surveyStations } from '../../support/surveyed-stations.js'
+import { ODD_NAME, RANKED, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** The commands of an inspector, and `etalon verify` on their files, against one replica. */
@@ -165,6 +168,84 @@ describe('the evidence on a station', () => {
     await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
     const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])
+  })
+})
+
+describe('single pumps', () => {
+  beforeAll(() => surveyPumps(network))
+
+  it('have a row in the ranking if they need attention, and move their station up', async () => {
+    const { stdout } = await fuel('ranking', 'mg')
+    expect(stdout.match(/mg\/\w+( pump \d+)? +\w+/g)?.map(oneLine)).toEqual([
+      ...['mg/mixed inconclusive', 'mg/mixed pump 3 suspect', 'mg/mixed pump 12 lead'],
+      ...['mg/sealed inconclusive', 'mg/sealed pump 2 inconclusive'],
+      ...['mg/framed inconclusive', 'mg/framed pump 1 lead'],
+      'mg/cleared inconclusive',
+    ])
+    const text = oneLine(stdout)
+    expect(text).toMatch(/pump 3 suspect diesel -11\.0 % \+\/- 1\.5 % .{1,20} to 1 2 organizations, 12 vehicles/)
+    expect(text).toContain('Posto mixed, Betim pump 12: only nmi accuses it, with -9.0 %')
+    expect(text).toMatch(/pump 2: it FAILED its last inspection on \S+ pump 2: before an inspection, it was suspect/)
+  })
+
+  it('are counted if the answer had no room for some that may need attention', async () => {
+    const answer = lastJson(await fuel('ranking', 'mg', '--limit', '1', '--json'))
+    const [mixed] = answer.stations as [JudgedStation]
+    const shown = async (count: number): Promise<string> => {
+      const value = { ...answer, stations: [{ ...mixed, pumps: mixed.pumps?.slice(0, count), morePumps: 2 }] }
+      const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockResolvedValueOnce(value as never)
+      return (await fuel('ranking', 'mg').finally(() => spy.mockRestore())).stdout
+    }
+    expect(await shown(1)).toContain('2 more pumps not shown: etalon fuel verdict mg/mixed')
+    expect(await shown(3)).not.toContain('not shown')
+  })
+
+  it.each([
+    [
+      'mixed',
+      'bad',
+      /^valid At the station mg\/mixed \(Posto mixed\), pump 3 is SUSPECT: fleets report about 11\.0 % less diesel.* Pump 12 is a LEAD.* The station as a whole is inconclusive.* Results for pump 3 .* utility diesel level .* 6 12 yes .* easier to frame/,
+    ],
+    [
+      'sealed',
+      'bad',
+      /Pump 2 FAILED its last inspection\. Pump 2 was accused before.* its note: =1\+1 .* Results for pump 2 .* nmi .* no: began before inspection/,
+    ],
+    ['framed', 'open', /pump 1 is a LEAD.* from nmi alone/],
+    ['cleared', 'open', /^valid The station mg\/cleared \(Posto cleared\) is inconclusive(?!.*(Pumps|pump \d))/],
+  ])('are named by `etalon verify`, with the verdicts of the contract: %s', async (id, tone, words) => {
+    const path = await evidenceOn(`mg/${id}`)
+    const judged = lastJson(await fuel('verdict', `mg/${id}`, '--json'))
+    expect(lastJson(await inProcess('verify', path, '--json')).fuel).toEqual(expect.objectContaining({ judged }))
+    expect(oneLine((await inProcess('verify', path, '--page', `${path}.html`)).stdout)).toMatch(words)
+    const page = readFileSync(`${path}.html`, 'utf8')
+    expect(page).toContain(`<section class="${tone}"><h1>`)
+    expect(page.includes('<h2>Pumps</h2>')).toBe(id !== 'cleared')
+    expect(page).not.toMatch(/<img|\u202e/)
+  })
+
+  it('show which of their results count, and are listed together if several have the same verdict', async () => {
+    const answer = await network.client(0).query('fuel', 'stationVerdict', { station: 'mg/framed', timeMs: Date.now() })
+    const [[result], [pump]] = [answer.pumpResults, answer.pumps] as [[PumpResult], [JudgedPump]]
+    const others: Partial<PumpResult>[] = [{ organization: 'maker' }, { past: 'former' }, { untilMs: 1 }]
+    const pumpResults = [result, ...others.map((it) => ({ ...result, ...it }))]
+    const pumps = ['1', '4', '7'].map((number) => ({ ...pump, pump: number }))
+    const { sentence, pumpTables } = stationReport({ ...answer, pumps, pumpResults }, Date.now())
+    expect(sentence).toContain('pumps 1, 4 and 7 are LEADS.')
+    expect(pumpTables?.[1]?.rows.map((row) => row.at(-1))).toEqual([
+      'counts',
+      'yes',
+      'no: the same figures as another',
+      'no: under a former owner',
+      'no: expired',
+    ])
+  })
+
+  it('are not mentioned for an answer from before fuel 1.3.0', async () => {
+    const timeMs = Date.now()
+    const answer = await network.client(0).query('fuel', 'stationVerdict', { station: 'mg/mixed', timeMs })
+    const { pumps: _, pumpResults: __, ...older } = answer
+    expect(fuelText(stationReport(older, timeMs))).toMatch(/^The station mg\/mixed (?!.*(Pump|pump \d))/s)
   })
 })
 

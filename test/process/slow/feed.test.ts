@@ -98,7 +98,11 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
       expect(await postgres.query(`SELECT * FROM ${name} ORDER BY ${TABLES[name].key}`), name).toEqual(tables[name])
     }
     expect(questions()).toHaveLength(5)
-    for (const sql of [...questions(), ...questions('Rank the fuel stations')]) {
+    for (const sql of [
+      ...questions(),
+      ...questions('Rank the fuel stations'),
+      ...questions('Find the suspect pumps'),
+    ]) {
       const answer = await exported.query(sql)
       expect(answer).not.toEqual([])
       expect(await postgres.query(sql)).toEqual(answer)

@@ -4,6 +4,7 @@ import { FUEL } from './groups/fuel.js'
 import { LOGBOOK } from './groups/logbook.js'
 import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, SIGNED_MEASURING } from './groups/measuring.js'
 import { LEGAL_LIFE, PKI } from './groups/pki.js'
+import { PUMPS } from './groups/pumps.js'
 import { STATIONS } from './groups/stations.js'
 
 export type { ColumnType } from './cells.js'
@@ -15,7 +16,7 @@ export type { Column, Table } from './columns.js'
  */
 
 /** Increase this whenever the rows that a block produces change. Tables and columns are only ever added. */
-export const SCHEMA_VERSION: number = 7
+export const SCHEMA_VERSION: number = 8
 
 const ALL = {
   ...CHAIN,
@@ -29,6 +30,7 @@ const ALL = {
   ...PROGRAMS,
   ...DEVICES,
   ...INSTRUMENT_CHECKS,
+  ...PUMPS,
 }
 
 export type TableName = keyof typeof ALL

@@ -2,14 +2,18 @@ import type { CryptoSuite } from '../../../base/crypto/suite.js'
 import { blockTimeOf, type ProvenState } from '../../../client/reads/state-file.js'
 import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.js'
 import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
-import type { StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
-import { judged } from '../../../contracts/fuel/v1-2/judge.js'
+import type { PumpResult, StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
+import { judged } from '../../../contracts/fuel/v1-3/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 
 /** Extracts the verdict from a state file written by `etalon fuel verdict --out`. */
 
 /** A station's verdict, with the survey results behind it. */
-export type StationWithResults = JudgedStation & { readonly results: readonly SurveyResult[] }
+export type StationWithResults = JudgedStation & {
+  readonly results: readonly SurveyResult[]
+  /** The results for the station's `pumps`. Since fuel 1.3.0. */
+  readonly pumpResults?: readonly PumpResult[]
+}
 
 /** The verdict contained in a state proof of the `fuel` contract, as of the time of its block. */
 export type FuelEvidence = { readonly timeMs: TimeMs } & (
@@ -41,6 +45,13 @@ export const withMark = (file: string, position: number): string => `${file.trim
 /** Returns the position that `withMark` recorded in a file, or -1 if the file has no mark. */
 const markedPosition = (file: string): number => file.slice(file.trimEnd().length).split('\t').length - 2
 
+function withResults(evidence: StationEvidence, timeMs: TimeMs): StationWithResults {
+  const station = judged(evidence, timeMs)
+  const { results, pumpResults = [] } = evidence
+  const ofPumps = (station.pumps ?? []).flatMap(({ pump }) => pumpResults.filter((it) => it.pump === pump))
+  return { ...station, results, pumpResults: ofPumps }
+}
+
 /**
  * Returns the verdict in a state file. Returns `undefined` if the proven key holds neither a station's evidence nor a
  * region's dispenser findings, or if it is a findings key without a value.
@@ -55,12 +66,7 @@ export function fuelEvidenceOf(
   if (station !== undefined) {
     const timeMs = blockTimeOf(sha256, file)
     const evidence = value as StationEvidence | undefined
-    return {
-      kind: 'station',
-      timeMs,
-      station,
-      judged: evidence ? { ...judged(evidence, timeMs), results: evidence.results } : null,
-    }
+    return { kind: 'station', timeMs, station, judged: evidence ? withResults(evidence, timeMs) : null }
   }
   const region = FINDINGS_KEY.exec(key)?.[1]
   if (region === undefined || value === undefined) return undefined

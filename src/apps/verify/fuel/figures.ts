@@ -1,6 +1,8 @@
-import { type Judged, standingOf } from '../../../contracts/fuel/v1-1/judge.js'
-import type { StationFinding, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
-import { periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.js'
+import { type Judged, standingOf, URGENCY } from '../../../contracts/fuel/v1-1/judge.js'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
+import type { JudgedPump, PumpResult, StationFinding, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
+import { figuresOf, periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.js'
+import { isFlagged } from '../../../contracts/fuel/v1-3/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import type { StationWithResults } from './evidence.js'
 
@@ -51,6 +53,8 @@ export function asOf(station: StationWithResults, timeMs: TimeMs): StationWithRe
   }
 }
 
+export type ResultStatus = 'counts' | 'expired' | 'before-inspection' | 'before-sale' | 'copy'
+
 /** Returns `counts` if a survey result counts towards the verdict, and otherwise the reason why it does not. */
 export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection'>, timeMs: TimeMs) {
   const standing = standingOf(result, station, timeMs)
@@ -64,4 +68,39 @@ export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection
 export function holdsUntilMs(station: Pick<Judged, 'results' | 'inspection'>, timeMs: TimeMs): TimeMs {
   const counting = station.results.filter((it) => standingOf(it, station, timeMs) === 'counts')
   return Math.min(...counting.map(({ untilMs }) => untilMs))
+}
+
+/** Returns the pumps that are or were accused, or failed their inspection. The most urgent comes first. */
+export const flaggedPumps = ({ pumps = [] }: JudgedStation): readonly JudgedPump[] => pumps.filter(isFlagged)
+
+/** Returns the number of pumps that an answer had no room for, or 0 if none of them can be flagged. */
+export const hiddenPumps = ({ pumps = [], morePumps = 0 }: JudgedStation): number =>
+  pumps.length > 0 && pumps.every(isFlagged) ? morePumps : 0
+
+/** Returns whether the verdict on a pump is more urgent than that on its station. */
+export const hasWorsePump = ({ stationVerdict, pumps = [] }: JudgedStation): boolean =>
+  pumps.some(({ verdict }) => URGENCY[verdict] < URGENCY[stationVerdict])
+
+/** Returns whether a station or one of its pumps is a suspect, or failed its last inspection. */
+export const isAlarming = ({ stationVerdict, inspection, pumps = [] }: JudgedStation): boolean =>
+  stationVerdict === 'suspect' ||
+  inspection?.passed === false ||
+  pumps.some(({ verdict, failedInspection }) => verdict === 'suspect' || failedInspection)
+
+export type PumpResultWithStatus = PumpResult & { readonly status: ResultStatus }
+
+/** Returns the results for the flagged pumps, with each pump's strongest evidence first. */
+export function flaggedResults(station: StationWithResults, timeMs: TimeMs): readonly PumpResultWithStatus[] {
+  const sorted = (station.pumpResults ?? []).toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
+  return flaggedPumps(station).flatMap(({ pump }) => {
+    const results = sorted.filter((it) => it.pump === pump)
+    return results.map((it) => ({ ...it, status: pumpStatusOf(it, results, timeMs) }))
+  })
+}
+
+function pumpStatusOf(result: PumpResult, ofPump: readonly PumpResult[], timeMs: TimeMs): ResultStatus {
+  if (result.untilMs <= timeMs) return 'expired'
+  if (result.past !== undefined) return result.past === 'earlier' ? 'before-inspection' : 'before-sale'
+  const original = ofPump.find((it) => it.past === undefined && figuresOf(it) === figuresOf(result))
+  return original === result ? 'counts' : 'copy'
 }

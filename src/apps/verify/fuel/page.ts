@@ -1,16 +1,15 @@
 import { toHex } from '../../../base/bytes.js'
 import type { LightClient } from '../../../client/light-client.js'
 import { fields, html, list, section, table, webPage } from '../page.js'
-import type { FuelReport } from './report.js'
+import { type FuelReport, tablesOf } from './report.js'
 
 /** Renders the verdict on a station or a dispenser as a printable HTML page. */
 export function fuelPage(report: FuelReport, { genesis, networkId }: LightClient): string {
   const { subject, tone, sentence, summary, notProven } = report
-  const { title, rows } = report.table
   return webPage(`Evidence on ${subject}`, [
     `<section class="${tone}"><h1>${html(sentence).replaceAll(' %', '&nbsp;%')}</h1></section>`,
     `<section class="compact">${fields(summary)}</section>`,
-    rows.length < 2 ? '' : section(title, table(rows)),
+    ...tablesOf(report).map(({ title, rows }) => section(title, table(rows))),
     section('What is not proven', list(notProven)),
     section(
       'Check it yourself',

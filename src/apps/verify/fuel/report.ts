@@ -5,6 +5,12 @@ import { ODDS_MAX, roundedOdds } from './figures.js'
 
 export type Row = readonly [label: string, text: string]
 
+/** The first row is the header. */
+export interface ReportTable {
+  readonly title: string
+  readonly rows: readonly (readonly string[])[]
+}
+
 export interface FuelReport {
   /**
    * The id of the station or the dispenser, or of the region if the file does not say which dispenser was requested.
@@ -13,10 +19,14 @@ export interface FuelReport {
   readonly tone: 'good' | 'open' | 'bad'
   readonly sentence: string
   readonly summary: readonly Row[]
-  /** The first row is the header. The table is hidden if it has no other rows. */
-  readonly table: { readonly title: string; readonly rows: readonly (readonly string[])[] }
+  readonly table: ReportTable
+  readonly pumpTables?: readonly ReportTable[]
   readonly notProven: readonly string[]
 }
+
+/** Returns a report's tables, except those that have only a header. */
+export const tablesOf = ({ table, pumpTables = [] }: FuelReport): readonly ReportTable[] =>
+  [table, ...pumpTables].filter(({ rows }) => rows.length > 1)
 
 /** @example oddsText(7_000) // '1,000 to 1' */
 export function oddsText(evidenceMilli: number): string {

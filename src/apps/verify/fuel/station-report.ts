@@ -5,41 +5,27 @@ import type {
   StationFinding,
   StationInspection,
   StationListing,
-  SurveyResult,
 } from '../../../contracts/fuel/v1-1/records.js'
 import type { StationWithResults } from './evidence.js'
-import { asOf, deviationOf, holdsUntilMs, statusOf, worseLately } from './figures.js'
-import { counted, dayText, type FuelReport, oddsText, type Row } from './report.js'
+import { asOf, hasWorsePump, holdsUntilMs, isAlarming, statusOf } from './figures.js'
+import {
+  accuserText,
+  coverageText,
+  deviationText,
+  findingText,
+  inspectionText,
+  pastText,
+  RESULT_TITLES,
+  resultCells,
+} from './phrases.js'
+import { PUMPS_NOT_PROVEN, pumpRows, pumpSentences, pumpTables } from './pump-report.js'
+import { dayText, type FuelReport, oddsText, type Row } from './report.js'
 
 /** Puts the verdict on a listed station into words. */
-
-const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)} %`
-
-/** @example deviationText({ deviationPpm: -105_361, uncertaintyPpm: 10_000 }) // '-10.0 % +/- 1.0 %' */
-export const deviationText = (it: Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>): string =>
-  `${percent(deviationOf(it.deviationPpm))} +/- ${percent(it.uncertaintyPpm / 1e6)}`
-
-export const coverageText = ({ organizations, vehicles, refuels }: StationFinding): string =>
-  `${counted(organizations, 'organization')}, ${vehicles} vehicles, ${refuels} refuels`
 
 export function listingText({ name, address, city, area, closed }: StationListing): string {
   const parts = [name, address, city, area].filter((it) => it !== '')
   return `${parts.join(', ')}${closed ? ' (closed)' : ''}`
-}
-
-export const accuserText = ({ strongest: { organization, deviationPpm, evidenceMilli } }: StationFinding): string =>
-  `only ${organization} accuses it, with ${percent(deviationOf(deviationPpm))} and odds of ${oddsText(evidenceMilli)}`
-
-const inspectionText = ({ passed, at, inspector, organization }: StationInspection): string =>
-  `${passed ? 'passed' : 'failed'} on ${dayText(at.timeMs)}, inspected by ${inspector} of ${organization}`
-
-/** Formats a finding's period, or returns `-` for a ranking from fuel 1.1.0, which has no periods. */
-export const periodText = ({ from, to }: StationFinding): string => (from === undefined ? '-' : `${from} to ${to}`)
-
-function pastText(finding: StationFinding): string {
-  const period = finding.from === undefined ? '' : `, ${periodText(finding)}`
-  const accuser = finding.loneAccuser === null ? '' : `, only by ${finding.loneAccuser}`
-  return `${finding.stationVerdict} (${finding.product}, ${deviationText(finding)}${period}${accuser})`
 }
 
 export const earlierText = ({ finding, inspection }: EarlierFinding): string =>
@@ -56,39 +42,24 @@ export function failedText({ former }: JudgedStation, { at }: StationInspection)
   return `FAILED its last inspection on ${dayText(at.timeMs)}${owner}`
 }
 
-/**
- * Returns one phrase if the station is a lead or suspect, and its shortage is clearly worse in the last three months.
- * Otherwise returns an empty array.
- */
-export function latelyText(finding: StationFinding): string[] {
-  const recentPpm = worseLately(finding)
-  return recentPpm === undefined ? [] : [`${percent(deviationOf(recentPpm))} in the last three months`]
-}
-
-function findingText(finding: StationFinding | null): string {
-  if (finding === null) return 'is inconclusive: no result of a fleet counts.'
-  const period = finding.from === undefined ? '' : ` in ${periodText(finding)}`
-  if (finding.stationVerdict === 'inconclusive') return `is inconclusive: the results do not show a shortage${period}.`
-  const lately = latelyText(finding)
-    .map((it) => ` The shortage is worse lately: ${it}.`)
-    .join('')
-  if (finding.stationVerdict === 'suspect') {
-    const shortage = percent(-deviationOf(finding.deviationPpm))
-    return `is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed${period}.${lately}`
-  }
-  const basis = finding.loneAccuser === null ? 'too weak for a suspicion' : `from ${finding.loneAccuser} alone`
-  return `is a LEAD: there is evidence that it delivered too little ${finding.product}${period}, but it is ${basis}.${lately}`
-}
-
-function sentenceOf(judged: JudgedStation): string {
-  const { station, name, finding, inspection, earlier, former } = judged
-  const failure = inspection?.passed === false ? ` ${failedText(judged, inspection)}. Since then it` : ''
+/** Returns the rest of a sentence whose subject is the station as a whole. */
+function verdictText(judged: JudgedStation): string {
+  const { finding, inspection, earlier, former } = judged
+  const failure = inspection?.passed === false ? `${failedText(judged, inspection)}. Since then it ` : ''
   const isOpen = judged.stationVerdict === 'inconclusive'
   const before =
     isOpen && earlier !== null ? ` Its verdict before an inspection was ${earlier.finding.stationVerdict}.` : ''
   const owner =
     isOpen && former?.finding ? ` Its former owner, ${former.name}, was ${former.finding.stationVerdict}.` : ''
-  return `The station ${station} (${name})${failure} ${findingText(finding)}${before}${owner}`
+  return `${failure}${findingText(finding)}${before}${owner}`
+}
+
+/** States the verdicts on the station and its pumps, starting with the more urgent one. */
+function sentenceOf(judged: JudgedStation): string {
+  const subject = `${judged.station} (${judged.name})`
+  const pumps = pumpSentences(judged)
+  if (!hasWorsePump(judged)) return `The station ${subject} ${verdictText(judged)} ${pumps}`.trimEnd()
+  return `At the station ${subject}, ${pumps.replace('P', 'p')} The station as a whole ${verdictText(judged)}`
 }
 
 function findingRows(finding: StationFinding): readonly Row[] {
@@ -102,25 +73,17 @@ function findingRows(finding: StationFinding): readonly Row[] {
   ]
 }
 
-const STANDINGS = {
-  counts: 'yes',
-  expired: 'no: expired',
-  'before-inspection': 'no: began before inspection',
-  copy: 'no: the same figures as another',
-} as const
-const TITLES = ['organization', 'product', 'method', 'period', 'deviation', 'odds', 'vehicles', 'refuels', 'counts']
-
 const NOT_PROVEN = [
   'That anyone is cheating. A lead or suspect is a reason to test the pump, and no evidence of fraud.',
   "That the fleets' figures are right. Drivers who charge more than they put in the tank, poor fuel or hilly routes can look like a shortage.",
   'How likely a shortage is. The odds only say how much better it explains the results than correct delivery does.',
-  'That the station is honest, if it is inconclusive. Fraud at only one of several dispensers, or only on some days, is easily missed.',
+  'That the station is honest, if it is inconclusive. Fraud at a pump without results of its own, or only on some days, is easily missed.',
 ]
 
 /** @param timeMs the time at which the station was judged */
 export function stationReport(answer: StationWithResults, timeMs: number): FuelReport {
   const judged = asOf(answer, timeMs)
-  const { station, stationVerdict, finding, inspection, earlier, former, results } = judged
+  const { station, finding, inspection, earlier, former, results, pumps = [] } = judged
   const summary: Row[] = [['station', listingText(judged)]]
   if (finding !== null) {
     const until = dayText(holdsUntilMs(judged, timeMs))
@@ -131,26 +94,18 @@ export function stationReport(answer: StationWithResults, timeMs: number): FuelR
   if (inspection?.note) summary.push(['its note', inspection.note])
   if (earlier !== null) summary.push(['earlier', earlierText(earlier)])
   if (former) summary.push(['former owner', formerText(former)])
+  summary.push(...pumpRows(judged))
   const rows = results
     .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
-    .map((it) => [
-      it.organization,
-      it.product,
-      it.method,
-      `${it.from} to ${it.to}`,
-      deviationText(it),
-      oddsText(it.copyMilli ?? it.evidenceMilli),
-      String(it.vehicles),
-      String(it.refuels),
-      STANDINGS[statusOf(it, judged, timeMs)],
-    ])
+    .map((it) => resultCells(it, statusOf(it, judged, timeMs)))
   return {
     subject: station,
-    tone: stationVerdict === 'suspect' || inspection?.passed === false ? 'bad' : 'open',
+    tone: isAlarming(judged) ? 'bad' : 'open',
     sentence: sentenceOf(judged),
     summary,
-    table: { title: 'Results by organization', rows: [TITLES, ...rows] },
-    notProven: NOT_PROVEN,
+    table: { title: 'Results by organization', rows: [RESULT_TITLES, ...rows] },
+    pumpTables: pumpTables(judged, timeMs),
+    notProven: pumps.length === 0 ? NOT_PROVEN : [...NOT_PROVEN, PUMPS_NOT_PROVEN],
   }
 }
 

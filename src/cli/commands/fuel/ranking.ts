@@ -1,16 +1,9 @@
 import { percent, readingsText } from '../../../apps/verify/fuel/dispenser-report.js'
-import { oddsText } from '../../../apps/verify/fuel/report.js'
-import {
-  accuserText,
-  coverageText,
-  deviationText,
-  earlierText,
-  failedText,
-  formerText,
-  latelyText,
-  listingText,
-  periodText,
-} from '../../../apps/verify/fuel/station-report.js'
+import { flaggedPumps, hiddenPumps } from '../../../apps/verify/fuel/figures.js'
+import { accuserText, FINDING_TITLES, findingCells, latelyText } from '../../../apps/verify/fuel/phrases.js'
+import { notesOnPump } from '../../../apps/verify/fuel/pump-report.js'
+import { counted } from '../../../apps/verify/fuel/report.js'
+import { earlierText, failedText, formerText, listingText } from '../../../apps/verify/fuel/station-report.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { QueryResult } from '../../../client/calls/typed.js'
@@ -71,14 +64,14 @@ function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: numb
   const lines = [
     `${register.region}: ${register.surveyed} of ${register.stations} listed stations surveyed or inspected`,
   ]
-  const head = ['', 'station', 'verdict', 'product', 'deviation', 'odds of a shortage', 'coverage', 'period']
-  const [titles = '', ...rows] = columns([head, ...stations.map(stationCells)]).split('\n')
+  const groups = stations.map(stationRows)
+  const [titles = '', ...rows] = columns([['', 'station', ...FINDING_TITLES], ...groups.flat()]).split('\n')
   const margin = ' '.repeat(titles.indexOf('station'))
   if (stations.length === 0)
     lines.push(escaped(`found no station with a current result in ${place ?? register.region}`))
   else lines.push(titles)
   for (const [i, station] of stations.entries()) {
-    lines.push(rows[i] ?? '', ...notesOn(station).map((note) => margin + escaped(note)))
+    lines.push(...rows.splice(0, groups[i]?.length), ...notesOn(station).map((note) => margin + escaped(note)))
   }
   if (!complete) lines.push('NOT COMPLETE: more urgent stations may be missing; narrow it with --place or --limit')
   else if (stations.length === limit) lines.push(`Showing the first ${limit}; use --limit to change that.`)
@@ -86,17 +79,11 @@ function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: numb
   return lines.join('\n')
 }
 
-function stationCells({ station, stationVerdict, finding }: JudgedStation, index: number): readonly string[] {
-  const cells = [String(index + 1), station, stationVerdict]
-  if (finding === null) return [...cells, '-', '-', '-', 'no result counts', '-']
-  return [
-    ...cells,
-    finding.product,
-    deviationText(finding),
-    oddsText(finding.evidenceMilli),
-    coverageText(finding),
-    periodText(finding),
-  ]
+/** Returns a station's row, followed by one for each of its flagged pumps. */
+function stationRows(judged: JudgedStation, index: number): readonly (readonly string[])[] {
+  const { station, finding } = judged
+  const pumps = flaggedPumps(judged).map((it) => ['', `${station} pump ${it.pump}`, ...findingCells(it.finding)])
+  return [[String(index + 1), station, ...findingCells(finding)], ...pumps]
 }
 
 function notesOn(station: JudgedStation): readonly string[] {
@@ -107,6 +94,9 @@ function notesOn(station: JudgedStation): readonly string[] {
   if (finding?.loneAccuser) notes.push(accuserText(finding))
   if (earlier !== null && earlier.finding.untilMs > Date.now()) notes.push(`earlier: ${earlierText(earlier)}`)
   if (former?.finding) notes.push(`former owner: ${formerText(former)}`)
+  for (const pump of flaggedPumps(station)) notes.push(...notesOnPump(pump).map((it) => `pump ${pump.pump}: ${it}`))
+  const hidden = hiddenPumps(station)
+  if (hidden > 0) notes.push(`${counted(hidden, 'more pump')} not shown: etalon fuel verdict ${station.station}`)
   return notes
 }
 

@@ -2,6 +2,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TABLE_NAMES, tablesAfter } from '../../../../src/apps/export/tables/schema.js'
+import { flaggedPumps } from '../../../../src/apps/verify/fuel/figures.js'
 import type { JudgedStation } from '../../../../src/contracts/index.js'
 import { inProcess, temporaryFolder } from '../../../cli/support.js'
 import { Nodes } from '../../../support/processes.js'
@@ -31,11 +32,19 @@ let parquet: Database
 let csv: Database
 /** The ranking of the contract, a number of days from now. */
 const rankings = new Map<number, readonly JudgedStation[]>()
+/** The same for the region whose stations have pumps. */
+const pumpRankings = new Map<number, readonly JudgedStation[]>()
 
 async function exported(name: string, ...options: readonly string[]): Promise<Database> {
   const { exit, stderr } = await inProcess('export', '--out', at(name), ...options)
   expect(exit, stderr).toBe(0)
   return openExport(at(name))
+}
+
+/** Runs a query on stations as if some days had passed, and returns the rows of one region. */
+async function rowsIn(region: string, database: Database, sql: string, days: number) {
+  const rows = await database.query(sql.replace('max(block_time)', `max(block_time) + INTERVAL '${days} days'`))
+  return rows.filter(([station]) => String(station).startsWith(`${region}/`))
 }
 
 beforeAll(async () => {
@@ -53,6 +62,8 @@ beforeAll(async () => {
   for (const days of DAYS) {
     const args = { region: 'sp', timeMs: Date.now() + days * 86_400_000 }
     rankings.set(days, (await network.client(0).query('fuel', 'stationRanking', args)).stations)
+    const withPumps = await network.client(0).query('fuel', 'stationRanking', { ...args, region: 'mg' })
+    pumpRankings.set(days, withPumps.stations)
   }
   await network.cluster.stop()
   const last = String((await parquet.query('SELECT max(height) FROM blocks'))[0]?.[0])
@@ -133,12 +144,53 @@ describe('the tables exported from a network', () => {
           ...[station, name, address, city, stationVerdict],
           ...FIGURES.map((figure) => finding?.[figure] ?? null),
           ...[finding?.from ?? null, finding?.to ?? null, failedInspection],
-          ...[earlier?.finding.stationVerdict ?? null, null, null],
+          ...[earlier?.finding.stationVerdict ?? null, null, null, null, null],
         ],
       )
-      const later = sql.replace('max(block_time)', `max(block_time) + INTERVAL '${days} days'`)
-      for (const database of [parquet, csv]) expect(await database.query(later)).toEqual(expected)
+      for (const database of [parquet, csv]) expect(await rowsIn('sp', database, sql, days)).toEqual(expected)
     }
+  })
+
+  it('rank stations by their pumps and list the suspect pumps as the contract does, as results expire', async () => {
+    const [ranking = '', suspects = ''] = ['Rank the fuel stations', 'Find the suspect pumps'].flatMap((it) =>
+      questions(it),
+    )
+    const found: string[][] = []
+    for (const [days, stations] of pumpRankings) {
+      const ranked = await rowsIn('mg', parquet, ranking, days)
+      expect(ranked.map((row) => [row[0], ...row.slice(-2)])).toEqual(
+        stations.map((it) => [it.station, flaggedPumps(it)[0]?.pump ?? null, flaggedPumps(it)[0]?.verdict ?? null]),
+      )
+      const expected = stations.flatMap(({ station, pumps = [] }) =>
+        pumps
+          .filter(({ verdict }) => verdict !== 'inconclusive')
+          .map(({ pump, verdict, finding }) => [station, pump, verdict, ...FIGURES.map((it) => finding?.[it])]),
+      )
+      const rows = await rowsIn('mg', csv, suspects, days)
+      expect(rows.toSorted()).toEqual(expected.toSorted())
+      found.push(rows.map((row) => row.slice(0, 3).join(' ')))
+    }
+    expect(found).toEqual([
+      ['mg/mixed 3 suspect', 'mg/framed 1 lead', 'mg/mixed 12 lead'],
+      ['mg/framed 1 lead', 'mg/mixed 3 lead', 'mg/mixed 12 lead'],
+      [],
+    ])
+  })
+
+  it('keep the results and inspections of pumps apart from those of stations', async () => {
+    const results = `SELECT organization, product, method, deviation_ppm, vehicles, refuels, standing FROM pump_results
+      WHERE station = 'mg/mixed' AND pump = '3' AND first_month < last_month ORDER BY height`
+    expect(await csv.query(results)).toEqual([
+      ['nmi', 'diesel', 'level', -127_833, 6, 12, 'counts'],
+      ['utility', 'diesel', 'level', -116_534, 6, 12, 'counts'],
+    ])
+    expect(await csv.query("SELECT count(*) FROM station_results WHERE station = 'mg/mixed'")).toEqual([[2]])
+    expect(await csv.query('SELECT station, pump, inspected_at, passed, note FROM pump_inspections')).toEqual([
+      ['mg/sealed', '2', TIME, false, ODD_NAME],
+    ])
+    const sealed = `SELECT failed_inspection, earlier_verdict FROM pump_verdicts
+      WHERE station = 'mg/sealed' AND pump = '2' ORDER BY height DESC, valid_from LIMIT 1`
+    expect(await csv.query(sealed)).toEqual([[true, 'suspect']])
   })
 
   it('contain station results, withdrawals and inspections, with spreadsheet formulas escaped', async () => {
@@ -220,18 +272,20 @@ describe('the tables exported from a network', () => {
     )
   })
 
-  const NEWEST_TABLES = ['calibration_counters', 'findings']
-  const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...NEWEST_TABLES]
+  const PUMP_TABLES = ['pump_results', 'pump_inspections', 'pump_verdicts']
+  const CHECK_TABLES = ['calibration_counters', 'findings']
+  const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]
   it.each([
     ['0.5.0', 4, ['versions', 'attestations', ...DEVICE_TABLES]],
     ['0.6.0', 5, DEVICE_TABLES],
-    ['0.7.0', 6, NEWEST_TABLES],
+    ['0.7.0', 6, CHECK_TABLES],
+    ['0.8.0', 7, []],
   ])(
     'are upgraded from the schema of release %s by adding and backfilling the missing tables',
     async (older, schemaVersion, lacked) => {
       cpSync(at('stopped'), at(older), { recursive: true })
       const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))
-      expect(tablesAfter(schemaVersion)).toEqual(lacked.map((name) => `measuring_${name}`))
+      expect(tablesAfter(schemaVersion)).toEqual([...lacked.map((name) => `measuring_${name}`), ...PUMP_TABLES])
       for (const name of tablesAfter(schemaVersion)) {
         rmSync(at(older, name), { recursive: true })
         delete manifest.tables[name]

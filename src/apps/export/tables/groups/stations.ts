@@ -2,7 +2,19 @@ import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../colum
 
 /** The tables of listed fuel stations and their surveys. */
 
-const STATION = text('station', 'data.station', 'id of the listed station, `REGION/ID`')
+export const STATION = text('station', 'data.station', 'id of the listed station, `REGION/ID`')
+
+/** The figures behind a verdict on a station or a pump. */
+export const FINDING = [
+  text('product', 'item.product', 'product with the worst results; null, like the figures, if no result counts'),
+  integer('deviation_ppm', 'item.deviationPpm', 'natural logarithm of delivered to billed volume, as the median'),
+  integer('uncertainty_ppm', 'item.uncertaintyPpm', 'its standard uncertainty'),
+  integer('evidence_milli', 'item.evidenceMilli', 'as in `station_results`, for all but the strongest accusers'),
+  text('lone_accuser', 'item.loneAccuser', 'organization that is the sole source of a lead'),
+  integer('organizations', 'item.organizations', 'number of organizations whose results count'),
+  integer('vehicles', 'item.vehicles', 'number of their vehicles'),
+  integer('refuels', 'item.refuels', 'number of their refuels'),
+]
 
 export const STATIONS = {
   station_listings: eventTable({
@@ -75,15 +87,12 @@ export const STATIONS = {
       STATION,
       time('valid_from', 'item.fromMs', 'when the row takes effect, unless the evidence changes first'),
       text('verdict', 'item.stationVerdict', '`suspect`, `lead` or `inconclusive`'),
-      text('sort_key', 'item.rank', 'sorts stations by inspection priority; null if unranked'),
-      text('product', 'item.product', 'product with the worst results; null, like the figures, if no result counts'),
-      integer('deviation_ppm', 'item.deviationPpm', 'natural logarithm of delivered to billed volume, as the median'),
-      integer('uncertainty_ppm', 'item.uncertaintyPpm', 'its standard uncertainty'),
-      integer('evidence_milli', 'item.evidenceMilli', 'as in `station_results`, for all but the strongest accusers'),
-      text('lone_accuser', 'item.loneAccuser', 'organization that is the sole source of a lead'),
-      integer('organizations', 'item.organizations', 'number of organizations whose results count'),
-      integer('vehicles', 'item.vehicles', 'number of their vehicles'),
-      integer('refuels', 'item.refuels', 'number of their refuels'),
+      text(
+        'sort_key',
+        'item.rank',
+        'sorts stations by inspection priority, including that of their pumps; null if unranked',
+      ),
+      ...FINDING,
       text('earlier_verdict', 'data.earlierVerdict', '`suspect` or `lead` for periods that began before an inspection'),
     ],
   }),
