@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
-import { deviationOf } from '../../../src/apps/verify/fuel/figures.js'
+import { deviationOf, flaggedPumps, isAlarming } from '../../../src/apps/verify/fuel/figures.js'
 import type { QueryResult } from '../../../src/client/calls/typed.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
@@ -13,23 +13,20 @@ import { Loaded } from '../parts/loaded.js'
 import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
 import { query } from '../replica.js'
 import { t } from '../texts.js'
-import {
-  addressOf,
-  deviationText,
-  failureOf,
-  oddsText,
-  periodText,
-  remarksOn,
-  Station,
-  StationVerdict,
-} from './station.js'
+import { deviationText, oddsText, periodText } from './findings.js'
+import { pumpsText } from './pumps.js'
+import { addressOf, failureOf, remarksOn, Station, StationVerdict } from './station.js'
 
 type Ranking = QueryResult<'fuel', 'stationRanking'>
 
 const RANKED_MAX = 25
 
-const needsAttention = ({ stationVerdict, inspection }: JudgedStation): boolean =>
-  stationVerdict === 'suspect' || stationVerdict === 'lead' || inspection?.passed === false
+/** Returns the numbers of a station's pumps with the given verdict. */
+const pumpsWith = ({ pumps = [] }: JudgedStation, verdict: 'suspect' | 'lead'): string =>
+  pumps.flatMap((it) => (it.verdict === verdict ? it.pump : [])).join(', ')
+
+const needsAttention = (station: JudgedStation): boolean =>
+  isAlarming(station) || station.stationVerdict === 'lead' || pumpsWith(station, 'lead') !== ''
 
 /** The ranking of listed stations, and the details of the selected one. */
 export function Stations({ registers }: { readonly registers: readonly StationRegister[] }) {
@@ -83,7 +80,7 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
       cell: (row) => <StationVerdict of={row} />,
       csv: (row) => ({
         [t('verdict')]: t(row.stationVerdict),
-        [t('reason')]: `${failureOf(row)} ${remarksOn(row)}`.trim(),
+        [t('reason')]: [failureOf(row), remarksOn(row), pumpsText(row)].filter(Boolean).join(' '),
       }),
     },
     { title: t('product'), cell: ({ finding }) => (finding === null ? '–' : t(finding.product)) },
@@ -98,7 +95,16 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
     { title: t('shortageOdds'), cell: ({ finding }) => (finding === null ? '–' : oddsText(finding.evidenceMilli)) },
     { title: t('coverage'), cell: ({ finding }) => (finding === null ? '–' : t('findingCoverage', finding)) },
     stateColumn(({ station }) => `fuel/station-evidence/${station}`),
-    { title: t('period'), cell: ({ finding }) => (finding === null ? '–' : periodText(finding)) },
+    {
+      title: t('period'),
+      cell: ({ finding }) => (finding === null ? '–' : periodText(finding)),
+      // The pumps come last, so that programs find the older fields in the same positions.
+      csv: (row) => ({
+        [t('period')]: row.finding?.from === undefined ? '' : periodText(row.finding),
+        [t('suspectPumps')]: pumpsWith(row, 'suspect'),
+        [t('leadPumps')]: pumpsWith(row, 'lead'),
+      }),
+    },
   ]
   // Open with the stations that need attention. A search shows its matches, whatever their verdict.
   const lastFlagged = isFiltered ? -1 : stations.findLastIndex(needsAttention)
@@ -119,6 +125,7 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
         columns={columns}
       />
       <p class="note">
+        {stations.some((it) => flaggedPumps(it).length > 0) && `${t('stationFigures')} `}
         {t('surveyedStations', register)} {stations.length === RANKED_MAX && t('firstStations', { count: RANKED_MAX })}
       </p>
       {complete ? null : <p class="problem">{t('rankingIncomplete')}</p>}

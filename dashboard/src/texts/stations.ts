@@ -49,14 +49,14 @@ export const STATIONS = {
   loneAccuser: [
     'Only {loneAccuser} reports a shortage ({odds}).',
     'Nur {loneAccuser} beschuldigt sie ({odds}).',
-    'Só {loneAccuser} o acusa ({odds}).',
+    'Só {loneAccuser} relata falta ({odds}).',
   ],
   earlierVerdict: [
     'Earlier: {verdict}. Inspection: {inspection}.',
     'Früher: {verdict}. Prüfung: {inspection}.',
     'Antes: {verdict}. Inspeção: {inspection}.',
   ],
-  failedInspection: ['failed on {date}', 'durchgefallen am {date}', 'reprovado em {date}'],
+  failedInspection: ['failed on {date}', 'durchgefallen am {date}', 'reprovação em {date}'],
   formerOwner: ['Former owner', 'Früherer Betreiber', 'Proprietário anterior'],
   lately: ['Last three months: {deviation}.', 'Letzte drei Monate: {deviation}.', 'Últimos três meses: {deviation}.'],
   'result-copy': ['duplicates another result', 'gleiche Zahlen wie ein anderes', 'números iguais aos de outro'],
@@ -84,6 +84,7 @@ export const STATIONS = {
   'result-counts': ['counted', 'zählt', 'conta'],
   'result-expired': ['expired', 'abgelaufen', 'expirado'],
   'result-before-inspection': ['started before the inspection', 'begann vor der Prüfung', 'começou antes da inspeção'],
+  'result-before-sale': ['under a former owner', 'unter einem früheren Betreiber', 'de um proprietário anterior'],
   verdictUntil: [
     '{time}, or until the evidence changes',
     '{time}, oder bis sich die Belege ändern',
@@ -94,5 +95,35 @@ export const STATIONS = {
     'Bars show ±2 standard uncertainties. The dashed line marks the billed volume.',
     'Ein Balken reicht zwei Standardunsicherheiten nach jeder Seite. Die gestrichelte Linie ist die berechnete Menge.',
     'Uma barra cobre duas incertezas padrão para cada lado. A linha tracejada é o volume faturado.',
+  ],
+  pump: ['Pump', 'Säule', 'Bomba'],
+  pumps: ['Pumps', 'Zapfsäulen', 'Bombas'],
+  suspectPumps: ['Suspect pumps', 'Verdächtige Säulen', 'Bombas suspeitas'],
+  leadPumps: ['Pumps with a lead', 'Säulen mit Hinweis', 'Bombas com indício'],
+  wholeStation: ['Whole station: {verdict}', 'Ganze Tankstelle: {verdict}', 'Posto inteiro: {verdict}'],
+  beforeInspection: [
+    'Before an inspection: {verdict}.',
+    'Vor einer Prüfung: {verdict}.',
+    'Antes de uma inspeção: {verdict}.',
+  ],
+  morePumps: [
+    '{count} more {count|pump is|pumps are} not shown.',
+    '{count} weitere {count|Säule wird|Säulen werden} nicht angezeigt.',
+    'Mais {count} {count|bomba não é exibida|bombas não são exibidas}.',
+  ],
+  stationFigures: [
+    'The columns after the verdict describe the whole station.',
+    'Die Spalten nach dem Urteil beschreiben die ganze Tankstelle.',
+    'As colunas após o veredito descrevem o posto inteiro.',
+  ],
+  pumpResults: [
+    'Results for the pumps that need attention',
+    'Ergebnisse der auffälligen Säulen',
+    'Resultados das bombas que exigem atenção',
+  ],
+  pumpNote: [
+    'A pump needs higher odds than a station, because several pumps are tested. It also has fewer refuels, so it is easier to frame.',
+    'Eine Säule braucht stärkere Belege als eine Tankstelle, weil mehrere Säulen getestet werden. Sie hat auch weniger Betankungen und lässt sich daher leichter zu Unrecht belasten.',
+    'Uma bomba exige provas mais fortes do que um posto, porque várias bombas são testadas. Ela também tem menos abastecimentos, por isso é mais fácil incriminá-la injustamente.',
   ],
 } as const

@@ -4,7 +4,7 @@ import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { Nodes } from '../../support/processes.js'
-import { ODD_NAME, surveyStations } from '../../support/surveyed-stations.js'
+import { ODD_NAME, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 
 const POLL = { timeout: 120_000 }
 
@@ -14,7 +14,7 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
 
   beforeAll(async () => {
     ;[network, browser] = await Promise.all([Nodes.start(1, { organizations: 4 }), launchBrowser()])
-    await surveyStations(network)
+    await Promise.all([surveyStations(network), surveyPumps(network)])
   })
 
   afterAll(async () => {
@@ -82,6 +82,27 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     expect(readFileSync(await (await download).path(), 'utf8')).toContain(`"sp/accused","'=1+1 <img`)
   })
 
+  test('names the pumps that need attention in the ranking, its download and the station', async () => {
+    const page = await open('#/fuel?register=mg')
+    await page.getByText('3 stations need attention in this ranking.').waitFor()
+    expect((await rankingOf(page).locator('tbody tr').allInnerTexts()).map(oneLine)).toEqual([
+      expect.stringMatching(
+        /^1 Posto mixed Betim Pump 3: suspect -11\.00 .* Pump 12: lead .* Only nmi .* Whole station: inconclusive/,
+      ),
+      expect.stringMatching(/^2 Posto sealed .* Pump 2: failed on .* Before an inspection: suspect/),
+      expect.stringMatching(/^3 Posto framed Betim Pump 1: lead /),
+    ])
+    expect(await shownIn(cardOf(page, 'Station mg/mixed'))).toMatch(
+      / Pumps .* 3 suspect diesel .* 12 lead diesel .* 1 inconclusive diesel .* easier to frame.* 3 nmi .*-12\.00 ± 1\.50 %/,
+    )
+    expect(await violations(page)).toEqual([])
+    const download = page.waitForEvent('download')
+    await rankingOf(page).getByRole('button', { name: 'CSV' }).click()
+    const [titles, first] = readFileSync(await (await download).path(), 'utf8').split('\r\n')
+    expect(titles).toMatch(/"Period","Suspect pumps","Pumps with a lead"$/)
+    expect(first).toMatch(/"inconclusive","Pump 3: suspect\. .*,"3","12"$/)
+  })
+
   test('indicates when the ranking is incomplete', async () => {
     const page = await open('#/blocks')
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
@@ -98,6 +119,9 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
   ])('fits a phone screen in the locale %s', async (locale, title, verdict) => {
     const page = await open('#/fuel', locale, 360)
     expect(await cardOf(page, title).textContent()).toContain(verdict)
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
+    await page.goto(`${network.url(0)}/#/fuel?station=mg/sealed`)
+    expect(await cardOf(page, title.replace('sp/short', 'mg/sealed')).textContent()).toMatch(/(Säule|Bomba) 2: /)
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
   })
 

@@ -1,0 +1,105 @@
+import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
+import {
+  flaggedPumps,
+  flaggedResults,
+  hiddenPumps,
+  type PumpResultWithStatus,
+} from '../../../src/apps/verify/fuel/figures.js'
+import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
+import type { JudgedPump } from '../../../src/contracts/fuel/v1-1/records.js'
+import { formatDate } from '../format.js'
+import { Mark } from '../parts/mark.js'
+import { type Column, PlainTable } from '../parts/table.js'
+import { t } from '../texts.js'
+import {
+  accuserText,
+  Deviation,
+  deviationText,
+  inspectionText,
+  oddsText,
+  pastText,
+  periodText,
+  rangeOf,
+  resultColumns,
+  VerdictMark,
+} from './findings.js'
+
+/** Displays the verdicts on a station's pumps. Before fuel 1.3.0, a station has none. */
+
+function headlineOf({ pump, verdict, inspection }: JudgedPump): string {
+  const failure = inspection?.passed === false && t('failedInspection', { date: formatDate(inspection.at.timeMs) })
+  const states = [(verdict !== 'inconclusive' || !failure) && t(verdict), failure]
+  return `${t('pump')} ${pump}: ${states.filter(Boolean).join(', ')}`
+}
+
+function remarksOn({ verdict, finding, earlier, former }: JudgedPump): string {
+  const remarks = [
+    finding && verdict !== 'inconclusive' && `${deviationText(finding)}, ${t(finding.product)}.`,
+    finding && accuserText(finding),
+    earlier && t('beforeInspection', { verdict: pastText(earlier) }),
+    former && `${t('formerOwner')}: ${pastText(former)}.`,
+  ]
+  return remarks.filter(Boolean).join(' ')
+}
+
+const hiddenText = (count: number): string => (count === 0 ? '' : t('morePumps', { count }))
+
+/** Returns what `PumpVerdicts` shows, as plain text. */
+export const pumpsText = (station: JudgedStation): string =>
+  [...flaggedPumps(station).map((it) => `${headlineOf(it)}. ${remarksOn(it)}`.trim()), hiddenText(hiddenPumps(station))]
+    .join(' ')
+    .trim()
+
+/** Names a station's flagged pumps. */
+export const PumpVerdicts = ({ of }: { readonly of: JudgedStation }) => (
+  <>
+    {flaggedPumps(of).map((it) => (
+      <div key={it.pump}>
+        {it.failedInspection ? (
+          <Mark isGood={false}>{headlineOf(it)}</Mark>
+        ) : (
+          <VerdictMark of={it.verdict}>{headlineOf(it)}</VerdictMark>
+        )}
+        <small class="remark">{remarksOn(it)}</small>
+      </div>
+    ))}
+    {hiddenPumps(of) > 0 && <small class="remark">{hiddenText(hiddenPumps(of))}</small>}
+  </>
+)
+
+/** Lists all of a station's pumps, and each organization's results for the flagged ones. */
+export function Pumps({ judged, timeMs }: { readonly judged: StationWithResults; readonly timeMs: number }) {
+  const { pumps = [], morePumps = 0 } = judged
+  if (pumps.length + morePumps === 0) return null
+  const results = flaggedResults(judged, timeMs)
+  const rangePpm = rangeOf([...results, ...pumps.flatMap(({ finding }) => finding ?? [])])
+  const number = { title: t('pump'), cell: ({ pump }: { readonly pump: string }) => pump }
+  const columns: readonly Column<JudgedPump>[] = [
+    number,
+    { title: t('verdict'), cell: ({ verdict }) => <VerdictMark of={verdict} /> },
+    { title: t('product'), cell: ({ finding }) => (finding ? t(finding.product) : '–') },
+    { title: t('period'), cell: ({ finding }) => (finding ? periodText(finding) : '–') },
+    { title: t('deviation'), cell: ({ finding }) => (finding ? <Deviation of={finding} rangePpm={rangePpm} /> : '–') },
+    { title: t('shortageOdds'), cell: ({ finding }) => (finding ? oddsText(finding.evidenceMilli) : '–') },
+    { title: t('coverage'), cell: ({ finding }) => (finding ? t('findingCoverage', finding) : '–') },
+    {
+      title: t('lastInspection'),
+      cell: ({ inspection }) =>
+        inspection ? <span class="remark">{`${inspectionText(inspection)}. ${inspection.note}`}</span> : '–',
+    },
+  ]
+  const keyOf = (it: PumpResultWithStatus): string => `${it.pump} ${it.organization} ${it.product} ${it.past}`
+  return (
+    <>
+      <h3>{t('pumps')}</h3>
+      <PlainTable rows={pumps} keyOf={({ pump }) => pump} columns={columns} />
+      <p class="note">{`${hiddenText(morePumps)} ${t('pumpNote')}`}</p>
+      {results.length === 0 ? null : (
+        <>
+          <h3>{t('pumpResults')}</h3>
+          <PlainTable rows={results} keyOf={keyOf} columns={[number, ...resultColumns(rangePpm)]} />
+        </>
+      )}
+    </>
+  )
+}
