@@ -1,5 +1,6 @@
 // Generates the section "Tables" of docs/reference/tables.md from the schema.
 import { EVENT_KEY, OF_EVENT } from '../dist/src/apps/export/tables/columns.js'
+import { FINDING } from '../dist/src/apps/export/tables/groups/stations.js'
 import { SCHEMA_VERSION, TABLES } from '../dist/src/apps/export/tables/schema.js'
 
 const HEADING = '## Tables\n'
@@ -16,7 +17,19 @@ function listedColumns({ columns }) {
 }
 
 /** These names recur, but their descriptions make sense only within a table. */
-const NEVER_SHARED = ['change', 'counter', 'gap', 'name', 'uncertainty_ppm', 'value']
+const NEVER_SHARED = [
+  'change',
+  'counter',
+  'gap',
+  'name',
+  'value',
+  ...FINDING.map(({ name }) => name),
+  'first_month',
+  'last_month',
+  'valid_from',
+  'valid_until',
+  'verdict',
+]
 
 /** Returns the columns that several tables define identically, by name. */
 function sharedColumns() {

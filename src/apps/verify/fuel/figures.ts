@@ -56,7 +56,7 @@ export function asOf(station: StationWithResults, timeMs: TimeMs): StationWithRe
 export type ResultStatus = 'counts' | 'expired' | 'before-inspection' | 'before-sale' | 'copy'
 
 /** Returns `counts` if a survey result counts towards the verdict, and otherwise the reason why it does not. */
-export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection'>, timeMs: TimeMs) {
+export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection'>, timeMs: TimeMs): ResultStatus {
   const standing = standingOf(result, station, timeMs)
   return standing === 'counts' && result.copyMilli !== undefined ? 'copy' : standing
 }
