@@ -11,7 +11,9 @@ const forecourt = (count: number, shortPpm: number) =>
 
 /** Two fleets report the same number of pumps, each with figures of its own. */
 const accusation = (driver: Driver, count = 4, shortPpm = -80_000): Call[] =>
-  ['club', 'fleet'].map((from, i) => report(driver, from, [result('sp/a', i, { pumps: forecourt(count, shortPpm - i) })]))
+  ['club', 'fleet'].map((from, i) =>
+    report(driver, from, [result('sp/a', i, { pumps: forecourt(count, shortPpm - i) })]),
+  )
 
 async function look(driver: Driver, timeMs = driver.timeMs): Promise<void> {
   await driver.ask('fuel.stationVerdict', { station: 'sp/a', timeMs })

@@ -30,7 +30,7 @@ export const importRegister = submittingAs('import')
     const reader = readerOf(options, submitter)
     const listings = await listed(reader, region)
     const { added, updated, sold, unchanged, missing } = planImport(register.entries, listings)
-    const knowsOwners = listings[0] !== undefined && ((await featuresOf(reader, listings[0].station)).hasDates)
+    const knowsOwners = listings[0] !== undefined && (await featuresOf(reader, listings[0].station)).hasDates
     const newOwners = updated.filter((it) => sold.has(it) && options.sameOwners === undefined)
     const isSold = new Set(newOwners)
     const changed = updated.map((it) => (knowsOwners ? { ...it, newOwner: isSold.has(it) } : it))

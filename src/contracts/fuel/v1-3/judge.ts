@@ -8,6 +8,7 @@ import * as station from '../v1-2/judge.js'
 /** Judges single pumps by the rules for stations, at odds that pay for the additional tests. */
 
 type Rules = StationEvidence['rules']
+/** The part of a station's evidence that the verdicts on its pumps depend on. */
 export type PumpEvidence = Pick<StationEvidence, 'rules' | 'inspection' | 'pumpResults' | 'pumpInspections'>
 
 /**
