@@ -86,7 +86,7 @@ const inDemo = (word: string): string =>
   word.endsWith('.json') ? join(processes.cluster.folder, word.replace('.etalon/up/', '')) : word
 
 test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo tour', async () => {
-  expect(BROWSER_STEPS.map((names) => names.length)).toEqual([3, 2, 6])
+  expect(BROWSER_STEPS.map((names) => names.length)).toEqual([3, 3, 6])
   const [reading = [], survey = [], brakeTest = []] = BROWSER_STEPS
   await lastScene()
   const page = await open('')
@@ -104,11 +104,13 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
   await page.getByText(/Your browser checked this receipt\. Network: .* Signed by: nmi\./).waitFor()
   await page.getByText('Warning: only nmi certified this receipt').waitFor()
 
-  const [fuel = '', verdict = ''] = survey
+  const [fuel = '', verdict = '', pumpVerdict = ''] = survey
   await link(fuel).click()
-  const top = page.getByRole('region', { name: 'Which stations to inspect first' }).locator('tbody tr').first()
+  const ranked = page.getByRole('region', { name: 'Which stations to inspect first' }).locator('tbody tr')
+  const top = ranked.first()
   expect(await top.locator('[data-label=Verdict]').textContent()).toBe(verdict)
   expect(await top.textContent()).toContain('3 organizations, ')
+  expect(await ranked.nth(1).locator('[data-label=Verdict]').textContent()).toContain(pumpVerdict)
 
   const [measuring = '', version = '', choose = '', file = '', field = '', compute = ''] = brakeTest
   await link(measuring).click()
@@ -213,16 +215,16 @@ test.skipIf(!isInstalled)('the fuel page stays compact on a phone, and shows mor
   await page.setViewportSize(PHONE)
   const ranking = page.getByRole('region', { name: 'Which stations to inspect first' })
   const verdicts = ranking.locator('[data-label=Verdict]')
-  await page.getByText('1 station needs attention in this ranking.').waitFor()
+  await page.getByText('2 stations need attention in this ranking.').waitFor()
   await page.getByRole('heading', { name: 'Station exampleton/1004' }).waitFor()
-  expect(await verdicts.allTextContents()).toEqual(['suspect'])
+  expect(await verdicts.allTextContents()).toEqual(['suspect', expect.stringContaining('Pump 3: suspect')])
   expect(await page.getByRole('heading', { name: 'Regions' }).count()).toBe(0)
   expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(5 * PHONE.height)
 
   const download = page.waitForEvent('download')
   await ranking.getByRole('button', { name: 'CSV' }).click()
   expect(readFileSync(await (await download).path(), 'utf8').match(/"exampleton\/\d+"/g)).toHaveLength(24)
-  for (const remaining of [23, 13, 3])
+  for (const remaining of [22, 12, 2])
     await ranking.getByRole('button', { name: `Show more (${remaining} remaining)` }).click()
   await expect.poll(() => verdicts.count(), { timeout: WAIT_MS }).toBe(24)
   expect(await ranking.getByRole('button', { name: 'Show more' }).count()).toBe(0)
