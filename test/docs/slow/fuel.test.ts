@@ -25,6 +25,8 @@ const PAGES = [
  */
 const VARYING = [
   /^1 +exampleton\/1004 .* -([\d.]+) % \+\/- ([\d.]+) %/,
+  /^2 +exampleton\/1001 +inconclusive +(.*)/,
+  /exampleton\/1001 pump 3 +suspect +diesel +-([\d.]+) % \+\/- ([\d.]+) %/,
   /^3 +exampleton\/(\d+) +inconclusive +(.*)/,
   /^1 of (2[0-3]) stations shows/,
   /organizations, (\d+) vehicles, (\d+) refuels/,
