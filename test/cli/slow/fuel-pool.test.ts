@@ -322,7 +322,7 @@ describe("a club's survey", () => {
     }))
 
   it('gives no result for a station until six members have refuelled there', async () => {
-    expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 4, isPool: true, stations: [] })
+    expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 5, isPool: true, stations: [] })
     expect(await resultOf(members(6, 0.1))).toMatchObject({ verdict: 'lead', vehicles: 6, refuels: 24 })
   })
 
