@@ -44,6 +44,11 @@ const STOP = { refuels: 3, share: 1 / 3, tolerance: 0.002_5 } as const
  * from repeating that reading.
  */
 const FULL_PERCENT = { from: 99, to: 104 } as const
+/**
+ * If the gauges themselves show that tanks get fuller at a station, the measured cap on its credit is relaxed. At this
+ * value of `fuller`, it no longer applies.
+ */
+const FULLER_UNCAPPED = 0.5
 /** Number of refuels elsewhere that each refuel is compared with. */
 const NEIGHBOURS = 4
 /**
@@ -86,9 +91,11 @@ export function allowancesIn(
     }
     const drift = average('drift')
     const hasDrifted = drift.mean > DRIFT_ERRORS * drift.error
+    const [assumed, fuller] = [average('credit').mean, average('fuller').mean]
+    const cut = Math.max(0, assumed - unseenFuel) * (1 - Math.min(1, Math.max(0, fuller) / FULLER_UNCAPPED))
     return {
-      credit: Math.min(average('credit').mean, unseenFuel),
-      fuller: average('fuller').mean,
+      credit: assumed - cut,
+      fuller,
       contemporary: hasDrifted ? average('contemporary').mean : undefined,
     }
   }

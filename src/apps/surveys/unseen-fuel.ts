@@ -39,9 +39,11 @@ const KINDS: readonly Kind[] = ['from', 'to', 'round']
 /** Minimum number of vehicles or members behind the mean of one kind of trip. */
 const DRIVERS_MIN = 6
 /** The estimate is raised by this many standard errors, because too small a credit accuses an honest station. */
-const SAFETY_ERRORS = 1
+const SAFETY_ERRORS = 0.5
 /** Minimum number of a vehicle's trips that avoid the station. */
 const OTHER_TRIPS_MIN = 3
+/** Minimum share of a vehicle's refuels that fill the tank. */
+const FULL_TANKS_SHARE_MIN = 0.75
 const ITERATIONS = 10
 
 /** @param histories each vehicle's refuels in the period, in chronological order */
@@ -66,9 +68,14 @@ export function unseenFuelOf(histories: readonly (readonly Refuel[])[]): UnseenF
   }
 }
 
-/** Returns the trips that start with a full tank, because only such refuels get the credit. */
+/**
+ * Returns the trips that start with a full tank, because only such refuels get the credit. A vehicle that rarely fills
+ * up has none: its full tanks come from the few stations where it does, so they are no standard for each other.
+ */
 function tripsOf(history: readonly Refuel[]): Trip[] {
   const fullLevel = FULL_SHARE * sensorRange(history).topLevel
+  const levels = history.filter(({ level }) => level > 0)
+  if (levels.filter(({ level }) => level >= fullLevel).length < FULL_TANKS_SHARE_MIN * levels.length) return []
   return history.flatMap((to, i) => {
     const from = history[i - 1]
     if (from?.product !== to.product || to.followsGap || !isReading(from.odometer) || !isReading(to.odometer)) return []

@@ -141,9 +141,22 @@ describe('the credit for saturated sensors', () => {
   })
 
   it.each(['1003', '1004'])('is measured at a station with fuller tanks or a slope: %s', (id) => {
-    expect(unseenAt(refuels, id)).toBeGreaterThan(0.03)
+    expect(unseenAt(refuels, id)).toBeGreaterThan((unseenAt(refuels, '1002') ?? 1) + 0.02)
     expect(station(survey, id).uncreditedPpm).toBeLessThan(-25_000)
     expect(station(survey, id).verdict).toBe('inconclusive')
+  })
+
+  it('is not measured by vehicles that rarely fill up', () => {
+    const halfFilled = refuels.map((it, i) => (i % 2 === 0 ? it : { ...it, level: it.level - 20, rise: it.rise - 20 }))
+    expect(unseenAt(halfFilled, '1003')).toBeUndefined()
+  })
+
+  it('is not cut where gauges reach their stop more often than elsewhere', () => {
+    const isOwn = (it: Refuel) => it.place?.id === '1002' || it.line % 4 === 0
+    const rows = unnumbered(refuels).map((it) => (isOwn(it) ? it : { ...it, level: it.level - 1, rise: it.rise - 1 }))
+    const credit = (calculation: number) => station(surveyRefuels(rows, YEAR, { calculation }), '1002').creditPpm
+    expect(credit(5)).toBeGreaterThan(20_000)
+    expect(credit(5)).toBe(credit(4))
   })
 
   it('stays assumed without odometers', async () => {
