@@ -26,8 +26,7 @@ export const DEMO_CLUB = 'club-members'
 
 const STATIONS = 24
 /** The station that under-delivers, and by how much. */
-const SHORT_STATION = '1004'
-const SHORTAGE = 0.1
+const SHORT_STATION = { id: '1004', shortage: 0.1 }
 /** The pump that under-delivers at an otherwise honest station. */
 const SHORT_PUMP = { station: '1001', pump: 3, shortage: 0.1 } as const
 /** The busiest stations have `PUMPS` numbered pumps each. The others' receipts show no pump number. */
@@ -36,9 +35,9 @@ const PUMPS = 4
 const MONTHS = 6
 
 /** Returns the shortage of a refuel in a town where `shortStation` and `SHORT_PUMP` under-deliver. */
-function shortageAt({ id }: InventedStation, pump: number | undefined, shortStation: string): number {
+function shortageAt({ id }: InventedStation, pump: number | undefined, shortStation: typeof SHORT_STATION): number {
   if (id === SHORT_PUMP.station && pump === SHORT_PUMP.pump) return SHORT_PUMP.shortage
-  return id === shortStation ? SHORTAGE : 0
+  return id === shortStation.id ? shortStation.shortage : 0
 }
 
 /** Returns a function that picks pumps. It has its own random generator, so it does not affect the other values. */
@@ -56,7 +55,7 @@ const FLEETS: readonly Pick<InventedFleet, 'name' | 'method' | 'noise' | 'habit'
 
 const CLUB_MEMBERS = 80
 /** This station under-delivers only gasoline, which none of the fleets buys. */
-const SHORT_GASOLINE_STATION = '1009'
+const SHORT_GASOLINE_STATION = { id: '1009', shortage: 0.13 }
 
 function writeClub(
   folder: string,
