@@ -1,29 +1,12 @@
 // Fills the marked parts of docs/performance.md from bench/results, so that its text and charts cannot differ.
-import { existsSync, readFileSync } from 'node:fs'
-import { parse } from 'csv-parse/sync'
 import { attackChartOf } from '../dist/src/apps/benchmark/attack-chart.js'
 import { median } from '../dist/src/base/median.js'
-
-const RESULTS = new URL('../bench/results/', import.meta.url)
-
-/** @param {URL} url */
-function read(url) {
-  const text = readFileSync(url, 'utf8')
-  return url.pathname.endsWith('.csv') ? parse(text, { columns: true, cast: true }) : JSON.parse(text)
-}
-
-const number = (value, digits = 0) =>
-  value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits })
+import { number, table, withParts } from './generated-parts.mjs'
 
 /** Formats the median, followed by the range if the values differ. */
 function spread(values, digits = 0) {
   const [middle, min, max] = [median(values), Math.min(...values), Math.max(...values)].map((it) => number(it, digits))
   return min === max ? middle : `${middle} (${min}–${max})`
-}
-
-function table(headings, rows) {
-  const line = (cells) => `| ${cells.join(' | ')} |`
-  return [line(headings), `${'|---'.repeat(headings.length)}|`, ...rows.map(line)].join('\n')
 }
 
 /** Tabulates the simulated runs of one plot, with a column for each network size. */
@@ -99,15 +82,5 @@ const PARTS = {
   websocket: [(result) => bursts(result, 'websocket.json'), 'websocket.json'],
 }
 
-/**
- * @param {string} page its current text
- * @param {URL} folder the results
- */
-export function performancePage(page, folder = RESULTS) {
-  return page.replace(/<!-- generated: (\w+) -->.*?<!-- end -->/gs, (_, name) => {
-    const [write, ...files] = PARTS[name]
-    const urls = files.map((file) => new URL(file, folder))
-    const text = urls.every((url) => existsSync(url)) ? write(...urls.map(read)) : 'No figures are published.'
-    return `<!-- generated: ${name} -->\n\n${text}\n\n<!-- end -->`
-  })
-}
+/** @param {string} page its current text */
+export const performancePage = (page) => withParts(page, PARTS)
