@@ -146,10 +146,12 @@ const REFUELS = {
 }
 
 function refuels(result, delays) {
-  const rows = rowsOf(result.worlds, REFUELS, (it) => [
-    [it.sensitivity, it.specificity, it.falseDiscoveryRate, it.everFalselySuspected].map(percent),
-    number(it.meanRefuelsToDetection, 1),
-  ].flat())
+  const rows = rowsOf(result.worlds, REFUELS, (it) =>
+    [
+      [it.sensitivity, it.specificity, it.falseDiscoveryRate, it.everFalselySuspected].map(percent),
+      number(it.meanRefuelsToDetection, 1),
+    ].flat(),
+  )
   const headings = ['world', 'sensitivity', 'specificity', 'suspects that are honest', 'honest ever suspected']
   const byShortage = Object.entries(delays.worlds)
   const delayTable = table(
@@ -169,7 +171,11 @@ function paper({ worlds: { baseline } }, run) {
       ['sensitivity', 'over 95 %', percent(baseline.sensitivity)],
       ['specificity', 'over 95 %', percent(baseline.specificity)],
       ['transactions per second, 600 clients', 'over 350', number(Number(run.tps.toPrecision(2)))],
-      ['latency', 'below 1 s', `${number(run.p50Ms / 1_000, 2)} s median, ${number(run.p99Ms / 1_000, 2)} s at the 99th percentile`],
+      [
+        'latency',
+        'below 1 s',
+        `${number(run.p50Ms / 1_000, 2)} s median, ${number(run.p99Ms / 1_000, 2)} s at the 99th percentile`,
+      ],
     ],
   )
 }
@@ -192,7 +198,8 @@ export const worldsPage = (page) => withParts(page, PARTS)
 
 export function detectionChart() {
   const { large, withoutOdometers } = readResult('surveys/pumps.json').clubs
-  const pointsOf = (club, kind) => Object.entries(club[kind]).map(([shortage, found]) => [Number(shortage), (100 * found) / club.towns])
+  const pointsOf = (club, kind) =>
+    Object.entries(club[kind]).map(([shortage, found]) => [Number(shortage), (100 * found) / club.towns])
   const lineOf = (name, kind) => ({ name, points: pointsOf(large, kind), dashed: pointsOf(withoutOdometers, kind) })
   return drawPlot({
     title: 'Shortages that 300 private cars find in a year',

@@ -6,7 +6,8 @@ import { setup } from './setup.mjs'
 /** Makes a page from its current text, because the notes below the generated parts are not generated. */
 const PAGES = {
   'docs/performance.md': async (text) => (await import('./reference-performance.mjs')).performancePage(text),
-  'docs/explanation/contracts/fuel-worlds.md': async (text) => (await import('./reference-worlds.mjs')).worldsPage(text),
+  'docs/explanation/contracts/fuel-worlds.md': async (text) =>
+    (await import('./reference-worlds.mjs')).worldsPage(text),
   'bench/results/surveys/detection.svg': async () => (await import('./reference-worlds.mjs')).detectionChart(),
   'docs/reference/cli.md': async (text) => (await import('./reference-cli.mjs')).cliPage(text),
   'docs/reference/etalon.1': async () => (await import('./reference-man.mjs')).manPage(),

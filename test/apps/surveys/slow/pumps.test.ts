@@ -141,7 +141,8 @@ describe('the credit for saturated sensors', () => {
   })
 
   it.each(['1003', '1004'])('is measured at a station with fuller tanks or a slope: %s', (id) => {
-    expect(unseenAt(refuels, id)).toBeGreaterThan((unseenAt(refuels, '1002') ?? 1) + 0.02)
+    expect(unseenAt(refuels, id)).toBeGreaterThan(0.025)
+    expect(station(survey, id).deviationPpm).toBeGreaterThan(-20_000)
     expect(station(survey, id).uncreditedPpm).toBeLessThan(-25_000)
     expect(station(survey, id).verdict).toBe('inconclusive')
   })
