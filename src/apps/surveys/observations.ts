@@ -1,6 +1,6 @@
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
 import type { Place } from '../readers/fuel/places.js'
-import { inOrder, orZero, type Refuel } from '../readers/fuel/refuel.js'
+import { inOrder, isSameRefuel, orZero, type Refuel } from '../readers/fuel/refuel.js'
 
 /** Turns a vehicle's refuels into observations of measured against billed volume. */
 
@@ -25,11 +25,6 @@ export interface Observation {
 
 export type LeaveOut = (refuel: Refuel, reason: string) => void
 
-/**
- * Maximum time between two rows that are merged into one refuel. Their vehicle, station and product must also match,
- * and their odometer readings, if both have one, may differ by at most 1.
- */
-const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full at or above this share of the vehicle's highest level. */
 export const FULL_SHARE = 0.95
 /** The highest level reading is discarded as a glitch if it exceeds the next highest by more than this factor. */
@@ -96,16 +91,6 @@ export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] 
   }
   return refuels
 }
-
-/**
- * Returns whether two rows are the same refuel. Some statements have dates but no times, so the odometer readings must
- * agree too.
- */
-const isSameRefuel = (a: Refuel, b: Refuel): boolean =>
-  a.place === b.place &&
-  a.product === b.product &&
-  b.timeMs - a.timeMs <= SAME_REFUEL_MS &&
-  !(Math.abs(b.odometer - a.odometer) > 1)
 
 /** Returns whether a value is a real reading. Drivers type 0, 1 or 999999 just to get past the terminal's prompt. */
 export const isReading = (value: number): boolean => value > 1 && !/^9{5,}$/.test(String(value))

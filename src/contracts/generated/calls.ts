@@ -218,7 +218,7 @@ export interface FuelMethods {
     readonly offset: number
     readonly replace?: boolean
   }): {
-    readonly survey: Digest
+    readonly survey: string
     readonly received: number
     readonly total: number
     readonly counted: number

@@ -134,7 +134,7 @@ export function receiveResults<D extends Dossier, Event extends string = never>(
   { offset, results, replace = false, ...head }: Report,
   Opened: DossierClass<Event, D>,
   finish: (dossier: D, result: SurveyResult, standing: Standing, given: ReportedResult) => void,
-) {
+): { survey: string; received: number; total: number; counted: number } {
   const { organization } = ctx.caller
   const { survey, region, total } = head
   const { marginsPpm, lifeMonths } = ctx.settings<SurveySettings>().surveys
