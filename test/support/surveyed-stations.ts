@@ -58,7 +58,12 @@ export async function surveyStations(network: Network): Promise<void> {
   await submit(nmi, 'listStations', { region: 'sp', stations })
   const odometer = { method: 'odometer', uncertaintyPpm: 25_000 } as const
   const common = [result('hilly', -12, odometer), result('visited', -8), result('fair', 0.2)]
-  await report(nmi, 1, [result('short', -10), result('accused', -6), result('mistaken', -20), ...common])
+  await report(nmi, 1, [
+    result('short', -10),
+    result('accused', -6, { uncreditedPpm: -105_400 }),
+    result('mistaken', -20),
+    ...common,
+  ])
   await report(utility, 3, [result('short', -9, { method: 'counter', uncertaintyPpm: 18_000 }), ...common])
   await submit(nmi, 'withdrawResults', { stations: ['sp/mistaken'] })
   await submit(utility, 'inspectStation', { station: 'sp/visited', passed: true, note: ODD_NAME })
@@ -77,7 +82,15 @@ export async function surveyPumps(network: Network): Promise<void> {
   const at = (id: string, percents: Readonly<Record<string, number>>): ReportedResult => {
     const pumps = Object.entries(percents).map(([pump, percent]): ReportedPump => {
       const { method, deviationPpm } = result(id, percent)
-      return { pump, method, deviationPpm, uncertaintyPpm: 15_000, refuels: 12, vehicles: 6 }
+      return {
+        pump,
+        method,
+        deviationPpm,
+        uncertaintyPpm: 15_000,
+        refuels: 12,
+        vehicles: 6,
+        ...(id === 'framed' && { uncreditedPpm: -223_100 }),
+      }
     })
     return result(id, -1, { station: `mg/${id}`, pumps })
   }

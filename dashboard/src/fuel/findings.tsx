@@ -26,6 +26,9 @@ export function oddsText(evidenceMilli: number): string {
 export const accuserText = ({ loneAccuser, strongest }: StationFinding): string =>
   loneAccuser === null ? '' : t('loneAccuser', { loneAccuser, odds: oddsText(strongest.evidenceMilli) })
 
+export const uncreditedText = ({ uncreditedPpm }: StationFinding): string =>
+  uncreditedPpm === undefined ? '' : t('uncredited', { deviation: formatPpm(1e6 * deviationOf(uncreditedPpm)) })
+
 export const inspectionText = ({ at, passed, inspector, organization }: StationInspection): string =>
   `${formatDate(at.timeMs)}, ${inspector} (${organization}), ${t(passed ? 'passed' : 'failed')}`
 

@@ -21,6 +21,7 @@ import {
   periodText,
   rangeOf,
   resultColumns,
+  uncreditedText,
   VerdictMark,
 } from './findings.js'
 
@@ -35,6 +36,7 @@ function headlineOf({ pump, verdict, inspection }: JudgedPump): string {
 function remarksOn({ verdict, finding, earlier, former }: JudgedPump): string {
   const remarks = [
     finding && verdict !== 'inconclusive' && `${deviationText(finding)}, ${t(finding.product)}.`,
+    finding && uncreditedText(finding),
     finding && accuserText(finding),
     earlier && t('beforeInspection', { verdict: pastText(earlier) }),
     former && `${t('formerOwner')}: ${pastText(former)}.`,

@@ -24,6 +24,7 @@ import {
   periodText,
   rangeOf,
   resultColumns,
+  uncreditedText,
   VerdictMark,
 } from './findings.js'
 import { Pumps, PumpVerdicts } from './pumps.js'
@@ -38,6 +39,7 @@ export function remarksOn({ finding, earlier, former }: JudgedStation): string {
   const recentPpm = finding && worseLately(finding)
   const remarks = [
     recentPpm && t('lately', { deviation: formatPpm(1e6 * deviationOf(recentPpm)) }),
+    finding && uncreditedText(finding),
     finding && accuserText(finding),
     earlier &&
       t('earlierVerdict', { verdict: pastText(earlier.finding), inspection: inspectionText(earlier.inspection) }),

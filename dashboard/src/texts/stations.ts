@@ -59,6 +59,11 @@ export const STATIONS = {
   failedInspection: ['failed on {date}', 'durchgefallen am {date}', 'reprovação em {date}'],
   formerOwner: ['Former owner', 'Früherer Betreiber', 'Proprietário anterior'],
   lately: ['Last three months: {deviation}.', 'Letzte drei Monate: {deviation}.', 'Últimos três meses: {deviation}.'],
+  uncredited: [
+    'Without the credit for saturated sensors: {deviation}.',
+    'Ohne den Abzug für gesättigte Sensoren: {deviation}.',
+    'Sem o desconto por sensores saturados: {deviation}.',
+  ],
   'result-copy': ['duplicates another result', 'gleiche Zahlen wie ein anderes', 'números iguais aos de outro'],
   product: ['Product', 'Produkt', 'Produto'],
   diesel: ['diesel', 'Diesel', 'diesel'],

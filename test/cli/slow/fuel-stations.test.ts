@@ -131,7 +131,7 @@ describe('the evidence on a station', () => {
 
   it.each([
     ['sp/hilly', /is a LEAD.* too weak for a suspicion.* 1 to 1 without odometers/],
-    ['sp/accused', /is a LEAD.* from nmi alone/],
+    ['sp/accused', /is a LEAD.* from nmi alone\. Its deviation is -10\.0 % without the credit/],
     [
       'sp/visited',
       /is inconclusive: no result of a fleet counts\. Its verdict before an inspection was suspect.*no: began/,
@@ -184,6 +184,7 @@ describe('single pumps', () => {
     ])
     const text = oneLine(stdout)
     expect(text).toMatch(/pump 3 suspect diesel -11\.0 % \+\/- 1\.5 % .{1,20} to 1 2 organizations, 12 vehicles/)
+    expect(text).toContain('pump 1: -20.0 % without the credit for saturated sensors')
     expect(text).toContain('Posto mixed, Betim pump 12: only nmi accuses it, with -9.0 %')
     expect(text).toMatch(/pump 2: it FAILED its last inspection on \S+ pump 2: before an inspection, it was suspect/)
   })

@@ -42,20 +42,25 @@ export function latelyText(finding: StationFinding): string[] {
   return recentPpm === undefined ? [] : [`${percent(deviationOf(recentPpm))} in the last three months`]
 }
 
+/** Returns one phrase if the credit for saturated sensors has reduced the shortage of a lead or suspect. */
+export const uncreditedText = ({ uncreditedPpm }: StationFinding): string[] =>
+  uncreditedPpm === undefined ? [] : [`${percent(deviationOf(uncreditedPpm))} without the credit for saturated sensors`]
+
 /** Returns the rest of a sentence whose subject is a station or a pump. */
 export function findingText(finding: StationFinding | null): string {
   if (finding === null) return 'is inconclusive: no result of a fleet counts.'
   const period = finding.from === undefined ? '' : ` in ${periodText(finding)}`
   if (finding.stationVerdict === 'inconclusive') return `is inconclusive: the results do not show a shortage${period}.`
-  const lately = latelyText(finding)
-    .map((it) => ` The shortage is worse lately: ${it}.`)
-    .join('')
+  const remarks = [
+    ...latelyText(finding).map((it) => ` The shortage is worse lately: ${it}.`),
+    ...uncreditedText(finding).map((it) => ` Its deviation is ${it}.`),
+  ].join('')
   if (finding.stationVerdict === 'suspect') {
     const shortage = percent(-deviationOf(finding.deviationPpm))
-    return `is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed${period}.${lately}`
+    return `is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed${period}.${remarks}`
   }
   const basis = finding.loneAccuser === null ? 'too weak for a suspicion' : `from ${finding.loneAccuser} alone`
-  return `is a LEAD: there is evidence that it delivered too little ${finding.product}${period}, but it is ${basis}.${lately}`
+  return `is a LEAD: there is evidence that it delivered too little ${finding.product}${period}, but it is ${basis}.${remarks}`
 }
 
 export const FINDING_TITLES = ['verdict', 'product', 'deviation', 'odds of a shortage', 'coverage', 'period']

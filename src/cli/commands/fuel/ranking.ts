@@ -1,6 +1,12 @@
 import { percent, readingsText } from '../../../apps/verify/fuel/dispenser-report.js'
 import { flaggedPumps, hiddenPumps } from '../../../apps/verify/fuel/figures.js'
-import { accuserText, FINDING_TITLES, findingCells, latelyText } from '../../../apps/verify/fuel/phrases.js'
+import {
+  accuserText,
+  FINDING_TITLES,
+  findingCells,
+  latelyText,
+  uncreditedText,
+} from '../../../apps/verify/fuel/phrases.js'
 import { notesOnPump } from '../../../apps/verify/fuel/pump-report.js'
 import { counted } from '../../../apps/verify/fuel/report.js'
 import { earlierText, failedText, formerText, listingText } from '../../../apps/verify/fuel/station-report.js'
@@ -90,11 +96,14 @@ function notesOn(station: JudgedStation): readonly string[] {
   const { finding, earlier, inspection, former } = station
   const notes = [listingText(station)]
   if (inspection?.passed === false) notes.push(`it ${failedText(station, inspection)}`)
-  if (finding !== null) notes.push(...latelyText(finding))
+  if (finding !== null) notes.push(...latelyText(finding), ...uncreditedText(finding))
   if (finding?.loneAccuser) notes.push(accuserText(finding))
   if (earlier !== null && earlier.finding.untilMs > Date.now()) notes.push(`earlier: ${earlierText(earlier)}`)
   if (former?.finding) notes.push(`former owner: ${formerText(former)}`)
-  for (const pump of flaggedPumps(station)) notes.push(...notesOnPump(pump).map((it) => `pump ${pump.pump}: ${it}`))
+  for (const pump of flaggedPumps(station)) {
+    const own = [...(pump.finding ? uncreditedText(pump.finding) : []), ...notesOnPump(pump)]
+    notes.push(...own.map((it) => `pump ${pump.pump}: ${it}`))
+  }
   const hidden = hiddenPumps(station)
   if (hidden > 0) notes.push(`${counted(hidden, 'more pump')} not shown: etalon fuel verdict ${station.station}`)
   return notes

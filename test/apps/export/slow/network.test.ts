@@ -193,6 +193,17 @@ describe('the tables exported from a network', () => {
     expect(await csv.query(sealed)).toEqual([[true, 'suspect']])
   })
 
+  it('give the deviations of leads without the credit', async () => {
+    for (const [table, row] of [
+      ['station_credits', ['sp/accused', -105_400]],
+      ['pump_results', ['mg/framed', -223_100]],
+      ['pump_verdicts', ['mg/framed', -223_100]],
+    ] as const) {
+      const query = `SELECT DISTINCT station, uncredited_ppm FROM ${table} WHERE uncredited_ppm IS NOT NULL`
+      expect(await csv.query(query), table).toEqual([row])
+    }
+  })
+
   it('contain station results, withdrawals and inspections, with spreadsheet formulas escaped', async () => {
     const results = "SELECT organization, method, deviation_ppm FROM station_results WHERE station = 'sp/mistaken'"
     expect(await csv.query(results)).toEqual([['nmi', 'level', -223_144]])
@@ -272,7 +283,7 @@ describe('the tables exported from a network', () => {
     )
   })
 
-  const PUMP_TABLES = ['pump_results', 'pump_inspections', 'pump_verdicts']
+  const PUMP_TABLES = ['pump_results', 'pump_inspections', 'pump_verdicts', 'station_credits']
   const CHECK_TABLES = ['calibration_counters', 'findings']
   const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]
   it.each([

@@ -1,9 +1,15 @@
 import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.js'
 import { FINDING, STATION } from './stations.js'
 
-/** The tables of single pumps at listed fuel stations. */
+/** The tables for fuel 1.3.0: single pumps, and deviations without the credit. */
 
 const pump = (path: string) => text('pump', path, "the pump's number at that station")
+
+const UNCREDITED = integer(
+  'uncredited_ppm',
+  'item.uncreditedPpm',
+  '`deviation_ppm` without [the credit](../explanation/contracts/fuel.md#the-fuel-balance); null if there is none, and for an inconclusive verdict',
+)
 
 export const PUMPS = {
   pump_results: eventTable({
@@ -28,6 +34,7 @@ export const PUMPS = {
       integer('refuels', 'item.refuels', 'number of refuels'),
       text('standing', 'item.standing', 'as in `station_results`'),
       time('valid_until', 'data.untilMs', 'when the result expires'),
+      UNCREDITED,
     ],
   }),
   pump_inspections: eventTable({
@@ -67,6 +74,14 @@ export const PUMPS = {
       boolean('failed_inspection', 'item.failedInspection', 'whether the pump failed its own last inspection'),
       text('earlier_verdict', 'item.earlierVerdict', '`suspect` or `lead` for periods that began before an inspection'),
       text('former_verdict', 'item.formerVerdict', '`suspect` or `lead` under a former owner'),
+      UNCREDITED,
     ],
+  }),
+  station_credits: eventTable({
+    about: 'One row for each row of `station_verdicts`, with the same key. Its value is null before fuel 1.3.0.',
+    added: 8,
+    events: ['fuel/station-judged'],
+    items: 'data.outlook',
+    columns: [STATION, UNCREDITED],
   }),
 }
