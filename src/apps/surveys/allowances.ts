@@ -16,6 +16,11 @@ export interface Allowances {
   /** Allowance for fuel above the level sensors' range, as ln(1 + unmeasured fuel / measured fuel). */
   readonly credit: number
   /**
+   * If a measurement has cut the credit, a fleet's result is no more precise than that measurement. A club's result has
+   * no such floor: the limits on its members already widen it, and a floor would hide half of the short pumps.
+   */
+  readonly varianceMin: number
+  /**
    * The fraction of full tanks that reach the sensor's maximum reading at this station, minus the same fraction at
    * other stations. It is positive if tanks get fuller here.
    */
@@ -75,9 +80,9 @@ interface Means {
 export function allowancesIn(
   all: readonly Series[],
   corrected: Valuation,
-): (comparison: Comparison, unseenFuel?: number) => Allowances {
+): (comparison: Comparison, unseenFuel?: Estimate) => Allowances {
   const means = new Map(all.map((series) => [series, meansOf(series, corrected)]))
-  return ({ place, sources }, unseenFuel = Number.POSITIVE_INFINITY) => {
+  return ({ place, sources }, unseenFuel) => {
     const average = (name: keyof Means) => {
       const each = sources.map(({ series, member, variance }) => {
         const own = means.get(series)?.get(place) as Means
@@ -92,9 +97,12 @@ export function allowancesIn(
     const drift = average('drift')
     const hasDrifted = drift.mean > DRIFT_ERRORS * drift.error
     const [assumed, fuller] = [average('credit').mean, average('fuller').mean]
-    const cut = Math.max(0, assumed - unseenFuel) * (1 - Math.min(1, Math.max(0, fuller) / FULLER_UNCAPPED))
+    const cut =
+      Math.max(0, assumed - (unseenFuel?.deviation ?? assumed)) *
+      (1 - Math.min(1, Math.max(0, fuller) / FULLER_UNCAPPED))
     return {
       credit: assumed - cut,
+      varianceMin: cut > 0 && sources[0]?.member === undefined ? (unseenFuel?.variance ?? 0) : 0,
       fuller,
       contemporary: hasDrifted ? average('contemporary').mean : undefined,
     }
@@ -102,11 +110,11 @@ export function allowancesIn(
 }
 
 export function withAllowances({ deviation, variance }: Estimate, allowances: Allowances): Estimate {
-  const { credit, fuller, contemporary = deviation } = allowances
+  const { credit, varianceMin, fuller, contemporary = deviation } = allowances
   const creditError = credit * (CREDIT_ERROR.base + CREDIT_ERROR.ifFuller * Math.max(0, fuller))
   return {
     deviation: deviation >= 0 ? deviation : Math.min(0, Math.max(deviation, contemporary) + credit),
-    variance: variance + creditError ** 2,
+    variance: Math.max(varianceMin, variance + creditError ** 2),
   }
 }
 

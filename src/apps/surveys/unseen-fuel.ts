@@ -15,7 +15,7 @@ import { type Estimate, huberWeight, NOISE_MIN, sumOf } from './statistics.js'
  */
 
 /** Returns an upper estimate of ln(1 + unmeasured fuel / measured fuel), or `undefined` if there are too few trips. */
-export type UnseenFuel = (place: Place, product: Refuel['product']) => number | undefined
+export type UnseenFuel = (place: Place, product: Refuel['product']) => Estimate | undefined
 
 /** A vehicle's journey between two consecutive refuels. */
 interface Trip {
@@ -64,7 +64,7 @@ export function unseenFuelOf(histories: readonly (readonly Refuel[])[]): UnseenF
     if (from === undefined || to === undefined) return undefined
     const oneWay = { deviation: from.deviation + to.deviation, variance: from.variance + to.variance }
     const { deviation, variance } = round === undefined ? oneWay : combined(oneWay, round)
-    return Math.max(0, deviation + SAFETY_ERRORS * Math.sqrt(variance))
+    return { deviation: Math.max(0, deviation + SAFETY_ERRORS * Math.sqrt(variance)), variance }
   }
 }
 

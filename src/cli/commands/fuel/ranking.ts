@@ -96,8 +96,9 @@ function notesOn(station: JudgedStation): readonly string[] {
   const { finding, earlier, inspection, former } = station
   const notes = [listingText(station)]
   if (inspection?.passed === false) notes.push(`it ${failedText(station, inspection)}`)
-  if (finding !== null) notes.push(...latelyText(finding), ...uncreditedText(finding))
+  if (finding !== null) notes.push(...latelyText(finding))
   if (finding?.loneAccuser) notes.push(accuserText(finding))
+  if (finding !== null) notes.push(...uncreditedText(finding))
   if (earlier !== null && earlier.finding.untilMs > Date.now()) notes.push(`earlier: ${earlierText(earlier)}`)
   if (former?.finding) notes.push(`former owner: ${formerText(former)}`)
   for (const pump of flaggedPumps(station)) {

@@ -129,7 +129,7 @@ describe('a report', () => {
 describe('the credit for saturated sensors', () => {
   const unseenAt = (rows: readonly Refuel[], id: string) => {
     const place = rows.find((it) => it.place?.id === id)?.place
-    return place && unseenFuelOf([...groupBy(rows, (it) => it.vehicle).values()])(place, 'gasoline')
+    return place && unseenFuelOf([...groupBy(rows, (it) => it.vehicle).values()])(place, 'gasoline')?.deviation
   }
 
   it('no longer hides a shortage of 5.5 %, and the lead shows its deviation without it', () => {
@@ -158,6 +158,17 @@ describe('the credit for saturated sensors', () => {
     const credit = (calculation: number) => station(surveyRefuels(rows, YEAR, { calculation }), '1002').creditPpm
     expect(credit(5)).toBeGreaterThan(20_000)
     expect(credit(5)).toBe(credit(4))
+  })
+
+  it("makes a fleet's result no more precise than the odometers that measured it", () => {
+    const noisy = unnumbered(refuels).map(({ member: _, ...it }) => ({
+      ...it,
+      odometer: it.odometer + 60 * Math.sin(it.line ** 2),
+    }))
+    const { place, uncertaintyPpm } = station(surveyRefuels(noisy, YEAR), '1002')
+    const { variance = 0 } = unseenFuelOf([...groupBy(noisy, (it) => it.vehicle).values()])(place, 'gasoline') ?? {}
+    expect(uncertaintyPpm).toBeGreaterThan(station(survey, '1002').uncertaintyPpm)
+    expect(uncertaintyPpm).toBeCloseTo(1e6 * Math.sqrt(variance), -3)
   })
 
   it('stays assumed without odometers', async () => {
