@@ -28,6 +28,7 @@ import { measuring14 } from './measuring/v1-4/contract.js'
 import { pki } from './pki/contract.js'
 import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
+import { pki23 } from './pki/v2-3/contract.js'
 import { privacy } from './privacy/contract.js'
 
 /**
@@ -54,6 +55,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   measuring13,
   measuring14,
   fuel13,
+  pki23,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

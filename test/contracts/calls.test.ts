@@ -18,6 +18,7 @@ import type { changes as measuring14 } from '../../src/contracts/measuring/v1-4/
 import type { pki } from '../../src/contracts/pki/contract.js'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.js'
+import type { changes as pki23 } from '../../src/contracts/pki/v2-3/contract.js'
 import type { privacy } from '../../src/contracts/privacy/contract.js'
 
 /** The compiler checks this test (`npm run check`). If it fails, run `npm run codegen`. */
@@ -34,7 +35,7 @@ interface Contracts {
     Changed<Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>, typeof measuring13>,
     typeof measuring14
   >
-  readonly pki: Changed<Changed<typeof pki, typeof pki21>, typeof pki22>
+  readonly pki: Changed<Changed<Changed<typeof pki, typeof pki21>, typeof pki22>, typeof pki23>
   readonly privacy: typeof privacy
 }
 

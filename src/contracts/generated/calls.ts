@@ -1531,6 +1531,7 @@ export interface PkiMethods {
     readonly reason: string
     readonly instrument: string
     readonly sinceMs?: number
+    readonly reserved?: boolean
     readonly key?: number
   }): {
     readonly instrument: string
@@ -1540,6 +1541,11 @@ export interface PkiMethods {
 
   /** Lifts the suspension of a key or an instrument. */
   resume(args: { readonly instrument: string; readonly reason?: string; readonly key?: number }): {
+    readonly remaining?: readonly {
+      readonly key: number | null
+      readonly by: string
+      readonly reserved: boolean
+    }[]
     readonly instrument: string
     readonly key: number | null
     readonly sinceMs: number
@@ -2069,6 +2075,19 @@ export interface PkiQueries {
     readonly keys: number
     readonly status: KeyStatus
   }[]
+
+  /** The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval. */
+  byApproval(args: { readonly approval: string; readonly limit?: number; readonly after?: string }): {
+    readonly instruments: readonly {
+      readonly instrument: string
+      readonly serial: string | null
+      readonly operator: string
+      readonly status: KeyStatus
+      readonly verifiedUntilMs: number | null
+    }[]
+    readonly withoutApproval: number
+    readonly next: string | null
+  }
 }
 
 /** Methods of the contract `privacy`. */

@@ -17,7 +17,8 @@ export const REVOCATIONS_MAX = 8
  */
 const SCOPE = { instrument: Instrument, key: Type.Optional(KeyNumber) } as const
 
-const named = (instrument: string, key: number | null) => (key === null ? instrument : `key ${key} of ${instrument}`)
+export const named = (instrument: string, key: number | null): string =>
+  key === null ? instrument : `key ${key} of ${instrument}`
 
 export const suspend = defineMethod({
   summary:

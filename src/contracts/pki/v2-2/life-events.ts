@@ -46,7 +46,7 @@ export const lifeRefusals = {
 /**
  * Length of the longest pki 2.0.0 history entry in canonical JSON. A full history of those just fits in a state value.
  */
-const ENTRY_LENGTH = 460
+export const ENTRY_LENGTH = 460
 
 /**
  * Appends history entries that have more fields than those of pki 2.0.0. Refuses the call if the history would then

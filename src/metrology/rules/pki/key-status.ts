@@ -30,6 +30,7 @@ export const PKI_EVENTS = [
   'exchanged',
   'installed',
   'corrected',
+  'lifted',
 ] as const
 /** A lifecycle event of an instrument or one of its keys. */
 export type PkiEvent = (typeof PKI_EVENTS)[number]
@@ -47,6 +48,8 @@ export type HistoryEntry = {
   readonly sinceMs: TimeMs
   /** Human-readable reason. May be empty. */
   readonly reason: string
+  /** For `suspended`, set if only the organization in `by` or an NMI can lift the suspension. */
+  readonly reserved?: boolean
   /** For `verified`, the end of the verification period that starts at `sinceMs`. */
   readonly untilMs?: TimeMs
   /** For `transferred`, the previous and the new operator. `sinceMs` is the block time. */
