@@ -2,9 +2,9 @@ import { ECDH } from 'node:crypto'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { KEY_ACTIONS } from '../../src/apps/meters/lists/events.js'
 import { runList } from '../../src/apps/meters/lists/list-run.js'
 import { Registry } from '../../src/apps/meters/lists/registry.js'
+import { SUSPENSION_ACTIONS } from '../../src/apps/meters/lists/suspensions.js'
 import { Tally } from '../../src/apps/meters/lists/tally.js'
 import { readListKey } from '../../src/apps/readers/lists/list-key.js'
 import { type Row, rowsOf, tableText } from '../../src/apps/readers/table/records.js'
@@ -221,8 +221,8 @@ describe('the instrument registry lookup for meter lists', () => {
       yield { row: { line: 1, cells: [] }, read: { args: { instrument: 'twice', reason: 'r' }, key: undefined } }
     }
     await runList(rows(), {
-      action: KEY_ACTIONS.suspend,
-      organization: 'body',
+      action: SUSPENSION_ACTIONS.suspend,
+      submitter: { organization: 'body', roles: ['notified-body'] },
       registry,
       sender,
       tally,

@@ -20,8 +20,8 @@ const CALLS: Readonly<Record<string, readonly [from: string, args: object]>> = {
 
 /** A chain with the instrument `station`, and the calls that pki 2.2.0 adds. */
 export class LifeChain extends StationChain {
-  constructor(version = '2.2.0') {
-    super(version)
+  constructor(version = '2.2.0', added?: ConstructorParameters<typeof StationChain>[1]) {
+    super(version, added)
   }
 
   life(method: string, from: string, args: object = {}): Result {

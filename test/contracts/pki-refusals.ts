@@ -2,6 +2,7 @@ import { utf8 } from '../../src/base/bytes.js'
 import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { LIFE_CASES } from './pki-life-chain.js'
+import { RECALL_CASES } from './pki-recall-chain.js'
 import { StationChain } from './pki-station.js'
 import { type MeterChain, newKey, testKey } from './pki-support.js'
 import type { Chain, Result } from './support.js'
@@ -203,14 +204,6 @@ const LIFE: Readonly<Record<string, Case>> = {
   'pki.suspend pki/history-full': on((chain) => full(alive(chain)).suspend('meter')),
   ...unknown('resume', (chain, args) => chain.resume('meter', args)),
   'pki.resume pki/not-suspended': on((chain) => alive(chain).resume('meter')),
-  'pki.resume pki/history-full': on((chain) => {
-    alive(chain).suspend('meter')
-    patch(chain, (record) => ({
-      ...record,
-      history: [...Array.from({ length: 128 }, () => record.history[0] as never), ...record.history],
-    }))
-    return chain.resume('meter')
-  }),
   ...unknown('revoke', (chain, args) => chain.withdraw('meter', 0, args)),
   'pki.revoke pki/not-proposer': on((chain) => alive(chain).withdraw('meter', 0, {}, 'rival')),
   'pki.revoke pki/invalid-since-in-future': on((chain) => alive(chain).withdraw('meter', 1e12)),
@@ -310,6 +303,7 @@ const QUERIES: Readonly<Record<string, Case>> = {
 /** Methods that 2.0.0 lacks. They need a chain of their own. */
 const LATER: Readonly<Record<string, Case>> = {
   ...LIFE_CASES,
+  ...RECALL_CASES,
   'pki.anchorRecords pki/already-anchored': () => {
     const chain = new StationChain('2.1.0')
     const call = { from: 'grid', args: { root: 'ab'.repeat(32), count: 1 } }

@@ -28,8 +28,8 @@ export const stationRecord = (page: string, readings: readonly Given[], more: ob
 
 /** A chain with one active instrument, whose serial number is M-1. */
 export class StationChain extends MeterChain {
-  constructor(version: string) {
-    super(BUILT_IN_CONTRACTS, genesisOf(version === '2.0.0' ? {} : { contracts: { pki: version } }))
+  constructor(version: string, added?: Parameters<typeof genesisOf>[1]) {
+    super(BUILT_IN_CONTRACTS, genesisOf(version === '2.0.0' ? {} : { contracts: { pki: version } }, added))
     this.timeMs = START_MS
     this.enliven('station', key, { serial: 'M-1' })
     this.timeMs = START_MS + 3_600_000

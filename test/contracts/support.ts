@@ -61,12 +61,12 @@ const ORGANIZATIONS: Readonly<Record<string, readonly Role[]>> = {
   grid: ['utility'],
 }
 
-export function genesisOf(changes: Partial<Genesis> = {}): Genesis {
+export function genesisOf(changes: Partial<Genesis> = {}, added: typeof ORGANIZATIONS = {}): Genesis {
   return {
     format: 'etalon-genesis-1',
     network: 'test',
     createdMs: 1_000,
-    organizations: Object.entries(ORGANIZATIONS).map(([id, roles]) => ({
+    organizations: Object.entries({ ...ORGANIZATIONS, ...added }).map(([id, roles]) => ({
       id,
       name: `${id}, a test organization`,
       roles,

@@ -149,6 +149,8 @@ function detailOf(it: HistoryEntry) {
       </span>
     )
   }
+  if (it.reserved) return t('reservedSuspension')
+  if (it.event === 'lifted') return t('stillSuspended')
   if (it.untilMs !== undefined) return t('untilTime', { time: formatTime(it.untilMs) })
   if (it.to !== undefined) return `${it.from} → ${it.to}`
   if (it.serial !== undefined) return `${t('serial')} ${it.previousSerial ?? '–'} → ${it.serial}`

@@ -191,6 +191,8 @@ export const INSTRUMENTS = {
     'die Bestätigung galt zuvor seit {time}',
     'a confirmação valia desde {time}',
   ],
+  reservedSuspension: ['reserved', 'Aufhebung vorbehalten', 'reservada'],
+  stillSuspended: ['still suspended', 'weiterhin ausgesetzt', 'ainda suspenso'],
   eventDetail: ['Details', 'Einzelheiten', 'Detalhes'],
   archives: ['Archives', 'Archive', 'Acervos'],
   archivesNote: [

@@ -167,6 +167,9 @@ async function meters(submit: Submit): Promise<void> {
     await submit('notified', 'pki', 'correctEndorsement', { instrument: old.id, sinceMs, reason: 'mounted later' })
     await submit('utility', 'pki', 'exchange', { instrument: old.id, successor: next.id, sinceMs })
     await submit('utility', 'pki', 'transfer', { instrument: next.id, operator: 'nmi' })
+    await submit('nmi', 'pki', 'suspend', { instrument: next.id, reason: 'complaint' })
+    await submit('notified', 'pki', 'suspend', { instrument: next.id, reason: 'recall', reserved: true })
+    for (const by of ['nmi', 'notified']) await submit(by, 'pki', 'resume', { instrument: next.id })
   }
   const fleet = submit('utility', 'pki', 'anchorRecords', { root: hashOf('fleet'), count: 500 })
   await Promise.all([stolen(), gaps(), opened(), fleet])

@@ -14,10 +14,15 @@ const networks: InProcessNetwork[] = []
 afterAll(() => Promise.all(networks.map((it) => it.close())))
 
 /** Starts the first replica of a network. In a network of more than one, nothing becomes final. */
-async function start(name: string, replicas: number, contracts = foundingVersions()) {
+async function start(
+  name: string,
+  replicas: number,
+  contracts = foundingVersions(),
+  roles: Record<number, readonly string[]> = { 2: ['utility'] },
+) {
   const network = new InProcessNetwork(replicas, PATIENT, { endorsements: 1 }, 3)
   networks.push(network)
-  const organizations = network.genesis.organizations.map((it, i) => (i === 2 ? { ...it, roles: ['utility'] } : it))
+  const organizations = network.genesis.organizations.map((it, i) => ({ ...it, roles: roles[i] ?? it.roles }))
   Object.assign(network.genesis, { contracts, organizations })
   const { counters } = await network.start(0)
   const url = await network.serve(0)
@@ -358,5 +363,49 @@ describe('a bulk meter command', () => {
       exit: 2,
       error: { message: expect.stringContaining(message) },
     })
+  })
+})
+
+describe('a reserved suspension', () => {
+  /** Starts a network with two active meters. `maker` is also a notified body, and `utility` is market surveillance. */
+  async function surveilled(pki: string) {
+    const roles = { 0: ['manufacturer', 'notified-body'], 2: ['surveillance'] }
+    const own = await start(`pki-${pki}.json`, 1, { ...foundingVersions(), pki }, roles)
+    const list = listOf(meters('r', 2))
+    await own.json('maker', 'import', list, ...TYPE)
+    await own.json('nmi', 'import', list, '--attest', 'register')
+    return { ...own, list }
+  }
+
+  it('is imposed and lifted by list, where a second run changes nothing', async () => {
+    const { json, text, shown, list, url } = await surveilled('2.3.0')
+    await json('nmi', 'suspend', 'r-0', '--reason', 'complaint')
+    const reserve = () => json('utility', 'suspend', '--list', list, '--reserved', '--reason', 'recall')
+    expect([await reserve(), await reserve()]).toMatchObject([{ done: 2 }, { exit: 0, already: 2 }])
+    const { stdout } = await inProcess('meter', 'show', 'r-0', '--url', url, '--genesis', at('pki-2.3.0.json'))
+    expect(stdout).toMatch(/suspended +by org2 since \S+, reserved \(only org2 or an NMI can lift it\): recall\n/)
+    expect(await json('maker', 'resume', '--list', list, '--dry-run')).toMatchObject({
+      done: 1,
+      stillSuspended: 1,
+      codes: { 'pki/suspension-reserved': 1 },
+    })
+    const resume = () => json('utility', 'resume', '--list', list)
+    expect([await resume(), await resume()]).toMatchObject([
+      { exit: 0, done: 2, stillSuspended: 1 },
+      { exit: 0, already: 2, stillSuspended: 1 },
+    ])
+    expect([await shown('r-0'), await shown('r-1')]).toMatchObject([{ status: 'suspended' }, { status: 'active' }])
+    await json('utility', 'suspend', 'r-0', '--reserved', '--reason', 'recall')
+    expect((await text('maker', 'resume', 'r-0')).stdout).toMatch(/^r-0 is still suspended by org2 \(reserved\)\n/)
+  })
+
+  it("is refused with the needed version on an older network, like market surveillance's new calls", async () => {
+    const { text, list } = await surveilled('2.2.0')
+    for (const target of [['r-0'], ['--list', list]]) {
+      const { exit, stderr } = await text('utility', 'suspend', ...target, '--reserved', '--reason', 'recall')
+      expect([exit, stderr]).toEqual([1, expect.stringContaining('--reserved needs pki 2.3.0')])
+      await text('utility', 'suspend', ...target, '--reason', 'recall')
+      expect((await text('utility', 'resume', ...target)).stderr).toContain('market surveillance needs pki 2.3.0')
+    }
   })
 })

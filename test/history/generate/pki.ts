@@ -59,6 +59,11 @@ function newKey(world: World, instrument: string, from: string) {
 const usages = (world: World): string[] => world.several(1, 2, () => world.pick(KEY_USAGES))
 const party = (world: World, { record }: Chosen): string => world.pick([record.organization, record.operator])
 const attested = (world: World) => world.maybe(0.6, world.pick(['instrument', 'register']))
+/** Versions before 2.3.0 draw nothing. */
+const reservation = (world: World) =>
+  ['2.0.0', '2.1.0', '2.2.0'].includes(world.driver.genesis.contracts?.pki ?? '2.0.0')
+    ? {}
+    : { reserved: world.maybe(0.6, world.mostly(true, false)) }
 const LIVING = ['active', 'suspended', 'seal-broken']
 
 const propose: Drafter = (world) => {
@@ -154,7 +159,7 @@ export const PKI: Repertoire = {
     suspend: [
       2,
       on(LIVING, (world, { scope }) => ({
-        args: { ...scope, reason: world.text(), sinceMs: world.maybe(0.5, world.past()) },
+        args: { ...scope, reason: world.text(), sinceMs: world.maybe(0.5, world.past()), ...reservation(world) },
       })),
     ],
     resume: [3, on(['suspended'], (world, { scope }) => ({ args: { ...scope, reason: world.maybe(0.5, 'sound') } }))],
@@ -238,6 +243,10 @@ export const PKI: Repertoire = {
     archive: (world) => ({ organization: world.pick(['grid', 'oil']), archive: world.between(1, 3) }),
     bySerial: (world) => ({
       serial: world.mostly('S-1', 'S-2'),
+      ...world.page(world.idOf('pki/instruments', 'instrument')),
+    }),
+    byApproval: (world) => ({
+      approval: world.idOf('pki/approvals', 'approval'),
       ...world.page(world.idOf('pki/instruments', 'instrument')),
     }),
     keyOwner(world) {

@@ -11,6 +11,7 @@ import { ODD_CHARACTERS } from '../generate/world.js'
 import { pkiField } from './pki-field.js'
 import { pkiLife } from './pki-life.js'
 import { enliven, pkiLimits } from './pki-limits.js'
+import { pkiRecall } from './pki-recall.js'
 
 const P256 = keyAt('p256', 1)
 
@@ -290,4 +291,5 @@ export async function pkiScenario(driver: Driver): Promise<void> {
   for (const part of [curves, keys, signatures, ocmfRecords, sessions, otherRecords, pkiLimits]) await part(driver)
   if (contractOf(driver, 'pki').version !== '2.0.0') await pkiField(driver)
   if ('transfer' in contractOf(driver, 'pki').methods) await pkiLife(driver)
+  if ('byApproval' in contractOf(driver, 'pki').queries) await pkiRecall(driver)
 }

@@ -88,7 +88,9 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(feed.child.exitCode).toBe(0)
 
     // Release 0.8.0 stores the events on pumps, but has no tables for them. The next run must add and backfill those.
-    await postgres.query('DROP TABLE pump_results, pump_inspections, pump_verdicts, station_credits')
+    await postgres.query(
+      'DROP TABLE pump_results, pump_inspections, pump_verdicts, station_credits, instrument_suspensions',
+    )
     await postgres.query('UPDATE etalon_feed SET schema_version = 7')
     const ended = (await etalon('feed', postgres.url(), ...source, '--once', '--json')).trim().split('\n').at(-1)
     const { height } = JSON.parse(ended ?? '')

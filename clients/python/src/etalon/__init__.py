@@ -9,6 +9,7 @@ from .identity import MemberKey, Token
 from .measurements import AttestationFailure, AttestedMeasurement, ReplicaAttestation
 from .readings import KeyVerdict, SignedTime, judge_anchored, signed_time_of
 from .receipts import result_of
+from .suspensions import Suspension, suspensions_of
 from .transaction import Transaction
 from .values import to_json, with_decimals
 from .verify import Block, Genesis, Receipt, State, Verifier
@@ -31,6 +32,7 @@ __all__ = [
     "ReplicaAttestation",
     "SignedTime",
     "State",
+    "Suspension",
     "Token",
     "Transaction",
     "TransactionContent",
@@ -39,6 +41,7 @@ __all__ = [
     "remedy_of",
     "result_of",
     "signed_time_of",
+    "suspensions_of",
     "to_json",
     "with_decimals",
 ]

@@ -6,6 +6,7 @@ import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, SIGNED_MEASURING } fro
 import { LEGAL_LIFE, PKI } from './groups/pki.js'
 import { PUMPS } from './groups/pumps.js'
 import { STATIONS } from './groups/stations.js'
+import { SUSPENSIONS } from './groups/suspensions.js'
 
 export type { ColumnType } from './cells.js'
 export type { Column, Table } from './columns.js'
@@ -31,6 +32,7 @@ const ALL = {
   ...DEVICES,
   ...INSTRUMENT_CHECKS,
   ...PUMPS,
+  ...SUSPENSIONS,
 }
 
 export type TableName = keyof typeof ALL

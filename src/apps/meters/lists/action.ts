@@ -1,5 +1,6 @@
 import type { CurveKey } from '../../../metrology/formats/frozen/public-key.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { Role } from '../../../protocol/types/index.js'
 import type { Cells } from '../../readers/lists/cells.js'
 import type { Field, Fields } from '../../readers/lists/list-file.js'
 
@@ -21,6 +22,12 @@ export interface Request<Args = object> {
   readonly key: CurveKey | undefined
 }
 
+/** The organization that submits the list, and its roles. */
+export interface Submitter {
+  readonly organization: string
+  readonly roles: readonly Role[]
+}
+
 /** How to handle a row: skip it because the network is `already` in that state, refuse it, or send these arguments. */
 export type Plan = 'already' | Refusal | { readonly send: object }
 
@@ -33,8 +40,9 @@ export interface Action<Args = object> {
   readonly needs: readonly Field[]
   /** @throws BadRow */
   read(cells: Cells): Request<Args>
-  /** @param organization the submitter's organization */
-  plan(request: Request<Args>, record: InstrumentRecord | null, organization: string): Plan
+  plan(request: Request<Args>, record: InstrumentRecord | null, submitter: Submitter): Plan
+  /** Returns whether a suspension is still in force once the row has been applied to `record`. */
+  staysSuspended?(request: Request<Args>, record: InstrumentRecord, submitter: Submitter): boolean
 }
 
 export const conflict = (reason: string): Refusal => ({ code: 'list/conflict', reason })

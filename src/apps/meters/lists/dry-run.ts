@@ -19,10 +19,10 @@ import type { Registry } from './registry.js'
 /** Number of rows that fetch their state concurrently. */
 const LANES = 16
 /**
- * Key prefix of the serial number index. No refusal depends on this index, so the dry run does not fetch it, which
- * saves one request per row.
+ * Matches the keys of the serial number index and of the links to approvals. No refusal depends on them, so the dry run
+ * does not fetch them, which saves up to two requests per row.
  */
-const SERIALS = 'pki/serials/'
+const INDEX_KEY = /^pki\/(?:serials|approval-links)\//
 
 type Value = Uint8Array | undefined
 type Execute = (args: object, state: StateReader) => Execution
@@ -87,7 +87,7 @@ export class DryRun {
   /** Fetches the state that an attempt read, and repeats the call until everything it reads is up to date. */
   async #settled(args: object, attempt: Attempt): Promise<Attempt> {
     for (const [key, value] of attempt.read) {
-      if (!this.#state.has(key) && !key.startsWith(SERIALS)) this.#learn(key, await this.#registry.value(key))
+      if (!this.#state.has(key) && !INDEX_KEY.test(key)) this.#learn(key, await this.#registry.value(key))
       if (this.#state.get(key) !== value) return await this.#settled(args, this.#attempt(args))
     }
     return attempt

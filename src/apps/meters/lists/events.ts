@@ -1,17 +1,15 @@
 import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
 import {
   defaultKey,
   type InstrumentRecord,
   invalidSinceMs,
   isOver,
-  isSuspended,
   keyOf,
   standingOf,
 } from '../../../metrology/rules/pki/key-status.js'
 import type { Cells } from '../../readers/lists/cells.js'
 import { conversionOf } from '../../readers/lists/damage.js'
-import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
+import { type Action, conflict, type Plan, type Refusal, type Request, type Submitter } from './action.js'
 
 /**
  * List actions for an instrument's keys. A plan that targets one key identifies it by its number, so that a transaction
@@ -31,12 +29,11 @@ export interface EventArgs {
 }
 
 /** A row, together with its instrument's state on the ledger. */
-interface Target {
+interface Target extends Submitter {
   readonly args: Request<EventArgs>['args']
   readonly record: InstrumentRecord
   /** The number of the key that the row refers to. The row may give either that number or the public key. */
   readonly named: number | undefined
-  readonly organization: string
 }
 
 export const KEY_FIELDS = ['instrument', 'key-number', 'public-key', 'curve'] as const
@@ -52,7 +49,7 @@ export function event(
       args: { instrument: cells.required('instrument'), ...defined({ key: cells.keyNumber(), ...read(cells) }) },
       key: cells.key(),
     }),
-    plan({ args, key }, record, organization) {
+    plan({ args, key }, record, submitter) {
       const { instrument } = args
       if (record === null) {
         const why = conversionOf(instrument, false)
@@ -61,11 +58,11 @@ export function event(
       if (args.key !== undefined && keyOf(record, args.key) === undefined) {
         return refusal('pki/unknown-key', `${instrument} has no key ${args.key}`)
       }
-      if (key === undefined) return plan({ args, record, named: args.key, organization })
+      if (key === undefined) return plan({ args, record, named: args.key, ...submitter })
       const candidates = record.keys.filter(({ number }) => number === (args.key ?? number))
       const named = candidates.findLast((it) => it.key === key.key && it.curve === key.curve)?.number
       if (named === undefined) return conflict(`${instrument} is registered with a different key`)
-      return plan({ args, record, named, organization })
+      return plan({ args, record, named, ...submitter })
     },
   }
 }
@@ -93,43 +90,6 @@ const endorse = event(
       return refusal('pki/not-attested', `nothing proves that ${record.instrument} has key ${key}; use --attest`)
     }
     return { send: { ...args, key } }
-  },
-)
-
-/**
- * Suspends a key, or the whole instrument if the row has no key number. A public key in the row only confirms the
- * instrument's identity, and does not select a key.
- */
-const suspend = event(
-  { method: 'suspend', done: 'suspended', fields: { found: [...KEY_FIELDS, 'reason', 'since'] }, needs: ['reason'] },
-  (cells) => ({ reason: cells.required('reason'), sinceMs: cells.time('since') }),
-  ({ args, record }) => {
-    const { key = null, sinceMs = Number.POSITIVE_INFINITY } = args
-    const { history, instrument } = record
-    if (isSuspended(history, key)) {
-      const known = history.findLast((it) => it.event === 'suspended' && it.key === key)?.sinceMs ?? 0
-      if (known <= sinceMs) return 'already'
-      return refusal('pki/already-suspended', `${instrument} has only been suspended since ${timeText(known)}`)
-    }
-    const keys = record.keys.filter(({ number }) => number === (key ?? number))
-    const standings = keys.map(({ number }) => standingOf(record, number))
-    if (standings.some((it) => it !== 'proposed' && !isOver(it))) return { send: args }
-    return refusal('pki/wrong-state', `the status of ${instrument} is ${standings.join(', ')}`)
-  },
-)
-
-const resume = event(
-  { method: 'resume', done: 'resumed', fields: { found: [...KEY_FIELDS, 'reason'] }, needs: [] },
-  (cells) => ({ reason: cells.text('reason') }),
-  ({ args, record: { history, instrument, keys } }) => {
-    const { key = null } = args
-    if (isSuspended(history, key)) return { send: args }
-    // The suspension that the row names is not in effect. Refuse the row, instead of reporting it as done, if the row
-    // names a key but the whole instrument is suspended, or the other way round.
-    const other = (key === null ? keys.map(({ number }) => number) : [null]).find((it) => isSuspended(history, it))
-    if (other === undefined) return 'already'
-    const what = other === null ? `${instrument} as a whole` : `key ${other} of ${instrument}`
-    return refusal('pki/not-suspended', `the suspension applies to ${what}`)
   },
 )
 
@@ -169,4 +129,4 @@ const revoke = event(
   },
 )
 
-export const KEY_ACTIONS = { endorse, suspend, resume, retire, revoke }
+export const KEY_ACTIONS = { endorse, retire, revoke }

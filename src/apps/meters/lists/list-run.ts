@@ -4,7 +4,7 @@ import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/calls
 import { remedyOf } from '../../../contracts/remedies.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Row } from '../../readers/table/records.js'
-import type { Action, Refusal, Request } from './action.js'
+import type { Action, Refusal, Request, Submitter } from './action.js'
 import { DryRun } from './dry-run.js'
 import type { Registry } from './registry.js'
 import { type Outcome, type Tally, UNKNOWN } from './tally.js'
@@ -26,7 +26,7 @@ const OF_SUBMITTER =
  * Refusals that can mean that a row was applied after its lookup, either by another run or by a transaction whose
  * response was lost.
  */
-const OVERTAKEN = /^pki\/(?:already-|not-suspended$|wrong-state$)/
+const OVERTAKEN = /^pki\/(?:already-|not-suspended$|suspension-reserved$|wrong-state$)/
 
 /** Explanations to prepend to the refusals whose message does not state the cause. */
 const CAUSES: Readonly<Record<string, string>> = {
@@ -41,7 +41,7 @@ export interface ReadRow {
 
 export interface RunModules {
   readonly action: Action
-  readonly organization: string
+  readonly submitter: Submitter
   readonly registry: Registry
   readonly sender: Sender | DryRun
   readonly tally: Tally
@@ -75,14 +75,18 @@ export async function runList(rows: AsyncIterable<ReadRow>, modules: RunModules)
 }
 
 async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise<(readonly [Row, Refusal])[]> {
-  const { registry, tally, stop } = modules
+  const { action, submitter, registry, tally, stop } = modules
   const ids = group.flatMap(({ read }) => ('args' in read ? [read.args.instrument] : []))
   const records = registry.records(ids)
   let position = 0
   const settle = async ({ read }: ReadRow): Promise<Outcome> => {
     if (!('args' in read)) return read
     const at = position++
-    return await runRow(read, (await records)[at] ?? null, modules)
+    const record = (await records)[at] ?? null
+    const outcome = await runRow(read, record, modules)
+    const isApplied = outcome === 'done' || outcome === 'already'
+    if (isApplied && record !== null && action.staysSuspended?.(read, record, submitter)) tally.stillSuspended += 1
+    return outcome
   }
   const refused = await Promise.all(
     group.map(async (it) => {
@@ -98,8 +102,8 @@ async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise
 }
 
 async function runRow(request: Request, record: InstrumentRecord | null, modules: RunModules): Promise<Outcome> {
-  const { action, organization, registry, sender, stop } = modules
-  const plan = action.plan(request, record, organization)
+  const { action, submitter, registry, sender, stop } = modules
+  const plan = action.plan(request, record, submitter)
   if (plan === 'already' || 'code' in plan) return plan
   const missing = await registry.missing(plan.send)
   if (missing !== undefined) return missing
@@ -121,7 +125,7 @@ async function runRow(request: Request, record: InstrumentRecord | null, modules
   const refusal = { code, reason: `${CAUSES[code] ?? ''}${refusalText(detail)}` }
   if (delivery.kind !== 'final' || !OVERTAKEN.test(code)) return refusal
   const [now] = await registry.records([request.args.instrument], delivery.height).catch(() => [])
-  const again = now === undefined ? refusal : action.plan(request, now, organization)
+  const again = now === undefined ? refusal : action.plan(request, now, submitter)
   return again === 'already' || 'code' in again ? again : refusal
 }
 

@@ -27,7 +27,7 @@ export const register: Action<Registration> = {
     return { args: { ...meter, ...defined({ record }) }, key }
   },
 
-  plan(request, record, organization) {
+  plan(request, record, { organization }) {
     if (record === null) return { send: request.args }
     const difference = differenceOf(request, record, organization)
     return difference === undefined ? 'already' : conflict(`${record.instrument} is registered ${difference}`)

@@ -84,10 +84,10 @@ export class Registry {
     return exists
   }
 
-  /** @throws EtalonError `identity/not-authorized` unless the organization has one of the roles */
-  async demandRole(id: string, needed: readonly Role[] | 'any'): Promise<void> {
+  /** Returns an organization's roles. @throws EtalonError `identity/not-authorized` unless it has a needed one */
+  async demandRole(id: string, needed: readonly Role[] | 'any'): Promise<readonly Role[]> {
     const { roles } = await this.#client.query('identity', 'organization', { id }, { minHeight: this.#height })
-    if (needed === 'any' || needed.some((role) => roles.includes(role))) return
+    if (needed === 'any' || needed.some((role) => roles.includes(role))) return roles
     const remedy = 'Submit as an organization with one of these roles. An authority imports with --endorse or --attest.'
     throw EtalonError.reported('identity/not-authorized', `${id} has none of the roles ${needed.join(', ')}`, remedy)
   }

@@ -1,7 +1,6 @@
 import { Compile } from 'typebox/compile'
 import { explain } from '../../../contracts/engine/schema.js'
-import { pki } from '../../../contracts/pki/contract.js'
-import { changes } from '../../../contracts/pki/v2-2/contract.js'
+import { changes } from '../../../contracts/pki/v2-3/contract.js'
 import { BadRow, type Cells } from '../../readers/lists/cells.js'
 import type { ListFile } from '../../readers/lists/list-file.js'
 import type { Row } from '../../readers/table/records.js'
@@ -10,7 +9,7 @@ import { Duplicates } from './duplicates.js'
 import type { ReadRow } from './list-run.js'
 import type { Tally } from './tally.js'
 
-export const METHODS = { ...pki.methods, ...changes.methods }
+export const METHODS = changes.methods
 
 type Reader = (row: Row) => Request | Refusal
 

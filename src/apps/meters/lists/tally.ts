@@ -17,6 +17,8 @@ export class Tally {
   already = 0
   refused = 0
   unknown = 0
+  /** Rows counted as `done` or `already` whose instrument has another suspension in force. */
+  stillSuspended = 0
   readonly codes = new Map<string, number>()
   readonly first: (Refusal & { readonly line: number })[] = []
   readonly dropped = new Map<string, DroppedLines>()

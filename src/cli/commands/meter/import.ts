@@ -8,6 +8,7 @@ import { readTime } from '../../options/times.js'
 import { say, usage } from '../../output.js'
 import { LIST_OPTIONS, type ListOptions, withListOptions } from './list-options.js'
 import { keyNumber } from './options.js'
+import { explainingSurveillance } from './surveillance.js'
 
 /** Commands that take a list of instruments. An option supplies the default for rows whose cell is empty or missing. */
 
@@ -71,20 +72,24 @@ export const importList = withListOptions(
   await asList(path, (list) => submitList(list, register, defaults, options))
 })
 
-type EventOptions = ListOptions &
-  Partial<Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve' | 'until' | 'to' | 'at', string>>>
+type EventOptions = ListOptions & { readonly reserved?: true } & Partial<
+    Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve' | 'until' | 'to' | 'at', string>>
+  >
 
 async function submitEvents(method: EventMethod | LifeMethod, path: string, options: EventOptions): Promise<void> {
   const { reason, attest, curve, to } = options
-  const [{ submitList }, { KEY_ACTIONS }, { LIFE_ACTIONS }] = await Promise.all([
-    import('./submit-list.js'),
-    import('../../../apps/meters/lists/events.js'),
-    import('../../../apps/meters/lists/legal-life.js'),
-  ])
+  const [{ submitList }, { KEY_ACTIONS }, { LIFE_ACTIONS }, { SUSPENSION_ACTIONS, suspendReserved }] =
+    await Promise.all([
+      import('./submit-list.js'),
+      import('../../../apps/meters/lists/events.js'),
+      import('../../../apps/meters/lists/legal-life.js'),
+      import('../../../apps/meters/lists/suspensions.js'),
+    ])
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]
   const defaults = { reason, attest, curve, since, until, to, at, 'key-number': number }
-  await submitList(path, { ...KEY_ACTIONS, ...LIFE_ACTIONS }[method], defaults, options)
+  const action = options.reserved ? suspendReserved : { ...KEY_ACTIONS, ...LIFE_ACTIONS, ...SUSPENSION_ACTIONS }[method]
+  await submitList(path, action, defaults, options)
 }
 
 /**
@@ -116,12 +121,12 @@ export const oneOrList =
         throw usage(`--list cannot be used with the instrument ${instrument}`, 'Use one of them.')
       if (out !== undefined)
         throw usage('--list cannot be used with --out', 'A list has no single receipt. Use --report FILE.')
-      return await submitEvents(method, list, options)
+      return await explainingSurveillance(method, options, () => submitEvents(method, list, options))
     }
     if (instrument === undefined) throw usage('no instrument given', 'Name one, or use --list FILE.')
     const [, [flags] = []] = Object.entries(LIST_OPTIONS).find(([name]) => name in options) ?? []
     if (flags !== undefined) throw usage(`${flags.split(' ')[0]} needs --list`, 'Use --list FILE, or omit the option.')
-    await one(instrument, options)
+    await explainingSurveillance(method, options, () => one(instrument, options))
   }
 
 export const NEEDED = 'required, unless the list has it'

@@ -11,12 +11,10 @@ import {
   endorse,
   propose,
   renewSeal,
-  resume,
   retire,
   revoke,
   rotate,
   statement,
-  suspend,
   withdrawType,
 } from './life.js'
 import { list } from './list.js'
@@ -24,6 +22,7 @@ import { readings } from './readings.js'
 import { anchor, signRecord, verifyRecord } from './records.js'
 import { series } from './series.js'
 import { check, proof, show, status } from './status.js'
+import { resume, suspend } from './suspensions.js'
 import { verifyFile } from './verify-offline.js'
 
 export const meter = group('meter')

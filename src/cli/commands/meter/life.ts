@@ -18,8 +18,9 @@ import { printResult, say, usage } from '../../output.js'
 import { submitCall } from '../../submit/submit-call.js'
 import { submitterOf } from '../../submit/submitter.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
-import { INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
+import { INSTRUMENT, keyNumber, NUMBER, REASON, SINCE } from './options.js'
 import { explainingFormat } from './records.js'
+import { explainingSurveillance } from './surveillance.js'
 
 /** Commands for the life cycle of instruments and their keys. */
 
@@ -93,7 +94,6 @@ function registrable(key: PublicKey): CurveKey {
   throw usage('RSA keys cannot be registered', 'Their signatures can be verified: `etalon meter verify --public-key`.')
 }
 
-const SINCE = ['--since <time>', 'when it takes effect (default: the block time)'] as const
 const CHOICE = 'Use --instrument-key FILE, or --public-key FILE with --record FILE or --possession SIGNATURE.'
 
 const ATTEST = [
@@ -138,7 +138,7 @@ function noteUnproven(args: object): void {
 
 /** Submits a lifecycle event for a key or an instrument. */
 function submitEvent(
-  method: 'endorse' | 'suspend' | 'resume' | 'retire' | 'breakSeal',
+  method: 'endorse' | 'retire' | 'breakSeal',
   instrument: string,
   options: SubmitOptions & Partial<Readonly<Record<'number' | 'reason' | 'since' | 'attest', string>>>,
 ): Promise<void> {
@@ -154,23 +154,6 @@ export const endorse = submitting('endorse')
   .option(...ATTEST)
   .option('--since <time>', 'when the instrument started using the key (default: the block time)')
   .action((instrument, options) => submitEvent('endorse', instrument, options))
-
-export const suspend = forOneOrList('suspend')
-  .description('suspend an instrument, or one of its keys with --number')
-  .option('--number <n>', 'key number')
-  .option('--reason <text>', `reason, in free text (${NEEDED})`)
-  .option(...SINCE)
-  .action(
-    oneOrList('suspend', (instrument, options) =>
-      submitEvent('suspend', instrument, { ...options, reason: demanded('--reason', options.reason) }),
-    ),
-  )
-
-export const resume = forOneOrList('resume')
-  .description('lift the suspension of an instrument, or of one key with --number')
-  .option('--number <n>', 'key number')
-  .option(...REASON)
-  .action(oneOrList('resume', (instrument, options) => submitEvent('resume', instrument, options)))
 
 export const retire = forOneOrList('retire')
   .description('retire a key')
@@ -241,7 +224,8 @@ export const renewSeal = submitting('renew-seal')
   .option(...REASON)
   .action(async (instrument, options) => {
     const { seal: seals, reason } = options
-    await submitCall('pki', 'renewSeal', { instrument, seals, ...defined({ reason }) }, options)
+    const args = { instrument, seals, ...defined({ reason }) }
+    await explainingSurveillance('renewSeal', options, () => submitCall('pki', 'renewSeal', args, options))
   })
 
 export const approveType = submitting('approve-type')

@@ -4,6 +4,7 @@ import { wholeNumber } from '../../output.js'
 
 export const INSTRUMENT = ['<instrument>', 'instrument id'] as const
 export const NUMBER = ['--number <n>', 'key number (default: the current measuring key)'] as const
+export const SINCE = ['--since <time>', 'when it takes effect (default: the block time)'] as const
 export const REASON = ['--reason <text>', 'reason, in free text'] as const
 
 /** Maximum number of keys of one instrument. */

@@ -32,13 +32,14 @@ export class ShownTally extends Tally {
 
   /** Returns the final result as JSON and as text. @param stopped why the run ended early */
   result(path: string, report: string | undefined, stopped: unknown): { readonly json: object; readonly text: string } {
-    const { rows, done, already, refused, unknown } = this
+    const { rows, done, already, refused, unknown, stillSuspended } = this
     const unsent = rows - this.settled
     const dropped = [...this.dropped.values()]
     const verb = this.#verb
     const json = {
       dryRun: this.#isDry,
       ...{ rows, done, already, refused, unknown, unsent },
+      ...(stillSuspended === 0 ? {} : { stillSuspended }),
       codes: Object.fromEntries(this.codes),
       firstRefused: this.first,
       dropped,
@@ -52,6 +53,7 @@ export class ShownTally extends Tally {
     const text = card(`${this.#isDry ? 'dry run of ' : ''}${path}: ${grouped(rows)} ${rows === 1 ? 'row' : 'rows'}`, [
       [this.#isDry ? `would be ${verb}` : verb, grouped(done)],
       ...row(already, `already ${verb}`),
+      ...row(stillSuspended, 'still suspended', ' of these, because other suspensions remain; see `etalon meter show`'),
       ...row(refused, 'refused', ` (${codes})`),
       ...row(unknown, 'outcome unknown', '; run the command again to find out'),
       ...row(

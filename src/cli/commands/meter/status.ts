@@ -10,6 +10,7 @@ import {
 } from '../../../client/index.js'
 import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
+import { suspensionsOf } from '../../../metrology/rules/pki/suspensions.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { genesisHashOption } from '../../../node/storage/genesis-block.js'
@@ -135,13 +136,21 @@ function shownRecord(record: InstrumentRecord): string {
     ['serial', record.serial ?? 'none'],
     ['seals', record.seals.join(', ') || 'none'],
     ...verifiedRows(verifiedUntilMs(record, nowMs), isVerificationOver(record, nowMs)),
+    ...suspensionsOf(record).map((it) => ['suspended', suspensionText(it)] as const),
     ...(move === undefined ? [] : ([[move.event, `at ${timeText(move.sinceMs)}, ${detailOf(move)}`]] as const)),
   ])
   return [head, indent(columns(keys)), indent(columns(history))].join('\n')
 }
 
+function suspensionText({ key, by, sinceMs, reserved, reason }: HistoryEntry): string {
+  const terms = reserved ? `, reserved (only ${by} or an NMI can lift it)` : ''
+  return `${key === null ? '' : `key ${key} `}by ${by} since ${timeText(sinceMs)}${terms}: ${reason}`
+}
+
 /** Formats the details specific to a history entry's kind of event. */
 function detailOf(it: HistoryEntry): string {
+  if (it.reserved) return 'reserved'
+  if (it.event === 'lifted') return 'other suspensions remained'
   if (it.untilMs !== undefined) return `until ${timeText(it.untilMs)}`
   if (it.to !== undefined) return `from ${it.from} to ${it.to}`
   if (it.successor !== undefined) return `successor ${it.successor}`

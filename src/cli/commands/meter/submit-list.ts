@@ -45,7 +45,7 @@ export async function submitList(
   const client = readerOf(options, submitting.submitter)
   const registry = new Registry(client, await client.height({ rejectStale: true }), stop.signal)
   const { roles, signed } = METHODS[action.method]
-  await registry.demandRole(organization, roles)
+  const submitter = { organization, roles: await registry.demandRole(organization, roles) }
   if (signed === true && submitting.submitter.token !== undefined) {
     throw usage(`${action.method} needs a member's signature`, 'Use --key FILE instead of the token.')
   }
@@ -61,7 +61,7 @@ export async function submitList(
   const report = options.report === undefined ? undefined : new Report(options.report, list)
   const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sending?.obstacle })
   await runList(rowsToRun(list, read, duplicates), {
-    ...{ action, organization, registry, sender, tally, stop },
+    ...{ action, submitter, registry, sender, tally, stop },
     onRefused(rows) {
       for (const [{ line }, refusal] of rows) tally.list(line, refusal)
       report?.add(rows)

@@ -177,6 +177,16 @@ describe('the tables exported from a network', () => {
     ])
   })
 
+  it('tell reserved suspensions from ordinary ones, and a partial lifting from a resumption', async () => {
+    const sql = 'SELECT change, organization, reserved, imposed_by FROM instrument_suspensions ORDER BY height'
+    expect(await csv.query(sql)).toEqual([
+      ['suspended', 'nmi', null, null],
+      ['suspended', 'notified', true, null],
+      ['suspension-lifted', 'nmi', null, 'nmi'],
+      ['resumed', 'notified', null, null],
+    ])
+  })
+
   it('keep the results and inspections of pumps apart from those of stations', async () => {
     const results = `SELECT organization, product, method, deviation_ppm, vehicles, refuels, standing FROM pump_results
       WHERE station = 'mg/mixed' AND pump = '3' AND first_month < last_month ORDER BY height`
@@ -283,7 +293,7 @@ describe('the tables exported from a network', () => {
     )
   })
 
-  const PUMP_TABLES = ['pump_results', 'pump_inspections', 'pump_verdicts', 'station_credits']
+  const PUMP_TABLES = ['pump_results', 'pump_inspections', 'pump_verdicts', 'station_credits', 'instrument_suspensions']
   const CHECK_TABLES = ['calibration_counters', 'findings']
   const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]
   it.each([

@@ -527,12 +527,12 @@ class Pki(_Calls[Submitted, Answered]):
         """Endorses a proposed key on behalf of the caller's organization. The key becomes active once it has enough endorsements. An endorsement can attest that the key belongs to the instrument, and since when."""
         return self._call("pki", "endorse", _given({"instrument": instrument, "key": key, "attested": attested, "sinceMs": since_ms}), idempotency_key, valid_until)
 
-    def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed."""
-        return self._call("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms}), idempotency_key, valid_until)
+    def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None, reserved: bool | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed. Only the caller's organization or an NMI can lift a `reserved` suspension."""
+        return self._call("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms, "reserved": reserved}), idempotency_key, valid_until)
 
     def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Lifts the suspension of a key or an instrument."""
+        """Lifts the calling organization's suspensions of a key or an instrument, or if it has none, all that it may lift. `remaining` lists any that are still in force."""
         return self._call("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason}), idempotency_key, valid_until)
 
     def rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiRotateRecord | None = None, valid_until_ms: int | None = None, co_signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
@@ -646,6 +646,10 @@ class Pki(_Calls[Submitted, Answered]):
     def archive(self, *, organization: str, archive: int, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An organization's archive by number, even if it has ended, or null if there is none."""
         return self._read("pki", "archive", _given({"organization": organization, "archive": archive}), confirmed, fresh)
+
+    def by_approval(self, *, approval: str, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
+        """The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval."""
+        return self._read("pki", "byApproval", _given({"approval": approval, "limit": limit, "after": after}), confirmed, fresh)
 
 
 class Privacy(_Calls[Submitted, Answered]):
