@@ -6,7 +6,7 @@ import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
 import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
 import { unwrap } from '../unwrap/unwrap.js'
-import { possibleNumbers } from './numbers.js'
+import { detectSeparator } from './separator.js'
 
 /** Parses a file's bytes into rows of cells, handling the encoding, separator and quotes. */
 
@@ -190,34 +190,9 @@ export function rowsOf(text: string): Row[] {
   return rows
 }
 
-/** The possible separators, in order of preference. The comma comes last, because it is also a decimal mark. */
-const SEPARATORS = ['\t', ';', '|', ','] as const
-
-const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
-
-/**
- * Returns the separator declared in a `sep=` line, or else one found on most lines, preferably including the header.
- * The default is a semicolon.
- */
-export function separatorOf(lines: readonly string[]): string {
-  const head = lines
-    .filter((line) => line.trim() !== '')
-    .slice(0, HEAD_LINES_MAX)
-    .join('\n')
-    .replace(QUOTED_CELL, (cell) => cell.slice(1, -1).replace(/[\t;|,\n]/g, '.'))
-    .split('\n')
-  const declared = /^sep=([\t;|,])$/i.exec(head[0] ?? '')?.[1]
-  if (declared !== undefined) return declared
-  const tail = head.slice(head.length >> 1)
-  const common = SEPARATORS.filter((it) => tail.filter((line) => line.includes(it)).length * 2 >= tail.length)
-  const isText = (line: string, separator: string) =>
-    line.split(separator).every((cell) => possibleNumbers(cell.trim()).length === 0 && !/^\s*\d/.test(cell))
-  const inHeader = common.find((it) => head.some((line) => line.includes(it) && isText(line, it)))
-  if (inHeader !== undefined) return inHeader
-  // A title followed by lines such as `25,1` is a single column with decimal commas, so the comma is not the separator.
-  const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => possibleNumbers(line.trim()).length > 0)
-  return isOneColumn ? ';' : (common[0] ?? ';')
-}
+/** Returns a table's separator, judging by its first non-empty lines. */
+export const separatorOf = (lines: readonly string[]): string =>
+  detectSeparator(lines.filter((line) => line.trim() !== '').slice(0, HEAD_LINES_MAX))
 
 /** Runs `read`, and prefixes the path to any error about the file's content. */
 export function withPathInErrors<Result>(path: string, read: () => Result): Result {
