@@ -121,6 +121,58 @@ describe('device parameters', () => {
     expect((await done('maker', ...run('10'))).stdout).toMatch(/net +480 g\n.*\(revision 3, from counter 10\)/)
   })
 
+  it('cause a warning if a calibration starts at an unusual counter, and are listed with their instrument', async () => {
+    const calibrate = async (tare: number, from: string) => {
+      const args = ['shop', '1.0.0', `{"tare":${tare}}`, '--reason', 'K-2', '--from-counter', from]
+      return (await done('notified', 'measure', 'calibrate', ...args)).stderr
+    }
+    expect(await calibrate(230, '4000')).toContain('has counter 10, and the old values still apply up to counter 3999')
+    const { stdout } = await done('nmi', 'meter', 'show', 's-1')
+    expect(stdout).toMatch(/calibration +scale +tare=200 +from counter 0 +revision 1, set by maker/)
+    expect(stdout).toMatch(/calibration +scale +tare=230 +from counter 4000 +revision 4, set by notified/)
+    expect(await calibrate(220, '11')).not.toContain('warning')
+    expect(lastJson(await done('nmi', 'meter', 'show', 's-1', '--json'))).toMatchObject({
+      calibrations: [0, 4, 10, 11].map((fromCounter) => ({ software: 'scale', name: 'tare', fromCounter })),
+    })
+    expect(await calibrate(220, '9')).toContain('this change is backdated')
+  })
+
+  it('cause a notice in a reevaluation only if a correction was backdated over the result', async () => {
+    const again = (counter: number) => done('nmi', 'measure', 'reevaluate', at(`net-${counter}.json`), '--json')
+    const corrected = await again(9)
+    expect(corrected.stderr).toContain('tare=220 (revision 6, set by notified) now applies to counter 9')
+    expect(corrected.stderr).toContain('identical to the receipt')
+    expect(lastJson(corrected)).toMatchObject({ same: true, deviceValuesNow: { corrected: [{ value: 220 }] } })
+    for (const counter of [3, 10]) expect((await again(counter)).stderr).not.toContain('now applies')
+    expect((await offline('net-9.json')).stderr).toContain('later corrections of the device values were not checked')
+  })
+
+  it('are named at every step if a new version drops them', async () => {
+    const version = (number: string, ...more: string[]) =>
+      done('maker', ...proposal('till', number, 'sum.wasm', 'abc'), ...more)
+    const approve = (number: string) => done('notified', 'measure', 'approve', 'till', number, '--code', at('sum.wasm'))
+    const declared = [...RANGE, '--device-values', '{"tare":0}']
+    await version('1.0.0', ...declared)
+    await approve('1.0.0')
+    await done('maker', 'measure', 'register', 'kiosk', 'till')
+    await done('maker', 'measure', 'calibrate', 'kiosk', '1.0.0', '{"tare":15}', '--reason', 'K-3')
+    const run = (number: string) =>
+      done('maker', 'measure', 'run', 'kiosk', number, `@${at('vector')}`, '--out', at(`till-${number}.json`))
+    expect((await run('1.0.0')).stderr).not.toContain('ignores the stored')
+    expect((await done('nmi', 'measure', 'identify', 'kiosk')).stdout).not.toContain('ignores the stored')
+
+    const drops = 'drops the device parameter tare of 1.0.0'
+    expect((await version('1.0.1', ...declared)).stderr).not.toContain('drops')
+    expect((await version('1.0.2')).stderr).toContain(drops)
+    expect((await version('1.1.0', '--supersedes', '1.0.0')).stderr).toContain(drops)
+    expect((await approve('1.1.0')).stderr).toContain(drops)
+    const ignores = '1.1.0 ignores the stored device value tare=15'
+    expect((await run('1.1.0')).stderr).toContain(ignores)
+    expect((await done('nmi', 'measure', 'reevaluate', at('till-1.1.0.json'))).stderr).toContain(ignores)
+    expect((await done('nmi', 'measure', 'identify', 'kiosk')).stdout).toContain(ignores)
+    expect((await version('1.2.0', '--supersedes', '1.1.0')).stderr).not.toContain('drops')
+  })
+
   it('trigger a warning at proposal and approval if the program ignores them or fails on a permitted value', async () => {
     const ranges = {
       tare: { minimum: 0, maximum: 500 },

@@ -15,6 +15,7 @@ import { submitting } from '../../command.js'
 import { readJsonOrFile } from '../../options/arguments.js'
 import { usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
+import { warnOfUnusualCounter } from './device-notices.js'
 
 /** Commands and options for device parameters, whose values differ between instruments of the same type. */
 
@@ -31,6 +32,7 @@ export const calibrate = submitting('calibrate')
     const args = { system, version, values, reason: options.reason, ...defined({ fromCounter }) }
     if (fromCounter === undefined) await demandMeasuring(readerOf(options), '1.3.0', 'device parameters')
     else await demandMeasuring(readerOf(options), '1.4.0', 'calibrations from a counter')
+    if (fromCounter !== undefined) await warnOfUnusualCounter(readerOf(options), system, fromCounter)
     const summary = ({ result }: VerifiedReceipt): string => `${system}: ${changesText(result as Calibrated)}`
     await submitCall('measuring', 'calibrate', args, options, summary)
   })

@@ -1,5 +1,6 @@
+import { ignoredValues } from '../../../apps/measuring/device-values.js'
 import { eventsOfChain, measuringLog } from '../../../client/index.js'
-import { measuringKeys, type SystemRecord } from '../../../contracts/measuring/records.js'
+import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import type { Origin } from '../../../contracts/measuring/v1-1/origin.js'
 import { type CalibrationRecord, deviceValuesKey } from '../../../contracts/measuring/v1-3/records.js'
 import { reading } from '../../command.js'
@@ -8,6 +9,7 @@ import { readerOf } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
 import { deviceValuesRows, provenanceRows } from '../../text/receipt-text.js'
 import { type Calibrated, changesText } from './calibration.js'
+import { ignoredText } from './device-notices.js'
 
 /** The commands that an inspector uses to examine a system. */
 
@@ -33,8 +35,16 @@ export const identify = reading('identify')
     ])
     const head = ['version', 'status', 'algorithm', 'code', 'parameters', 'certificate', 'approved by']
     const values = deviceValuesRows(calibration).map((row) => `${row.join(' ')}, set by ${calibration?.organization}`)
+    const ignoring = []
+    for (const { version, status } of calibration === null ? [] : versions) {
+      if (status === 'withdrawn' || status === 'superseded') continue
+      const used = (await proven(measuringKeys.software(software, version))) as SoftwareRecord | undefined
+      const ignored = used === undefined ? {} : ignoredValues(calibration?.values, used)
+      if (Object.keys(ignored).length > 0) ignoring.push({ version, values: ignored })
+    }
+    const warnings = ignoring.map((it) => `warning: ${ignoredText(it.version, it.values)}`)
     const lines = [`${system} runs ${software}, contract ${contract.code}`, columns([head, ...rows]), ...values]
-    printResult(options.json, { ...answer, calibration }, lines.join('\n'))
+    printResult(options.json, { ...answer, calibration, ignoredValues: ignoring }, [...lines, ...warnings].join('\n'))
   })
 
 export const showLog = reading('log')

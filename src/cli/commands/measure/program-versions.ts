@@ -29,6 +29,7 @@ import { card } from '../../table.js'
 import { resultRows } from '../../text/code-text.js'
 import { deviceValuesRows } from '../../text/receipt-text.js'
 import { type DeviceOptions, demandMeasuring, readDeviceOptions } from './calibration.js'
+import { warnOfDroppedParameters } from './device-notices.js'
 
 /** Implements `measure propose` and `measure approve` for programs. */
 
@@ -81,6 +82,7 @@ export async function proposeProgram(
     vectors.push({ rawData: sha256Of(rawData), result, ...defined({ deviceValues }) })
   }
   for (const warning of await rangeWarnings(program, deviceParameters ?? [], tried)) say(`warning: ${warning}`)
+  await warnOfDroppedParameters(client, { ...terms, deviceParameters })
   say(`uploading the program ${program.hash} and its test vectors, which every organization can read`)
   for (const content of [program.content, ...tried.map(({ rawData }) => rawData)]) await uploadFile(content, options)
   const args = { ...terms, codeHash: program.hash, parameters: JSON.stringify(parameters), sourceHash, vectors }

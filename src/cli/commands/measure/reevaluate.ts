@@ -23,6 +23,7 @@ import { parseArguments } from '../../options/arguments.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { optionalReader } from '../../submit/submitter.js'
+import { noteValuesNow } from './device-notices.js'
 import { disputedVerdicts } from './instrument-verdicts.js'
 import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
 import { type Recomputed, recomputeProgram } from './recompute-program.js'
@@ -62,6 +63,7 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     const evaluated: Recomputed = await (kind === undefined
       ? recomputeAlgorithm(measured, rawData, options)
       : recomputeProgram(measured, kind, { receipt, rawData, record: approval?.record }, options))
+    const deviceValuesNow = client && online && (await noteValuesNow(client, proven, online.record))
     const again = 'finding' in evaluated ? evaluated.finding : null
     const same = 'hash' in evaluated && evaluated.hash === measured.findingHash
     const { sawNaN } = evaluated
@@ -75,12 +77,22 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
         : measuredText({ ...measured, finding: again }, { isLocal: !same, verdicts })
     printResult(
       options.json,
-      { same, software, version, recorded: finding, again, ...about, ...defined({ sawNaN, verdicts }) },
+      {
+        same,
+        software,
+        version,
+        recorded: finding,
+        again,
+        ...about,
+        ...defined({ sawNaN, verdicts, deviceValuesNow }),
+      },
       text,
     )
     if (kind !== undefined || approval?.record.withdrawn) say(approvalText(approval))
     if (signed !== null && verdicts === undefined)
       say("the instrument's verification and key were not checked again; that needs a replica or --proof")
+    if (signed !== null && calibration !== null && deviceValuesNow === undefined)
+      say('later corrections of the device values were not checked; that needs a replica')
     if (!same && sawNaN === true)
       say('a NaN arose, and without a profile its sign can differ between runs; this may explain the difference')
     say(same ? 'identical to the receipt' : 'DIFFERENT from the receipt')

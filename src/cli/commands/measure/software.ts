@@ -20,6 +20,7 @@ import { printResult, say, usage, wholeNumber } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { rangeRows } from './calibration.js'
+import { warnOfDroppedParameters } from './device-notices.js'
 import { examineProgram, proposeProgram } from './program-versions.js'
 
 const EXPECT = [
@@ -62,13 +63,17 @@ export const propose = submitting('propose')
     const hasProgramOptions = !profile || [vector, source, expect, deviceParameters, deviceValues].some(Boolean)
     if (hasProgramOptions && code === undefined)
       throw usage('test vectors, sources, device parameters and profiles need a program', 'Add --code.')
-    if (algorithm !== undefined && code === undefined)
-      return submitCall('measuring', 'propose', { ...terms, ...shippedAlgorithm(algorithm), parameters }, options)
+    if (algorithm !== undefined && code === undefined) {
+      const args = { ...terms, ...shippedAlgorithm(algorithm), parameters }
+      await warnOfDroppedParameters(readerOf(options), terms)
+      return submitCall('measuring', 'propose', args, options)
+    }
     if (algorithm !== undefined || code === undefined)
       throw usage('a version needs exactly one algorithm', 'Give either --algorithm or --code.')
     if (hasProgramOptions || isBinaryFile(code)) return proposeProgram(code, parameters, terms, options)
     const file = readBuiltFile(code, 'algorithm')
     checkParameters(file.text, parameters)
+    await warnOfDroppedParameters(readerOf(options), terms)
     await upload(file, options)
     await submitCall(
       'measuring',
@@ -155,6 +160,7 @@ export const approve = submitting('approve')
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
     for (const row of rangeRows(record)) say(`  and ${row.join(' ')}`)
+    await warnOfDroppedParameters(client, record)
     const { deviceParameters } = record as ProfiledRecord
     const args = { software, version, codeHash, parametersHash, ...defined({ deviceParameters }) }
     await submitCall('measuring', 'approve', args, options)

@@ -20,6 +20,7 @@ import { readTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { card, columns, indent } from '../../table.js'
+import { listCalibrations } from '../measure/device-notices.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 
 /** Commands that read an instrument's record with its proof, and evaluate it locally. */
@@ -96,7 +97,7 @@ function verifiedRows(untilMs: number | undefined, isOver: boolean): readonly (r
 
 /** Shows an instrument's record. */
 export const show = reading('show')
-  .description('show an instrument, its keys and its history')
+  .description('show an instrument, its keys, its history and its calibrations')
   .argument(...INSTRUMENT)
   .action(async (instrument, options) => {
     const client = readerOf(options)
@@ -110,7 +111,12 @@ export const show = reading('show')
       )
       throw new CheckFailed()
     }
-    printResult(options.json, { present: true, height, ...record }, shownRecord(record))
+    const { calibrations, lines } = await listCalibrations(client, instrument, height)
+    printResult(
+      options.json,
+      { present: true, height, ...record, calibrations },
+      [shownRecord(record), ...lines].join('\n'),
+    )
     say(`at height ${height}, proven by the signatures of a quorum`)
   })
 

@@ -86,7 +86,10 @@ export function addRevision(
 }
 
 /** Returns the timeline of each value that a system has, by parameter name. */
-function timelinesOf(state: StateView, system: SystemRecord): readonly (readonly [string, readonly DatedValue[]])[] {
+export function timelinesOf(
+  state: StateView,
+  system: SystemRecord,
+): readonly (readonly [string, readonly DatedValue[]])[] {
   const record = calibrations.get(state, calibrationId(system))
   if (record === undefined) return []
   return Object.entries(record.values).map(([name, value]) => [

@@ -1,0 +1,139 @@
+import type { EtalonClient } from '../../client/index.js'
+import type { Json, StateView } from '../../contracts/engine/contract.js'
+import { makers, type SoftwareRecord, type SystemRecord, softwareVersions } from '../../contracts/measuring/records.js'
+import { lastCounters } from '../../contracts/measuring/v1-1/systems.js'
+import {
+  type CalibrationRecord,
+  type DeviceValues,
+  deviceParametersOf,
+  deviceValuesKey,
+} from '../../contracts/measuring/v1-3/records.js'
+import { type Revision, timelinesOf, valuesAt } from '../../contracts/measuring/v1-4/revisions.js'
+import type { Height } from '../../protocol/types/index.js'
+
+/** Reads device parameters and their values from the ledger, to find those that do not apply as a user might expect. */
+
+/**
+ * Maximum number of versions of one software that are searched for dropped device parameters, and of software names
+ * that are searched for an instrument's calibrations.
+ * @limit entries. Beyond the limit: The command warns that it searched only the first ones.
+ */
+export const SEARCHED_MAX = 1_000
+/** The number of entries on a full page of `client.entries`. */
+const PAGE_ENTRIES = 100
+const READS_AT_ONCE = 16
+
+interface Searched<T> {
+  readonly found: readonly T[]
+  /** False if the search stopped at `SEARCHED_MAX`. */
+  readonly isComplete: boolean
+}
+
+async function entriesUnder(client: EtalonClient, prefix: string, minHeight: Height) {
+  const found: { readonly key: string; readonly value: unknown }[] = []
+  while (found.length < SEARCHED_MAX) {
+    const page = await client.entries(`measuring/${prefix}`, found.at(-1)?.key, { minHeight })
+    found.push(...page)
+    if (page.length < PAGE_ENTRIES) return { found, isComplete: true }
+  }
+  return { found, isComplete: false }
+}
+
+/** Evaluates one of the contract's rules on proven state, fetching each key that the rule turns out to read. */
+async function onProvenState<T>(client: EtalonClient, minHeight: Height, rule: (state: StateView) => T): Promise<T> {
+  const known = new Map<string, unknown>()
+  for (;;) {
+    const missing = new Set<string>()
+    const result = rule({
+      get<V extends Json>(key: string): V | undefined {
+        if (!known.has(key)) missing.add(key)
+        return known.get(key) as V | undefined
+      },
+    })
+    if (missing.size === 0) return result
+    for (const key of missing) known.set(key, (await client.state(`measuring/${key}`, { minHeight })).value)
+  }
+}
+
+/** A version that is proposed, or about to be. */
+export interface NewVersion {
+  readonly software: string
+  readonly version: string
+  readonly supersedes?: string | null | undefined
+  readonly deviceParameters?: readonly { readonly name: string }[] | undefined
+}
+
+/**
+ * Returns the device parameters that a new version lacks, each with an earlier version that declares it. It is compared
+ * with the version that it supersedes, those in use, and the last approved one, even if that was withdrawn.
+ */
+export async function droppedParameters(
+  client: EtalonClient,
+  { software, version, supersedes, deviceParameters = [] }: NewVersion,
+): Promise<Searched<readonly [name: string, version: string]>> {
+  const { found, isComplete } = await entriesUnder(client, softwareVersions.key([software, '']), await client.height())
+  const others = found.map(({ value }) => value as SoftwareRecord).filter((it) => it.version !== version)
+  const lastApproval = Math.max(...others.map(({ approved }) => approved?.height ?? 0))
+  const isCurrent = ({ approved, withdrawn, supersededBy }: SoftwareRecord): boolean =>
+    approved !== null && supersededBy === null && (withdrawn === null || approved.height === lastApproval)
+  const dropped = new Map<string, string>()
+  for (const earlier of [...others.filter(isCurrent), ...others.filter((it) => it.version === supersedes)])
+    for (const { name } of deviceParametersOf(earlier)) dropped.set(name, earlier.version)
+  for (const { name } of deviceParameters) dropped.delete(name)
+  return { found: [...dropped], isComplete }
+}
+
+/** Returns a system's newest device values, or `undefined` if it has none. */
+export async function storedValues(client: EtalonClient, system: SystemRecord, minHeight: Height) {
+  const { value } = await client.state(deviceValuesKey(system), { minHeight })
+  return (value as CalibrationRecord | undefined)?.values
+}
+
+/** Returns the stored values that a version does not declare, and therefore never receives. */
+export function ignoredValues(stored: DeviceValues | undefined, used: SoftwareRecord): DeviceValues {
+  const declared = deviceParametersOf(used).map(({ name }) => name)
+  return Object.fromEntries(Object.entries(stored ?? {}).filter(([name]) => !declared.includes(name)))
+}
+
+/** A device value with the calibration that set it. */
+export type CalibratedValue = Revision & { readonly name: string; readonly value: number }
+
+/** Returns the values that now apply to a result's counter, if they differ from those that it was computed with. */
+export async function correctedValues(
+  client: EtalonClient,
+  system: SystemRecord,
+  used: SoftwareRecord,
+  result: { readonly counter: number; readonly values: DeviceValues },
+  minHeight: Height,
+): Promise<readonly CalibratedValue[]> {
+  const current = await onProvenState(client, minHeight, (state) => valuesAt(state, system, used, result.counter))
+  return current.flatMap(([name, dated]) =>
+    dated === undefined || dated.value === result.values[name] ? [] : [{ name, ...dated }],
+  )
+}
+
+/** Returns the highest counter of an instrument's results, or `undefined` if it has none. */
+export const highestCounter = (client: EtalonClient, instrument: string, minHeight: Height) =>
+  onProvenState(client, minHeight, (state) => lastCounters.get(state, instrument))
+
+/**
+ * Returns the values that apply to some of an instrument's counters, for every software. Each value is proven, but the
+ * list of software names is not.
+ */
+export async function calibrationsOf(
+  client: EtalonClient,
+  instrument: string,
+  minHeight: Height,
+): Promise<Searched<CalibratedValue & { readonly software: string }>> {
+  const { found: entries, isComplete } = await entriesUnder(client, makers.prefix, minHeight)
+  const names = entries.map(({ key }) => key.slice(`measuring/${makers.prefix}`.length))
+  const valuesOf = async (software: string) => {
+    // The values belong to the instrument, so the system's name does not matter.
+    const owner = { software, instrument, system: '' } as SystemRecord
+    const timelines = await onProvenState(client, minHeight, (state) => timelinesOf(state, owner))
+    return timelines.flatMap(([name, timeline]) => timeline.map((dated) => ({ software, name, ...dated })))
+  }
+  const found = []
+  while (names.length > 0) found.push(...(await Promise.all(names.splice(0, READS_AT_ONCE).map(valuesOf))).flat())
+  return { found, isComplete }
+}
