@@ -22,6 +22,8 @@ const pad = (hex: string, bytes: number): string => hex.padEnd(2 * bytes, '0')
 export const LOCAL_2026 = Date.UTC(2026, 2, 1, 10) / 1_000
 
 interface AlfenValues {
+  /** Four characters. */
+  readonly firmware?: string
   /** Number of records before this one, each a minute apart. */
   readonly later?: number
   readonly value?: number
@@ -33,12 +35,12 @@ interface AlfenValues {
 /** A record of an Alfen station, signed with secp192r1. */
 export function alfenRecord(
   key: TestKey,
-  { value = 123_456, status = 0, version = '3', later = 0, session = 7 }: AlfenValues = {},
+  { value = 123_456, status = 0, version = '3', later = 0, session = 7, firmware = 'v001' }: AlfenValues = {},
 ): string {
   const data = bytesOf(
     [
       '0a01545354000000a001', // adapter
-      toHex(utf8('v001')),
+      toHex(utf8(firmware)),
       'beef',
       '0a01545354000000b002', // meter
       little(status, 4),

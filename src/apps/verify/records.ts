@@ -1,4 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.js'
+import { groupBy } from '../../base/group-by.js'
+import { changesInSignedOrder, firmwareText } from '../../metrology/formats/firmware.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import { qualitiesOf } from './compare-records.js'
 import { type Checked, check, checkAll, type GivenKey, isContainer, type OfflineVerdict } from './signatures.js'
@@ -16,8 +18,24 @@ export const verifyOffline = (record: BareRecord, given: GivenKey | undefined): 
 export function withQuality(checked: readonly Checked[]): readonly OfflineVerdict[] {
   const records = checked.flatMap(({ record }) => record ?? [])
   const qualities = qualitiesOf(records, Date.now())
+  const firmware = firmwareNotes(records)
   return checked.map(({ verdict, record }) => {
     const { findings = [], notes = [] } = (record && qualities.get(record)) ?? {}
-    return { ...verdict, quality: { ...verdict.quality, findings, notes: [...verdict.quality.notes, ...notes] } }
+    const all = [...verdict.quality.notes, ...notes, ...((record && firmware.get(record)) ?? [])]
+    return { ...verdict, quality: { ...verdict.quality, findings, notes: all } }
   })
+}
+
+type ParsedRecord = NonNullable<Checked['record']>
+
+/** Returns notes for each record whose firmware differs from that in the previous record signed by the same key. */
+function firmwareNotes(records: readonly ParsedRecord[]): ReadonlyMap<ParsedRecord, readonly string[]> {
+  const notes = new Map<ParsedRecord, readonly string[]>()
+  const good = records.filter(({ signer }) => signer !== undefined)
+  for (const ofKey of groupBy(good, ({ signer }) => signer).values()) {
+    const compared = ofKey.map((parsed) => ({ record: parsed.bare, signed: parsed.signed, parsed }))
+    for (const [{ parsed }, change] of changesInSignedOrder(compared))
+      notes.set(parsed, [...(notes.get(parsed) ?? []), firmwareText(change)])
+  }
+  return notes
 }

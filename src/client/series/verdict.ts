@@ -1,6 +1,7 @@
 import { toHex } from '../../base/bytes.js'
 import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
+import { type FirmwareChange, firmwareChanges } from '../../metrology/formats/firmware.js'
 import { type CryptographicVerdict, checkRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
@@ -73,6 +74,8 @@ export interface SeriesVerdict extends Period {
   readonly records: number
   readonly segments: readonly SeriesSegment[]
   readonly findings: readonly SeriesFinding[]
+  /** Changes of the signed firmware version between the disclosed records, oldest first. They affect no verdict. */
+  readonly firmwareChanges: readonly FirmwareChange[]
   /** The billed register's energy. `null` if the series has no such register, or if several could be meant. */
   readonly energy: SeriesEnergy | null
   /** The energy of every register. */
@@ -134,6 +137,7 @@ export async function readSeries(
   ].filter((it) => session === undefined || concernsSession(it))
   const { energies, energy, findings } = billedEnergy(registers, before, options, billed)
   const exchange = keys.history.find(({ event, sinceMs }) => event === 'exchanged' && sinceMs === inPlace.toMs)
+  const byTime = counters.streams.flat().sort((a, b) => a.timeMs - b.timeMs)
   const { organization, archive, openedMs, closing: lastClosing, timeMs: closedMs } = last
   return {
     valid: !findings.some(makesInvalid),
@@ -150,6 +154,10 @@ export async function readSeries(
     records: chain.shown.length,
     segments: counters.segments,
     findings,
+    firmwareChanges: firmwareChanges(byTime).map(([{ timeMs, uncertaintyMs }, change]) => ({
+      ...change,
+      timeMs: uncertaintyMs === undefined ? timeMs : null,
+    })),
     energy,
     registers: energies.map(({ register, kWh }) => ({ register, kWh })),
     bill: billed === undefined ? null : compareBill(billed, [energy], session !== undefined || exchanges.length === 0),

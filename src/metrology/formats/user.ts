@@ -21,7 +21,7 @@ type Message = { readonly format: string; readonly message: string }
 export function userOf({ format, message }: Message): string | undefined {
   switch (format) {
     case 'ocmf':
-      return ocmfMember(message, 'ID')
+      return ocmfMembers(message)('ID')
     case 'pcdf':
       // The field is `user*type*transaction`.
       return /\(SI:([^()*]+)/.exec(message)?.[1]
@@ -41,7 +41,7 @@ export const namesUser = (record: Message): boolean => userOf(record) !== undefi
 
 /** Returns the charge point that a record names. Only OCMF has a field for it. */
 export const outletOf = ({ format, message }: Message): string | undefined =>
-  format === 'ocmf' ? ocmfMember(message, 'CI') : undefined
+  format === 'ocmf' ? ocmfMembers(message)('CI') : undefined
 
 /**
  * Returns whether a signed id matches a user. Some stations embed the card number in a longer string, such as
@@ -90,13 +90,16 @@ export function sessionOf(format: string, { seals, readings }: MeterRecord): str
 const ALFEN_SESSION = [54, 78] as const
 const EDL40_SESSION = [41, 173] as const
 
-function ocmfMember(message: string, name: 'ID' | 'CI'): string | undefined {
+/** Parses an OCMF payload, and returns a function that reads its members as text. Blank members count as missing. */
+export function ocmfMembers(message: string): (name: string) => string | undefined {
   const payload = parseJsonText(message.slice(message.indexOf('|') + 1, message.lastIndexOf('|')))
-  // A payload that is not strict JSON can still be anchored, so fall back to a search.
-  if (isProblem(payload)) return new RegExp(`"${name}"\\s*:\\s*"([^"]+)"`).exec(message)?.[1]
-  const id = isJsonObject(payload.value) ? payload.value.get(name) : undefined
-  if (typeof id === 'string') return id.trim() === '' ? undefined : id
-  return typeof id === 'object' && id !== null && 'number' in id ? id.number : undefined
+  return (name) => {
+    // A payload that is not strict JSON can still be anchored, so fall back to a search.
+    if (isProblem(payload)) return new RegExp(`"${name}"\\s*:\\s*"([^"]+)"`).exec(message)?.[1]
+    const id = isJsonObject(payload.value) ? payload.value.get(name) : undefined
+    if (typeof id === 'string') return id.trim() === '' ? undefined : id
+    return typeof id === 'object' && id !== null && 'number' in id ? id.number : undefined
+  }
 }
 
 function edl40User(format: MeterFormatName, message: string): string | undefined {
@@ -113,7 +116,7 @@ function signedBytes(format: MeterFormatName, message: string): Uint8Array {
 }
 
 /** Strips a field's zero padding, and returns it as text if it is printable ASCII, or else in hexadecimal. */
-function fieldOf(field: Uint8Array): string | undefined {
+export function fieldOf(field: Uint8Array): string | undefined {
   const bytes = field.subarray(0, field.findLastIndex((byte) => byte !== 0) + 1)
   if (bytes.length === 0) return undefined
   return bytes.every((byte) => byte >= 0x20 && byte < 0x7f) ? String.fromCharCode(...bytes) : toHex(bytes)

@@ -1,4 +1,4 @@
-import { generateKeyPairSync } from 'node:crypto'
+import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -482,6 +482,26 @@ describe('records', () => {
       1,
       expect.stringMatching(/^NOT DECIDED: .*suspended at some of the possible times from .*; the zone is not signed/s),
     ])
+  })
+  it('are listed with a notice where their signed firmware version changes', async () => {
+    const path = instrumentKey('firmware', 'P-256')
+    await alive('m-fw', path)
+    for (const [i, MF] of ['1.4.2', '1.4.2', '9.8.7'].entries()) {
+      const payload = JSON.stringify({ FV: '1.0', PG: `F${i + 1}`, MF, RD: [] })
+      const SD = sign('sha256', Buffer.from(payload), readFileSync(path)).toString('hex')
+      const { exit, stderr } = await by('nmi', 'anchor', 'm-fw', `OCMF|${payload}|${JSON.stringify({ SD })}`)
+      expect([exit, stderr.includes('firmware')], stderr).toEqual([0, MF === '9.8.7'])
+    }
+    const anonymous = await meter('readings', 'm-fw', '--json')
+    expect([anonymous.exit, anonymous.stderr]).toEqual([0, expect.stringContaining('of 3 records were not compared')])
+    expect(lastJson(anonymous)).toMatchObject({ firmwareChanges: [], coverage: { firmwareNotCompared: 3 } })
+    const listed = await by('nmi', 'readings', 'm-fw')
+    expect(listed.exit).toBe(0)
+    expect(listed.stderr).toContain('firmware version of the meter changed from "1.4.2" to "9.8.7" at counter 3')
+    expect(lastJson(listed)).toMatchObject({
+      firmwareChanges: [{ component: 'meter', from: '1.4.2', to: '9.8.7', counter: 3 }],
+      coverage: { firmwareNotCompared: 0 },
+    })
   })
   it('get a valid receipt, which becomes invalid once a newer proof shows a backdated revocation', async () => {
     const key = instrumentKey('late', 'P-256')

@@ -37,7 +37,7 @@ def as_json(value: Any) -> Any:
 
 
 def camel_case(name: str) -> str:
-    first, *rest = name.split("_")
+    first, *rest = name.removesuffix("_version").split("_")
     return (first + "".join(it.title() for it in rest)).replace("kwh", "kWh").replace("Kwh", "KWh")
 
 

@@ -3,6 +3,7 @@ import type { SeriesCharge, SeriesEnergy } from '../../../client/series/energy.j
 import type { Period, SeriesFinding, SeriesFindingCode } from '../../../client/series/findings.js'
 import { mixesDirections, type SeriesSum } from '../../../client/series/sum.js'
 import type { SeriesVerdict } from '../../../client/series/verdict.js'
+import { versionText } from '../../../metrology/formats/firmware.js'
 import { findingText, weightOf } from './finding-text.js'
 import { billText, type Outcome, rangeText, sentenceOf } from './sentence.js'
 import type { Wording } from './wording.js'
@@ -53,6 +54,7 @@ export function seriesReport(
       [wording.text('signedEnergy'), energyText(verdict, wording)],
       ...rangeRows(verdict, wording, given),
       ...billRows(outcome, wording),
+      ...firmwareRows(verdict, wording),
     ],
     details: [
       [wording.text('meter'), serial === null ? instrument : wording.text('withSerial', { id: instrument, serial })],
@@ -70,6 +72,24 @@ export function seriesReport(
       ...(bill === null ? [] : [wording.text('notPrice')]),
     ],
   }
+}
+
+/**
+ * Maximum number of firmware changes that the report on a series lists.
+ * @limit changes. Beyond the limit: The others are only counted. `--json` lists all.
+ */
+const FIRMWARE_CHANGES_LISTED_MAX = 8
+
+function firmwareRows({ firmwareChanges }: SeriesVerdict, wording: Wording): readonly Row[] {
+  const sentences = firmwareChanges.map(({ from, to, counter }) =>
+    wording.text('firmwareChanged', { from: versionText(from), to: versionText(to), counter: `${counter}` }),
+  )
+  // Components often share a version, and then give the same sentence.
+  const all = [...new Set(sentences)]
+  const count = all.length - FIRMWARE_CHANGES_LISTED_MAX
+  const listed = all.slice(0, FIRMWARE_CHANGES_LISTED_MAX).join('; ')
+  const more = count > 0 ? ` ${wording.text('andMore', { count })}` : ''
+  return all.length === 0 ? [] : [['Firmware', listed + more]]
 }
 
 /** Reports on the sum of several series. Each series also gets its own report. */

@@ -297,6 +297,11 @@ export const TEXTS = {
     'Dass der Zähler selbst signiert hat. Wer seinen geheimen Schlüssel hat, könnte stimmige Messwerte fälschen.',
     'Que foi o próprio medidor que assinou. Quem tiver a chave secreta dele pode forjar leituras coerentes.',
   ],
+  firmwareChanged: [
+    'changed from {from} to {to} at record {counter}',
+    'von {from} auf {to} geändert bei Datensatz {counter}',
+    'mudou de {from} para {to} no registro {counter}',
+  ],
   compareDisplay: [
     "Compare the last reading with the meter's display, which must not show less.",
     'Vergleichen Sie den letzten Messwert mit der Anzeige des Zählers. Sie darf nicht weniger zeigen.',

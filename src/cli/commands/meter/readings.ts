@@ -1,3 +1,4 @@
+import { anchoredFirmware } from '../../../apps/meters/anchored-firmware.js'
 import { timeText } from '../../../base/time-text.js'
 import {
   type JudgedRecord,
@@ -18,6 +19,7 @@ import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.j
 import { readerOf } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
 import { localTimeText, signedTimeText } from '../../text/verdict-text.js'
+import { sayFirmware } from './firmware-notices.js'
 import { INSTRUMENT } from './options.js'
 
 const HELP = `
@@ -25,7 +27,10 @@ A batch of the instrument is one row, because the ledger has only the root of it
 gateway anchors them, do not appear at all: the ledger does not know their instruments.
 
 --signed-from and --signed-to leave out records without a signed time, and those whose clock was not set. They keep batches,
-and each local time without a zone that lies in the period in some zone. A date is a day in UTC.`
+and each local time without a zone that lies in the period in some zone. A date is a day in UTC.
+
+A notice reports each change of the signed firmware version between the listed records. That needs --key or --token-file,
+because a replica gives the text of a record only to its own organization.`
 
 const FLEET_NOTE =
   'records in fleet batches are not listed, because the ledger does not know their instruments; ask whoever anchored them, such as a gateway'
@@ -47,8 +52,10 @@ export const readings = reading('readings')
     const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
     const filter = { ...readPeriod(options), ...readRegister(options.register) }
     const period = readPeriod({ from: options.signedFrom, to: options.signedTo }, '--signed-')
-    const found = await select(judgedRecords(readerOf(options), instrument, filter), period, limit)
+    const client = readerOf(options)
+    const found = await select(judgedRecords(client, instrument, filter), period, limit)
     const { records, undated } = found
+    const firmware = await anchoredFirmware(client, instrument, records)
     const knownAtHeight = records[0]?.knownAtHeight ?? null
     const batches = records.filter(isBatch)
     const coverage = {
@@ -57,11 +64,12 @@ export const readings = reading('readings')
       recordsInBatches: batches.reduce((sum, { data }) => sum + Number(data.count), 0),
       undatedLeftOut: undated,
       limitReached: records.length === limit,
+      firmwareNotCompared: firmware.notCompared,
       fleetBatches: { listed: false, note: FLEET_NOTE },
     }
     printResult(
       options.json,
-      { instrument, knownAtHeight, records: records.map(documentOf), coverage },
+      { instrument, knownAtHeight, records: records.map(documentOf), firmwareChanges: firmware.changes, coverage },
       records.length === 0 ? 'no individually anchored records' : columns([HEAD, ...records.map(rowOf)]),
     )
     const rest = coverage.limitReached ? 'older ones may exist (--limit)' : 'the replica left none out'
@@ -72,6 +80,7 @@ export const readings = reading('readings')
     }
     if (undated > 0) say(`records left out because they have no signed time or the clock was not set: ${undated}`)
     say(FLEET_NOTE)
+    sayFirmware(firmware)
     for (const [verdict, title] of Object.entries(TITLES)) {
       const count = records.filter(({ legal }) => legal?.verdict === verdict).length
       if (count > 0) say(`${count} ${title}, as of height ${knownAtHeight}`)

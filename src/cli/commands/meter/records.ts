@@ -4,6 +4,7 @@ import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
 import { formatOf, isContainer } from '../../../apps/verify/signatures.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
+import { FIRMWARE_FORMATS } from '../../../metrology/formats/firmware.js'
 import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../metrology/formats/frozen/reading.js'
 import { namesUser } from '../../../metrology/formats/user.js'
@@ -23,6 +24,7 @@ import { optionalTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { READABLE_MESSAGE } from '../../text/receipt-text.js'
+import { sayNewFirmware } from './firmware-notices.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 import { printOffline } from './verify-offline.js'
 
@@ -125,6 +127,8 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
       )
     }
     if (records.length > 1) say(`${records.length - refused} of ${records.length} records anchored`)
+    if (refused < records.length && records.some(({ format }) => FIRMWARE_FORMATS.includes(format)))
+      await sayNewFirmware(readerOf(options), instrument, records.length - refused)
     failUnless(refused === 0)
   })
 

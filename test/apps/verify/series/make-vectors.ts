@@ -791,6 +791,46 @@ const lines = (): Row[] => [
   ],
 ]
 
+const changed = (component: string, from: string, to: string, counter: number, hours: number | null) => ({
+  ...{ component, from, to, counter, timeMs: hours === null ? null : at(hours) },
+})
+const stating = (members: readonly string[], records = HONEST) =>
+  series(records.map((it, i) => (members[i] ? withMembers(members[i], it) : it)))
+
+const firmware = (): Row[] => [
+  [
+    'new firmware',
+    stating(['"GV":"1.4","MF":7,"CF":"a"', '"GV":"1.5","MF":" "', '"GV":"1.5","MF":8,"CF":"b"']),
+    {
+      ...complete('2.5'),
+      firmwareChanges: [
+        changed('gateway', '1.4', '1.5', 6, 1),
+        changed('meter', '7', '8', 7, 2),
+        changed('controller', 'a', 'b', 7, 2),
+      ],
+    },
+    bill('2.5 kWh', '2.5', 'matches', '0'),
+  ],
+  [
+    'firmware that changes between two streams',
+    stating(['"VV":"1"', '', '"GV":"2"', '"GV":"2"'], [...HONEST, T(1, [0.1, 1_100, 'B'], [0.5, 1_300, 'E'])]),
+    { firmwareChanges: [changed('gateway', '1', '2', 1, 0.5)] },
+  ],
+  [
+    'new firmware with a clock that was not set',
+    stating(['"GV":"1"', '"GV":"2"'], [unset(1, at(-1), 50, 100), unset(2, at(1), 100, 300)]),
+    { firmwareChanges: [changed('gateway', '1', '2', 2, null)] },
+  ],
+  [
+    'two meters with different firmware',
+    stating(
+      ['"MF":"1"', '"MF":"2"', '"MF":"1"'],
+      HONEST.map((it, i) => ofMeter(i === 1 ? 'right' : 'left', it)),
+    ),
+    { firmwareChanges: [] },
+  ],
+]
+
 function damaged(): Row[] {
   const file = series([begin])
   const text = JSON.stringify(file)
@@ -814,7 +854,9 @@ function damaged(): Row[] {
 }
 
 export function seriesVectors(): SeriesVectors {
-  const rows = [questions, records, counters, range, energy, bills, stations, lines, damaged].flatMap((make) => make())
+  const rows = [questions, records, counters, range, energy, bills, stations, lines, firmware, damaged].flatMap(
+    (make) => make(),
+  )
   const files = rows.map(([name, file, first, ...more]) => ({
     name,
     text: typeof file === 'string' ? file : JSON.stringify(file),

@@ -9,6 +9,7 @@ from .series.bill import BillVerdict
 from .series.counters import Segment
 from .series.energy import Energy, EnergyRange, SeriesCharge
 from .series.findings import SeriesFinding
+from .series.firmware import FirmwareChange
 from .series.proof import Archive
 from .series.sum import SeriesSum
 from .series.verdict import SeriesVerdict
@@ -25,6 +26,7 @@ __all__ = [
     "Energy",
     "EnergyRange",
     "Event",
+    "FirmwareChange",
     "Genesis",
     "Receipt",
     "Record",

@@ -30,6 +30,8 @@ class Counted:
     serials: tuple[str, ...]
     user: str | None
     outlet: str | None
+    firmware: tuple[tuple[str, object, str], ...]
+    """The component, the device and the version of each firmware that the record states."""
     clock: Literal["set", "unset", "undated"] = "set"
     """`undated`: it was not set, and its times are impossible. All values then have `time_ms`."""
 
@@ -125,9 +127,19 @@ def _judge(shown: Shown, name: str, instrument: Instrument) -> Counted | str:
     serials = tuple(it for it in named if isinstance(it, str) and 0 < length(it) <= TEXT_LENGTH_MAX)
     content = content_of(shown.record, reading)
     user, outlet = (_name(reading.content.get(it)) if shown.record.format == "ocmf" else None for it in ("ID", "CI"))
-    return Counted(
-        stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, content, serials, user, outlet
+    firmware = _firmware(reading) if shown.record.format == "ocmf" else ()
+    signed = reading.signature.message
+    return Counted(stream, shown.key, reading.counter, shown.time_ms, signed, content, serials, user, outlet, firmware)
+
+
+def _firmware(reading: Reading) -> tuple[tuple[str, object, str], ...]:
+    member = {it: _name(reading.content.get(it)) for it in ("GS", "GV", "VV", "MS", "MF", "CI", "CF")}
+    stated = (
+        ("gateway", member["GS"], member["GV"] or member["VV"]),
+        ("meter", member["MS"], member["MF"]),
+        ("controller", (member["GS"], member["CI"]), member["CF"]),
     )
+    return tuple((component, device, version) for component, device, version in stated if version is not None)
 
 
 def _name(member: object) -> str | None:

@@ -8,6 +8,7 @@ from .bill import Billed, BillVerdict, billed_energy, compare_bill, is_export, u
 from .counters import Segment, judge_counters
 from .energy import Energy, Register, registers_of, times_used
 from .findings import HOUR_MS, INVALID, Period, SeriesFinding
+from .firmware import FirmwareChange, firmware_changes
 from .line import Line, fits_name
 from .proof import Archive, ProvenSeries
 from .records import Counted, Instrument, judge_records
@@ -61,6 +62,8 @@ class SeriesVerdict:
     """Whether the verdict is on one session, and not on the whole period."""
     successor: str | None = None
     """The instrument that replaced this one at the end of `in_place`."""
+    firmware_changes: tuple[FirmwareChange, ...] = ()
+    """Changes of the signed firmware version between the shown records, oldest first. They affect no verdict."""
 
 
 def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
@@ -113,6 +116,7 @@ def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
         in_place=period,
         of_session=session is not None,
         successor=exchanges[0].get("successor") if exchanges else None,
+        firmware_changes=firmware_changes(counters.streams),
     )
 
 

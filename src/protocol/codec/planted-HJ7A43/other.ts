@@ -1,0 +1,2 @@
+import type { A } from './planted.js'
+export type B = { a: A }
