@@ -166,6 +166,7 @@ export {
 } from './records/pki.js'
 export { anchoredRecords, type RecordFilter } from './records/records.js'
 export { type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './records/signed-time.js'
+export type { ApprovalNotice, UncheckedApproval } from './records/type-approval.js'
 export type { BillVerdict } from './series/bill.js'
 export type { SeriesSegment } from './series/counters.js'
 export type { SeriesCharge, SeriesEnergy } from './series/energy.js'

@@ -5,6 +5,8 @@ import { RECEIPTS_JSON, refuseCostly } from '../../base/file-json.js'
 import { judgeAnchored, type LightClient, type ProvenState, readStateFile } from '../../client/index.js'
 import { judgeResult } from '../../client/measuring/result-verdict.js'
 import { resultSigner } from '../../client/records/anchored-key.js'
+import { type ApprovalNotice, approvalNotice } from '../../client/records/type-approval.js'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
 import type { LegalVerdict } from '../../metrology/rules/pki/record-verdict.js'
 import type { Height } from '../../protocol/types/index.js'
 import { type ReceiptSummary, summarize } from './receipt-summary.js'
@@ -26,7 +28,7 @@ export interface ReceiptVerdict extends ReceiptSummary {
 }
 
 /** The verdicts on an anchored record. */
-export interface AnchoredVerdicts {
+export interface AnchoredVerdicts extends ApprovalNotice {
   /** The key's number within the instrument. */
   readonly key: number
   readonly cryptographic: { readonly verdict: string }
@@ -66,7 +68,8 @@ function resultVerdicts(
 ): AnchoredVerdicts | undefined {
   if (resultSigner(summary) === undefined) return undefined
   const state = proof && readInstrumentState(light, proof, summary.height)
-  return judgeResult({ ...summary, timeMs: Date.parse(summary.time) }, state)
+  const verdicts = judgeResult({ ...summary, timeMs: Date.parse(summary.time) }, state)
+  return verdicts && { ...verdicts, ...noticeOf(state) }
 }
 
 function anchoredVerdicts(
@@ -85,8 +88,11 @@ function anchoredVerdicts(
   }
   const state = readInstrumentState(light, proof, summary.height)
   const current = judgeAnchored(state, { ...summary, timeMs: Date.parse(summary.time) })
-  return { ...judged, legal: current ?? legal, knownAtHeight: state.height }
+  return { ...judged, legal: current ?? legal, knownAtHeight: state.height, ...noticeOf(state) }
 }
+
+const noticeOf = (state: ProvenState | undefined): ApprovalNotice =>
+  approvalNotice(state?.value as InstrumentRecord | undefined)
 
 /**
  * Verifies a file from `etalon meter proof` that will be used to judge an anchored record. A proof older than the

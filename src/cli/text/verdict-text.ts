@@ -1,3 +1,4 @@
+import { type ApprovalStatus, approvalRows } from '../../apps/meters/type-approval.js'
 import { timeText } from '../../base/time-text.js'
 import { keyReason, keyReasonText } from '../../client/records/key-reason.js'
 import type { SignedTime } from '../../client/records/signed-time.js'
@@ -17,6 +18,7 @@ interface Verdicts {
   readonly quality: { readonly findings: readonly string[] }
   /** Whether the key comes from the record itself, in which case a matching signature is not reported as good. */
   readonly isKeyStated?: boolean
+  readonly typeApproval?: ApprovalStatus | undefined
 }
 
 const SIGNATURE: Readonly<Record<string, string>> = {
@@ -36,6 +38,7 @@ export function verdictRows(it: Verdicts): readonly (readonly [string, string])[
     ['signature', problem === undefined && isChecked ? `${signature} (${named(key)})` : signature],
     ['key', legal === null ? 'status not checked' : legalText(legal)],
     ...(isChecked || quality.findings.length > 0 ? findingRows(quality.findings, verdict === 'good') : []),
+    ...approvalRows(it.typeApproval),
     ['not known', unknownText(legal, knownAtHeight)],
   ]
 }

@@ -18,6 +18,7 @@ import type { LightClient } from '../light-client.js'
 import { readStateFile } from '../reads/state-file.js'
 import { readCorrectedRecord } from './corrected-record.js'
 import { hasAmbiguousLeaf, instrumentStateKey, isInBatch } from './pki.js'
+import { type ApprovalNotice, approvalNotice } from './type-approval.js'
 
 /** One record from an anchored batch, with all the proofs needed to verify it offline. */
 export interface BatchRecordFile {
@@ -34,7 +35,7 @@ export interface BatchRecordFile {
 }
 
 /** The verdicts on a record in a batch. */
-export interface BatchRecordVerdict {
+export interface BatchRecordVerdict extends ApprovalNotice {
   readonly record: BareRecord
   readonly instrument: string
   /** Number of the key that the batch belongs to. */
@@ -174,7 +175,7 @@ export function judgeByStates(
   facts: Pick<BatchRecordVerdict, 'record' | 'instrument' | 'key' | 'anchored'>,
   states: readonly (string | undefined)[],
   problemOf: (signed: SignedRecord, keys: InstrumentRecord) => string | undefined,
-): Pick<BatchRecordVerdict, 'cryptographic' | 'legal' | 'knownAtHeight' | 'quality'> {
+): Pick<BatchRecordVerdict, 'cryptographic' | 'legal' | 'knownAtHeight' | 'quality' | 'typeApproval'> {
   const { record, instrument, key: number, anchored } = facts
   const state = newestState(light, suite, instrument, states)
   if (state === undefined) {
@@ -201,6 +202,7 @@ export function judgeByStates(
     legal: knownAtHeight < anchored.height ? withOldState(legal) : legal,
     knownAtHeight,
     quality: { findings: withVerification(findings, keys, signed, anchoredMs) },
+    ...approvalNotice(keys),
   }
 }
 

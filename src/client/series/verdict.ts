@@ -5,6 +5,7 @@ import { type FirmwareChange, firmwareChanges } from '../../metrology/formats/fi
 import { type CryptographicVerdict, checkRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
+import { type ApprovalNotice, approvalNotice } from '../records/type-approval.js'
 import { type BillVerdict, compareBill, parseBilled } from './bill.js'
 import { billedEnergy } from './billed-register.js'
 import {
@@ -40,7 +41,7 @@ export interface SeriesOptions extends BillLine {
 }
 
 /** The verdict on a series whose proofs are valid. */
-export interface SeriesVerdict extends Period {
+export interface SeriesVerdict extends Period, ApprovalNotice {
   /** Whether every disclosed record has a good signature from a key that was entitled to make it. */
   readonly valid: boolean
   /** Whether the series is valid, and no record in the period or session is missing, hidden or contradicted. */
@@ -146,6 +147,7 @@ export async function readSeries(
     network: toHex(light.networkId),
     instrument: file.instrument,
     serial: keys.serial,
+    ...approvalNotice(keys),
     ...asked,
     archive: { organization, archive, openedMs, firstClosing, lastClosing, closedMs },
     inPlace,

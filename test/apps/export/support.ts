@@ -114,7 +114,10 @@ export async function populate(network: Nodes | Processes): Promise<void> {
 async function meters(submit: Submit): Promise<void> {
   const enroll = async (instrument: string): Promise<Meter> => {
     const meter = makeMeter(instrument)
-    await submit('maker', 'pki', 'propose', { ...proposal('maker', meter), operator: 'utility' })
+    const [terms, approval] = [proposal('maker', meter), `T/${instrument}`]
+    const covered = { type: terms.type, manufacturer: 'maker', documentHash: hashOf(approval) }
+    await submit('notified', 'pki', 'approveType', { approval, ...covered })
+    await submit('maker', 'pki', 'propose', { ...terms, approval, operator: 'utility' })
     await submit('notified', 'pki', 'endorse', { instrument })
     return meter
   }

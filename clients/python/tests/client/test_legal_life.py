@@ -9,7 +9,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from etalon import EtalonError, result_of
-from etalon.verify import Verifier
+from etalon.verify import UncheckedApproval, Verifier
 
 
 def test_a_period_of_verification_and_a_transfer_count_in_a_fleet_batch(network):
@@ -33,7 +33,9 @@ def test_a_period_of_verification_and_a_transfer_count_in_a_fleet_batch(network)
         return Verifier(network.genesis).verify(json.dumps(file))
 
     public = {"publicKey": key.public_key().public_bytes_raw().hex(), "curve": "ed25519"}
-    submit("maker", "propose", instrument=instrument, type="energy meter", operator="utility", **public)
+    of_type = {"approval": f"T-{instrument}", "type": "energy meter"}
+    submit("notified", "approveType", manufacturer="maker", documentHash="0" * 64, **of_type)
+    submit("maker", "propose", instrument=instrument, operator="utility", **of_type, **public)
     submit("notified", "endorse", instrument=instrument, attested="register", sinceMs=0)
     before = anchor("utility", 1)
     for extra_ms, is_expired in ((1, False), (0, True)):
@@ -42,6 +44,7 @@ def test_a_period_of_verification_and_a_transfer_count_in_a_fleet_batch(network)
         )
         found = verdict(before, period)
         assert (found.outcome, found.verification_expired) == ("valid", is_expired)
+        assert found.type_approval == UncheckedApproval(f"T-{instrument}", "not-checked")
 
     submit("utility", "transfer", instrument=instrument, operator="nmi")
     after, successor = anchor("utility", 2), anchor("nmi", 3)

@@ -3,7 +3,7 @@ import { CHAIN } from './groups/chain.js'
 import { FUEL } from './groups/fuel.js'
 import { LOGBOOK } from './groups/logbook.js'
 import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, SIGNED_MEASURING } from './groups/measuring.js'
-import { LEGAL_LIFE, PKI } from './groups/pki.js'
+import { APPROVALS, LEGAL_LIFE, PKI } from './groups/pki.js'
 import { PUMPS } from './groups/pumps.js'
 import { STATIONS } from './groups/stations.js'
 import { SUSPENSIONS } from './groups/suspensions.js'
@@ -33,6 +33,7 @@ const ALL = {
   ...INSTRUMENT_CHECKS,
   ...PUMPS,
   ...SUSPENSIONS,
+  ...APPROVALS,
 }
 
 export type TableName = keyof typeof ALL

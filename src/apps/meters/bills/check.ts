@@ -161,6 +161,9 @@ async function checkAsCustomer(
     (isSum ? sumReport(verdict, wording) : seriesReport(verdict, wording)).sentence,
     ...(isRounded ? [`The bill rounds this to ${verdict.bill?.billedKWh} kWh.`] : []),
     ...(result === 'undecided' || result === 'invalid' ? parts.flatMap((it) => causeOf(it, checker)) : []),
+    ...new Set(
+      parts.flatMap(({ typeApproval: it }) => (it ? `The type approval ${it.approval} was not checked.` : [])),
+    ),
   ]
   const checked: CheckedBill = {
     result,

@@ -47,6 +47,8 @@ export interface RunModules {
   readonly tally: Tally
   /** Aborted with the error that ends the run early. */
   readonly stop: AbortController
+  /** Receives the instrument's record before a row is sent, also in a dry run. */
+  beforeSend?(record: InstrumentRecord | null): Promise<void>
   /** Receives the refused rows in the order of the list. */
   onRefused(rows: readonly (readonly [Row, Refusal])[]): void
 }
@@ -107,6 +109,7 @@ async function runRow(request: Request, record: InstrumentRecord | null, modules
   if (plan === 'already' || 'code' in plan) return plan
   const missing = await registry.missing(plan.send)
   if (missing !== undefined) return missing
+  await modules.beforeSend?.(record)
   const delivery = await (sender instanceof DryRun
     ? sender.deliver(plan.send, request.args.instrument, record)
     : sender.deliver(plan.send, (it) => stopIfBarred(it, stop)))

@@ -3,6 +3,7 @@ import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
 import { isPassing, waitToRetry } from '../../../client/transport/busy-retry.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
+import { approvalStateKey } from '../type-approval.js'
 import type { Refusal } from './action.js'
 
 const RETRY_MS = 250
@@ -67,7 +68,7 @@ export class Registry {
         reason: `the operator ${operator} is not an organization of the network`,
       }
     }
-    if (approval === undefined || (await this.#has(`pki/approvals/${approval}`))) return undefined
+    if (approval === undefined || (await this.#has(approvalStateKey(approval)))) return undefined
     return { code: 'pki/unknown-approval', reason: `there is no type approval ${approval}` }
   }
 

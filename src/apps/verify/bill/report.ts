@@ -1,3 +1,4 @@
+import type { ApprovalNotice } from '../../../client/records/type-approval.js'
 import { usersOf } from '../../../client/series/circumstances.js'
 import type { SeriesCharge, SeriesEnergy } from '../../../client/series/energy.js'
 import type { Period, SeriesFinding, SeriesFindingCode } from '../../../client/series/findings.js'
@@ -67,6 +68,7 @@ export function seriesReport(
       wording.text('notMeasuring'),
       wording.text('notSigner') +
         (energy?.last && energy.basis === 'register' ? ` ${wording.text('compareDisplay')}` : ''),
+      ...uncheckedApproval(verdict, wording),
       wording.text('notFinal', { time: wording.moment(verdict.archive.closedMs) }),
       ...(energy?.basis === 'transactions' ? [wording.text('notYours')] : []),
       ...(bill === null ? [] : [wording.text('notPrice')]),
@@ -91,6 +93,9 @@ function firmwareRows({ firmwareChanges }: SeriesVerdict, wording: Wording): rea
   const more = count > 0 ? ` ${wording.text('andMore', { count })}` : ''
   return all.length === 0 ? [] : [['Firmware', listed + more]]
 }
+
+export const uncheckedApproval = ({ typeApproval }: ApprovalNotice, wording: Wording): readonly string[] =>
+  typeApproval === undefined ? [] : [wording.text('notApproval', { approval: typeApproval.approval })]
 
 /** Reports on the sum of several series. Each series also gets its own report. */
 export function sumReport(sum: SeriesSum, wording: Wording): BillReport {

@@ -292,6 +292,11 @@ export const TEXTS = {
     'Dass der Zähler richtig gemessen hat. Eine Signatur zeigt nur, was der Zähler gemeldet hat.',
     'Que o medidor mediu corretamente. Uma assinatura só mostra o que o medidor informou.',
   ],
+  notApproval: [
+    'That the type approval {approval} still stands. This was not checked.',
+    'Dass die Bauartzulassung {approval} noch besteht. Das wurde nicht geprüft.',
+    'Que a aprovação de modelo {approval} continua válida. Isso não foi verificado.',
+  ],
   notSigner: [
     'That the meter itself signed. Somebody with its secret key could forge readings that all fit together.',
     'Dass der Zähler selbst signiert hat. Wer seinen geheimen Schlüssel hat, könnte stimmige Messwerte fälschen.',

@@ -4,12 +4,13 @@ import { EtalonError } from '../../../base/errors.js'
 import type { LightClient } from '../../../client/light-client.js'
 import { blockTimeOf, readStateFile } from '../../../client/reads/state-file.js'
 import { instrumentStateKey } from '../../../client/records/pki.js'
+import { type ApprovalNotice, approvalNotice } from '../../../client/records/type-approval.js'
 import type { Period } from '../../../client/series/findings.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
 
 /** The status of a smart meter gateway's key, as attested by a network. */
-export interface KeyAttestation {
+export interface KeyAttestation extends ApprovalNotice {
   /** Whether each key was entitled to sign from its first checked reading to its last, and has never been revoked. */
   readonly entitled: boolean
   /** `active` if the key was entitled. Otherwise the status that disqualifies it, such as `proposed` or `revoked`. */
@@ -98,6 +99,7 @@ function attestationOf(
     network: toHex(light.networkId),
     instrument: record.instrument,
     type: record.type,
+    ...approvalNotice(record),
     endorsedBy: [...new Set(endorsements.map(({ by }) => by))],
     knownAtMs: blockTimeOf(sha256, text),
   }

@@ -1,4 +1,4 @@
-import type { BillReport } from '../bill/report.js'
+import { type BillReport, uncheckedApproval } from '../bill/report.js'
 import { billedText, billText, rangeText, undecidedText } from '../bill/sentence.js'
 import type { Wording } from '../bill/wording.js'
 import { TEXTS } from './texts.js'
@@ -58,7 +58,7 @@ export function smartMeterReport(
   for (const later of verdict.laterKeys ?? []) summary.push([own('laterKey'), later])
   if (attestation !== null) summary.push([wording.text('network'), attestation.network])
   const notProven = [own('notOthers'), own('notMeter')]
-  if (attestation !== null) notProven.push(own('notLater'))
+  if (attestation !== null) notProven.push(own('notLater'), ...uncheckedApproval(attestation, wording))
   if (bill !== null) notProven.push(wording.text('notPrice'))
   const advice = bill?.verdict === 'differs' ? (['askCorrection', 'askAuthority'] as const) : []
   return {

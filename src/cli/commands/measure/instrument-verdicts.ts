@@ -1,8 +1,11 @@
+import { type ApprovalStatus, readApproval } from '../../../apps/meters/type-approval.js'
 import { readInstrumentState } from '../../../apps/verify/receipt.js'
 import { EtalonError } from '../../../base/errors.js'
 import { type EtalonClient, instrumentStateKey, type LightClient, type ProvenState } from '../../../client/index.js'
 import { judgeResult, type ResultVerdicts } from '../../../client/measuring/result-verdict.js'
 import { type AnchoringReceipt, resultSigner } from '../../../client/records/anchored-key.js'
+import { approvalNotice } from '../../../client/records/type-approval.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { say, usage } from '../../output.js'
 
@@ -22,7 +25,7 @@ interface Sources {
 export async function disputedVerdicts(
   receipt: AnchoringReceipt,
   { light, proof, client }: Sources,
-): Promise<ResultVerdicts | undefined> {
+): Promise<(ResultVerdicts & { readonly typeApproval?: ApprovalStatus | undefined }) | undefined> {
   const signer = resultSigner(receipt)
   if (signer === undefined && proof !== undefined)
     throw usage('no instrument signed the raw data of this result', 'Leave out --proof.')
@@ -32,7 +35,14 @@ export async function disputedVerdicts(
       ? undefined
       : readInstrumentState(light, { name: proof, text: readTextFile(proof) }, receipt.height)
   const online = client && (await currentState(client, signer.instrument, receipt))
-  return judgeResult(receipt, online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved)
+  const state = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
+  const record = state?.value as InstrumentRecord | undefined
+  const verdicts = judgeResult(receipt, state)
+  const typeApproval =
+    client && online
+      ? await readApproval(client, record?.approval, { timeMs: receipt.timeMs, minHeight: online.height })
+      : approvalNotice(record).typeApproval
+  return verdicts && { ...verdicts, typeApproval }
 }
 
 async function currentState(

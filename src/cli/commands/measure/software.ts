@@ -4,6 +4,7 @@ import { checkParameters } from '../../../apps/measuring/parameters.js'
 import { isBinaryFile } from '../../../apps/measuring/programs.js'
 import { provenFile } from '../../../apps/measuring/proven-file.js'
 import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
+import { readApproval } from '../../../apps/meters/type-approval.js'
 import { warnOfMissingSandbox } from '../../../apps/operations/versions.js'
 import { defined } from '../../../base/defined.js'
 import { uploadCalls } from '../../../contracts/code/store.js'
@@ -11,6 +12,7 @@ import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
 import { isProgram } from '../../../contracts/measuring/v1-2/records.js'
 import type { ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
+import { Approval } from '../../../contracts/pki/arguments.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { collect, reading, type SubmitOptions, submitting } from '../../command.js'
@@ -19,6 +21,7 @@ import { readArguments } from '../../options/arguments.js'
 import { printResult, say, usage, wholeNumber } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
+import { warnOfWithdrawal } from '../meter/approval-warnings.js'
 import { rangeRows } from './calibration.js'
 import { warnOfDroppedParameters } from './device-notices.js'
 import { examineProgram, proposeProgram } from './program-versions.js'
@@ -163,6 +166,9 @@ export const approve = submitting('approve')
     await warnOfDroppedParameters(client, record)
     const { deviceParameters } = record as ProfiledRecord
     const args = { software, version, codeHash, parametersHash, ...defined({ deviceParameters }) }
+    // A certificate's reference is free text, which is a valid state key only if it has the form of an approval's id.
+    if (new RegExp(Approval.pattern ?? '').test(record.certificate))
+      warnOfWithdrawal(`the certificate of ${software} ${version} is`, await readApproval(client, record.certificate))
     await submitCall('measuring', 'approve', args, options)
   })
 

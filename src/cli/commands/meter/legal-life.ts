@@ -2,6 +2,7 @@ import { defined } from '../../../base/defined.js'
 import { optionalTime, readTime } from '../../options/times.js'
 import { usage } from '../../output.js'
 import { submitCall } from '../../submit/submit-call.js'
+import { submitForInstrument } from './approval-warnings.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { keyNumber, REASON } from './options.js'
 
@@ -18,7 +19,7 @@ export const setVerification = forOneOrList('set-verification')
     oneOrList('setVerification', (instrument, options) => {
       const untilMs = readTime('--until', demanded('--until', options.until))
       const given = defined({ sinceMs: optionalTime('--since', options.since), reason: options.reason })
-      return submitCall('pki', 'setVerification', { instrument, untilMs, ...given }, options)
+      return submitForInstrument('setVerification', { instrument, untilMs, ...given }, options)
     }),
   )
 

@@ -17,6 +17,7 @@ import { optionalTime, readTime } from '../../options/times.js'
 import { printResult, say, usage } from '../../output.js'
 import { submitCall } from '../../submit/submit-call.js'
 import { submitterOf } from '../../submit/submitter.js'
+import { submitForInstrument } from './approval-warnings.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { INSTRUMENT, keyNumber, NUMBER, REASON, SINCE } from './options.js'
 import { explainingFormat } from './records.js'
@@ -144,7 +145,7 @@ function submitEvent(
 ): Promise<void> {
   const { number, reason, since, attest: attested } = options
   const given = defined({ key: keyNumber(number), reason, attested, sinceMs: optionalTime('--since', since) })
-  return submitCall('pki', method, { instrument, ...given }, options)
+  return submitForInstrument(method, { instrument, ...given }, options)
 }
 
 export const endorse = submitting('endorse')
@@ -225,7 +226,7 @@ export const renewSeal = submitting('renew-seal')
   .action(async (instrument, options) => {
     const { seal: seals, reason } = options
     const args = { instrument, seals, ...defined({ reason }) }
-    await explainingSurveillance('renewSeal', options, () => submitCall('pki', 'renewSeal', args, options))
+    await explainingSurveillance('renewSeal', options, () => submitForInstrument('renewSeal', args, options))
   })
 
 export const approveType = submitting('approve-type')

@@ -1,4 +1,5 @@
 import { anchoredFirmware } from '../../../apps/meters/anchored-firmware.js'
+import { approvalText } from '../../../apps/meters/type-approval.js'
 import { timeText } from '../../../base/time-text.js'
 import {
   type JudgedRecord,
@@ -19,6 +20,7 @@ import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.j
 import { readerOf } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
 import { localTimeText, signedTimeText } from '../../text/verdict-text.js'
+import { approvalOfInstrument } from './approval-warnings.js'
 import { sayFirmware } from './firmware-notices.js'
 import { INSTRUMENT } from './options.js'
 
@@ -57,6 +59,7 @@ export const readings = reading('readings')
     const { records, undated } = found
     const firmware = await anchoredFirmware(client, instrument, records)
     const knownAtHeight = records[0]?.knownAtHeight ?? null
+    const typeApproval = await approvalOfInstrument(client, instrument, { minHeight: knownAtHeight ?? 0 })
     const batches = records.filter(isBatch)
     const coverage = {
       single: records.length - batches.length,
@@ -69,7 +72,14 @@ export const readings = reading('readings')
     }
     printResult(
       options.json,
-      { instrument, knownAtHeight, records: records.map(documentOf), firmwareChanges: firmware.changes, coverage },
+      {
+        instrument,
+        typeApproval,
+        knownAtHeight,
+        records: records.map(documentOf),
+        firmwareChanges: firmware.changes,
+        coverage,
+      },
       records.length === 0 ? 'no individually anchored records' : columns([HEAD, ...records.map(rowOf)]),
     )
     const rest = coverage.limitReached ? 'older ones may exist (--limit)' : 'the replica left none out'
@@ -81,6 +91,7 @@ export const readings = reading('readings')
     if (undated > 0) say(`records left out because they have no signed time or the clock was not set: ${undated}`)
     say(FLEET_NOTE)
     sayFirmware(firmware)
+    if (typeApproval !== undefined) say(`type approval ${approvalText(typeApproval)}`)
     for (const [verdict, title] of Object.entries(TITLES)) {
       const count = records.filter(({ legal }) => legal?.verdict === verdict).length
       if (count > 0) say(`${count} ${title}, as of height ${knownAtHeight}`)

@@ -24,6 +24,7 @@ import { optionalTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { READABLE_MESSAGE } from '../../text/receipt-text.js'
+import { approvalOfInstrument, warnOfWithdrawal } from './approval-warnings.js'
 import { sayNewFirmware } from './firmware-notices.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 import { printOffline } from './verify-offline.js'
@@ -203,7 +204,10 @@ export const verifyRecord = withRecordOptions(
     }
     const args = { instrument, ...defined({ key: keyNumber(options.number) }), ...known, ...record }
     const verdicts = await explainingFormat(record.format, () => client.query('pki', 'verify', args))
-    printResult(options.json, verdicts, JSON.stringify(verdicts, undefined, 2))
+    const question = { ...known, timeMs: verdicts.legal.timeMs ?? undefined }
+    const result = { ...verdicts, typeApproval: await approvalOfInstrument(client, instrument, question) }
+    printResult(options.json, result, JSON.stringify(result, undefined, 2))
+    warnOfWithdrawal(`${instrument} has`, result.typeApproval)
     const { cryptographic, legal } = verdicts
     say('this answer carries no proof; `etalon meter proof` and `etalon meter check` prove the legal verdict')
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')

@@ -1,4 +1,5 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
+import { type ApprovalStatus, approvalRows, approvalText, readApproval } from '../../../apps/meters/type-approval.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
 import {
@@ -8,6 +9,7 @@ import {
   LightClient,
   readStateFile,
 } from '../../../client/index.js'
+import { approvalNotice } from '../../../client/records/type-approval.js'
 import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
 import { suspensionsOf } from '../../../metrology/rules/pki/suspensions.js'
@@ -48,7 +50,9 @@ export const status = withTime(reading('status'))
     const client = readerOf(options)
     const key = instrumentStateKey(instrument)
     const { value, height } = await client.state(key)
-    tell(entitlementOf({ key, value, height }, questionOf(options)), options.json)
+    const it = entitlementOf({ key, value, height }, questionOf(options))
+    const question = { ...questionOf(options), timeMs: it.timeMs, minHeight: height }
+    tell(it, await readApproval(client, (value as InstrumentRecord | undefined)?.approval, question), options.json)
   })
 
 /** Saves an instrument's record and its proof to a file. */
@@ -71,10 +75,11 @@ export const check = withTime(checking('check'))
     const genesis = genesisOf(options)
     const light = new LightClient(genesis, nativeSuite, genesisHashOption(genesis).genesisHash)
     const state = readStateFile(light, nativeSuite.sha256, readTextFile(path))
-    tell(entitlementOf(state, questionOf(options)), options.json)
+    const it = entitlementOf(state, questionOf(options))
+    tell(it, approvalNotice(state.value as InstrumentRecord | undefined).typeApproval, options.json)
   })
 
-function tell(it: Entitlement, json: boolean | undefined): void {
+function tell(it: Entitlement, typeApproval: ApprovalStatus | undefined, json: boolean | undefined): void {
   const { invalidSinceMs } = it
   const text = card(`${it.entitled ? 'entitled' : 'not entitled'}: ${it.instrument}, key ${it.key}`, [
     ['status', it.status],
@@ -84,8 +89,9 @@ function tell(it: Entitlement, json: boolean | undefined): void {
     ['key', `${it.curve ?? 'none'} ${it.publicKey ?? ''}`.trim()],
     ...(invalidSinceMs === null ? [] : ([['invalid since', timeText(invalidSinceMs)]] as const)),
     ...verifiedRows(it.verifiedUntilMs ?? undefined, it.verificationExpired),
+    ...approvalRows(typeApproval),
   ])
-  printResult(json, it, text)
+  printResult(json, { ...it, typeApproval }, text)
   failUnless(it.entitled)
 }
 
@@ -111,16 +117,17 @@ export const show = reading('show')
       )
       throw new CheckFailed()
     }
+    const typeApproval = await readApproval(client, record.approval, { minHeight: height })
     const { calibrations, lines } = await listCalibrations(client, instrument, height)
     printResult(
       options.json,
-      { present: true, height, ...record, calibrations },
-      [shownRecord(record), ...lines].join('\n'),
+      { present: true, height, ...record, typeApproval, calibrations },
+      [shownRecord(record, typeApproval), ...lines].join('\n'),
     )
     say(`at height ${height}, proven by the signatures of a quorum`)
   })
 
-function shownRecord(record: InstrumentRecord): string {
+function shownRecord(record: InstrumentRecord, approval: ApprovalStatus | undefined): string {
   const keys = record.keys.map(({ number, curve, usages, validUntilMs }) => [
     `key ${number}`,
     curve,
@@ -138,7 +145,7 @@ function shownRecord(record: InstrumentRecord): string {
   ])
   const [nowMs, move] = [Date.now(), lastMove(record)]
   const head = card(`${record.instrument}: ${record.type} of ${record.organization}, operated by ${record.operator}`, [
-    ['approval', record.approval ?? 'none'],
+    ['approval', approval === undefined ? 'none' : approvalText(approval)],
     ['serial', record.serial ?? 'none'],
     ['seals', record.seals.join(', ') || 'none'],
     ...verifiedRows(verifiedUntilMs(record, nowMs), isVerificationOver(record, nowMs)),

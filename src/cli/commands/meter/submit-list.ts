@@ -16,6 +16,7 @@ import { dialersOf } from '../../../client/transport/failover.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.js'
 import { readerOf, submittingClient } from '../../submit/submit-call.js'
+import { listWarner } from './approval-warnings.js'
 import type { ListOptions } from './list-options.js'
 import { grouped, ShownTally } from './shown-tally.js'
 
@@ -43,7 +44,8 @@ export async function submitList(
   sayColumns(list)
   const [stop, abandon] = [new AbortController(), new AbortController()]
   const client = readerOf(options, submitting.submitter)
-  const registry = new Registry(client, await client.height({ rejectStale: true }), stop.signal)
+  const height = await client.height({ rejectStale: true })
+  const registry = new Registry(client, height, stop.signal)
   const { roles, signed } = METHODS[action.method]
   const submitter = { organization, roles: await registry.demandRole(organization, roles) }
   if (signed === true && submitting.submitter.token !== undefined) {
@@ -62,6 +64,7 @@ export async function submitList(
   const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sending?.obstacle })
   await runList(rowsToRun(list, read, duplicates), {
     ...{ action, submitter, registry, sender, tally, stop },
+    beforeSend: listWarner(client, action.method, height),
     onRefused(rows) {
       for (const [{ line }, refusal] of rows) tally.list(line, refusal)
       report?.add(rows)

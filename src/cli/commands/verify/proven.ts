@@ -52,6 +52,9 @@ export async function printProven(
   }
 }
 
+/** A receipt alone does not even show whether the instrument has a type approval. */
+const NO_APPROVAL = ['approval', 'not checked; `etalon meter show` checks it online'] as const
+
 function printReceipt(check: Check, text: string, { proof: name, page, json }: VerifyOptions): void {
   const proof = name === undefined ? undefined : { name, text: readTextFile(name) }
   const { light } = check
@@ -77,7 +80,7 @@ function printReceipt(check: Check, text: string, { proof: name, page, json }: V
   const whole = [
     `${title}${reformatted ? ' (reformatted, contents proven)' : ''}`,
     receiptText(light.genesis, verdict, soleSignerRows(verdict)),
-    ...(rows.length === 0 ? [] : [indent(columns(rows))]),
+    ...(rows.length === 0 ? [] : [indent(columns([...rows, ...(verdicts && !proof ? [NO_APPROVAL] : [])]))]),
   ]
   if (page !== undefined) {
     writeNewFile(page, verificationPage(JSON.stringify(light.genesis), text, proof?.text))

@@ -1,3 +1,4 @@
+import { approvalText } from '../../../apps/meters/type-approval.js'
 import { dispenserReport, groupReport } from '../../../apps/verify/fuel/dispenser-report.js'
 import { type FuelEvidence, fuelEvidenceOf } from '../../../apps/verify/fuel/evidence.js'
 import { fuelPage } from '../../../apps/verify/fuel/page.js'
@@ -5,7 +6,9 @@ import type { FuelReport } from '../../../apps/verify/fuel/report.js'
 import { noEvidenceReport, stationReport } from '../../../apps/verify/fuel/station-report.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
-import { readStateFile } from '../../../client/index.js'
+import { instrumentStateKey, readStateFile } from '../../../client/index.js'
+import { approvalNotice } from '../../../client/records/type-approval.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import type { Check } from '../../check.js'
 import { printResult, say, usage } from '../../output.js'
@@ -28,10 +31,21 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
       'Omit it, or pass a file written by `etalon fuel verdict --out`.',
     )
   }
-  const result = { valid: true, key, present, ...(present ? { value } : {}), height, fuel, ...check.finish() }
+  const notice = approvalNotice(key.startsWith(instrumentStateKey('')) ? (value as InstrumentRecord) : undefined)
+  const result = {
+    valid: true,
+    key,
+    present,
+    ...(present ? { value } : {}),
+    height,
+    fuel,
+    ...notice,
+    ...check.finish(),
+  }
   if (fuel === undefined) {
     const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
     printResult(json, result, present ? `${title}\n${indent(valueText(value))}` : title)
+    if (notice.typeApproval !== undefined) say(`type approval ${approvalText(notice.typeApproval)}`)
     return
   }
   const own = reportOf(fuel)

@@ -293,7 +293,14 @@ describe('the tables exported from a network', () => {
     )
   })
 
-  const PUMP_TABLES = ['pump_results', 'pump_inspections', 'pump_verdicts', 'station_credits', 'instrument_suspensions']
+  const SCHEMA_8_TABLES = [
+    'pump_results',
+    'pump_inspections',
+    'pump_verdicts',
+    'station_credits',
+    'instrument_suspensions',
+    'instrument_approvals',
+  ]
   const CHECK_TABLES = ['calibration_counters', 'findings']
   const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]
   it.each([
@@ -306,7 +313,7 @@ describe('the tables exported from a network', () => {
     async (older, schemaVersion, lacked) => {
       cpSync(at('stopped'), at(older), { recursive: true })
       const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))
-      expect(tablesAfter(schemaVersion)).toEqual([...lacked.map((name) => `measuring_${name}`), ...PUMP_TABLES])
+      expect(tablesAfter(schemaVersion)).toEqual([...lacked.map((name) => `measuring_${name}`), ...SCHEMA_8_TABLES])
       for (const name of tablesAfter(schemaVersion)) {
         rmSync(at(older, name), { recursive: true })
         delete manifest.tables[name]

@@ -80,6 +80,7 @@ export class Meter {
   key = 1
   operator = OPERATOR
   serial: string | null = null
+  approval: string | null = null
   readonly history: HistoryEntry[] = []
   readonly records: Signed[] = []
   readonly id: string
@@ -128,7 +129,7 @@ export class Meter {
       const fixed = { algorithm: 'ecdsa', curve: 'p256', usages: ['measure'], possession: 'register' } as const
       return { ...fixed, number: at + 1, key: meterKey(at + 1).key, validUntilMs: null, replaces: at || null }
     })
-    const fixed = { type: 'meter', approval: null, serial: this.serial, organization: OPERATOR, seals: [] }
+    const fixed = { type: 'meter', approval: this.approval, serial: this.serial, organization: OPERATOR, seals: [] }
     return { ...fixed, instrument, operator, keys, history }
   }
 }

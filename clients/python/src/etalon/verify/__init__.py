@@ -15,6 +15,7 @@ from .series.sum import SeriesSum
 from .series.verdict import SeriesVerdict
 from .sole_signers import SoleLinkSigner
 from .state import State
+from .type_approval import UncheckedApproval
 from .verifier import Verifier
 from .views import Recovery, Replica
 
@@ -40,6 +41,7 @@ __all__ = [
     "SeriesVerdict",
     "SoleLinkSigner",
     "State",
+    "UncheckedApproval",
     "UnknownView",
     "Verifier",
 ]

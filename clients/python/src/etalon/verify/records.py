@@ -13,6 +13,7 @@ from .receipts import Receipt, prove_receipt
 from .record_formats import READ_FORMATS, read_record
 from .shape import as_hex, as_list, as_object, as_text, closed
 from .state import State, prove_state_file
+from .type_approval import UncheckedApproval, unchecked_approval
 
 Outcome = Literal["valid", "invalid", "undecided", "not-checked"]
 
@@ -42,6 +43,11 @@ class RecordVerdict:
     """Why the record is unreadable or was not checked."""
     verification_expired: bool = False
     """The finding `verification-expired`: the record is from after the period of verification. Tell the reader."""
+
+    @property
+    def type_approval(self) -> UncheckedApproval | None:
+        """The instrument's type approval, if it has one. Tell the reader that its status was not checked."""
+        return unchecked_approval(self.state)
 
 
 def prove_record(chain: Chain, document: dict[str, Any], newer_state: object) -> tuple[RecordVerdict, Chain]:

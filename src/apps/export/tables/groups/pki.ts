@@ -146,3 +146,13 @@ export const LEGAL_LIFE = {
     columns: [INSTRUMENT, text('serial', 'data.serial', 'serial number')],
   }),
 }
+
+export const APPROVALS = {
+  instrument_approvals: eventTable({
+    about:
+      'One row per instrument that names a type approval. An instrument registered before pki 2.3.0 appears here from its next row in `instrument_history` or `instrument_life`; anchoring records does not add it. `etalon meter list --approval` lists all.',
+    added: 8,
+    events: ['pki/approval-linked'],
+    columns: [INSTRUMENT, text('approval', 'data.approval', 'id of the type approval')],
+  }),
+}

@@ -4,6 +4,7 @@ from dataclasses import dataclass, replace
 
 from ..key_status import key_status
 from ..state import State
+from ..type_approval import UncheckedApproval, unchecked_approval
 from .bill import Billed, BillVerdict, billed_energy, compare_bill, is_export, unless_import_is_lost
 from .counters import Segment, judge_counters
 from .energy import Energy, Register, registers_of, times_used
@@ -64,6 +65,11 @@ class SeriesVerdict:
     """The instrument that replaced this one at the end of `in_place`."""
     firmware_changes: tuple[FirmwareChange, ...] = ()
     """Changes of the signed firmware version between the shown records, oldest first. They affect no verdict."""
+
+    @property
+    def type_approval(self) -> UncheckedApproval | None:
+        """The instrument's type approval, if it has one. Tell the reader that its status was not checked."""
+        return unchecked_approval(self.state)
 
 
 def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:

@@ -1,0 +1,88 @@
+import { defined } from '../../base/defined.js'
+import { EtalonError } from '../../base/errors.js'
+import type { EtalonClient } from '../../client/index.js'
+import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
+import type { ApprovalRecord } from '../../contracts/pki/records.js'
+import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.js'
+import { verifiedUntilMs } from '../../metrology/rules/pki/legal-life.js'
+import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { Registry } from './lists/registry.js'
+
+/** Finds all instruments of a type approval, with any version of `pki`. */
+
+interface ApprovedInstrument {
+  readonly instrument: string
+  readonly serial: string | null
+  readonly operator: string
+  readonly status: string
+  readonly verifiedUntilMs: TimeMs | null
+}
+
+interface ApprovedInstruments {
+  /** Sorted by id. */
+  readonly instruments: readonly ApprovedInstrument[]
+  /** The number of instruments of the same type and manufacturer that name no approval. */
+  readonly withoutApproval: number
+}
+
+interface Page extends ApprovedInstruments {
+  readonly next: string | null
+}
+
+type PageReader = (after: string | undefined) => Promise<Page>
+
+/** @param minHeight minimum height of every read, so that a lagging replica cannot leave out instruments */
+export async function instrumentsOfApproval(
+  client: EtalonClient,
+  record: ApprovalRecord,
+  minHeight: Height,
+): Promise<ApprovedInstruments> {
+  const { approval } = record
+  try {
+    return await allPages((after) =>
+      client.query('pki', 'byApproval', { approval, ...defined({ after }) }, { minHeight }),
+    )
+  } catch (error) {
+    if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
+    return await allPages(scanning(client, record, minHeight))
+  }
+}
+
+async function allPages(read: PageReader): Promise<ApprovedInstruments> {
+  const instruments: ApprovedInstrument[] = []
+  let withoutApproval = 0
+  let after: string | undefined
+  do {
+    const page = await read(after)
+    instruments.push(...page.instruments)
+    withoutApproval += page.withoutApproval
+    after = page.next ?? undefined
+  } while (after !== undefined)
+  return { instruments, withoutApproval }
+}
+
+/** Builds the pages from older queries, because versions before 2.3.0 lack `byApproval`. */
+function scanning(
+  client: EtalonClient,
+  { approval, type, manufacturer }: ApprovalRecord,
+  minHeight: Height,
+): PageReader {
+  const registry = new Registry(client, minHeight, new AbortController().signal)
+  return async (after) => {
+    const page = await client.query('pki', 'instruments', { limit: PAGE_MAX, ...defined({ after }) }, { minHeight })
+    // An instrument can name an approval only if its type and manufacturer match.
+    const candidates = page.filter((it) => it.type === type && it.organization === manufacturer)
+    const records = (await registry.records(candidates.map((it) => it.instrument))).filter((it) => it !== null)
+    const instruments = records
+      .filter((it) => it.approval === approval)
+      .map((it) => ({
+        instrument: it.instrument,
+        serial: it.serial,
+        operator: it.operator,
+        status: standingOf(it, defaultKey(it)),
+        verifiedUntilMs: verifiedUntilMs(it, Number.MAX_SAFE_INTEGER) ?? null,
+      }))
+    const withoutApproval = records.filter((it) => it.approval === null).length
+    return { instruments, withoutApproval, next: page.at(-1)?.instrument ?? null }
+  }
+}

@@ -1,0 +1,40 @@
+import { instrumentsOfApproval } from '../../../apps/meters/approval-instruments.js'
+import { approvalStatus, approvalText } from '../../../apps/meters/type-approval.js'
+import { timeText } from '../../../base/time-text.js'
+import type { EtalonClient } from '../../../client/index.js'
+import { printResult, say } from '../../output.js'
+import { grouped } from './shown-tally.js'
+
+interface Selection {
+  readonly after: string | undefined
+  readonly limit: number | undefined
+}
+
+/**
+ * Prints the instruments of a type approval as CSV, which every command with `--list` reads. Nothing is printed until
+ * the list is complete, so that a failure cannot leave a file that looks whole. The counts ignore the selection.
+ */
+export async function listApproval(
+  client: EtalonClient,
+  approval: string,
+  { after = '', limit }: Selection,
+  json: boolean | undefined,
+): Promise<void> {
+  const minHeight = await client.height({ rejectStale: true })
+  const record = await client.query('pki', 'typeApproval', { approval }, { minHeight })
+  const { instruments: all, withoutApproval } = await instrumentsOfApproval(client, record, minHeight)
+  const instruments = all.filter(({ instrument }) => instrument > after).slice(0, limit)
+  const typeApproval = approvalStatus(record)
+  // No cell needs quoting: ids start with a letter or a digit, and contain neither commas nor quotes.
+  const rows = instruments.map(({ instrument, operator, status, verifiedUntilMs: untilMs }) =>
+    [instrument, operator, status, untilMs === null ? '' : timeText(untilMs)].join(),
+  )
+  const result = { typeApproval, count: all.length, withoutApproval, instruments }
+  printResult(json, result, ['instrument,operator,status,verified-until', ...rows].join('\n'))
+  say(`type approval ${approvalText(typeApproval)}`)
+  const listed = instruments.length < all.length ? `, of which ${grouped(instruments.length)} are listed` : ''
+  say(`instruments with this approval: ${grouped(all.length)}${listed}`)
+  say(
+    `not listed, because they name no approval: ${grouped(withoutApproval)} of the type "${record.type}" by ${record.manufacturer}`,
+  )
+}
