@@ -1,2 +1,0 @@
-import type { A } from './planted.js'
-export type B = { a: A }

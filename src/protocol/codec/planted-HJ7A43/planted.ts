@@ -1,1 +1,0 @@
-import '../../../replica/index.js'
