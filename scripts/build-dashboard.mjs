@@ -62,12 +62,6 @@ const withoutSubmitting = {
     return id.endsWith('/client/client.ts') ? without('async #?(?:encode|submit|outcome|measure)|contract<') : undefined
   },
 }
-/** The charts draw only straight lines. uPlot attaches its other shapes to its class, so they would stay. */
-const linearCharts = {
-  name: 'linear-charts',
-  transform: (code, id) =>
-    id.includes('/node_modules/uplot/') ? code.replace(/\(paths\.(stepped|bars|spline) *= \w+\);/g, '') : undefined,
-}
 /** The generated codec is one object with every message. The pages need only those that their modules name. */
 function usedMessages() {
   const definition = /^([ \t]+)etalon\.(\w+) = \(function\(\) \{$.*?^\1\}\)\(\);$/gms
@@ -132,7 +126,6 @@ const common = {
     withoutQuorums,
     withoutTableLists,
     withoutSubmitting,
-    linearCharts,
     pureTypebox,
     usedMessages(),
     usedRemedies(),

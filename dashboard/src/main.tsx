@@ -1,5 +1,4 @@
 import { render } from 'preact'
-import 'uplot/dist/uPlot.min.css'
 import { LOCALES } from '../../src/apps/verify/bill/languages.js'
 import { App } from './app.js'
 import './plain-text.js'

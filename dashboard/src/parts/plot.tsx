@@ -20,8 +20,8 @@ export interface Axis {
 /** Maps a value to its position in the chart. */
 type Scale = (value: number) => number
 
-const scale =
-  ({ from, to }: Axis, start: number, end: number): Scale =>
+export const scale =
+  ({ from, to }: Pick<Axis, 'from' | 'to'>, start: number, end: number): Scale =>
   (value) =>
     start + ((value - from) / (to - from || 1)) * (end - start)
 

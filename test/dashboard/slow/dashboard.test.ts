@@ -571,7 +571,7 @@ test.skipIf(!isInstalled)(
     const page = await open('instruments')
     await page.getByRole('link', { name: /^meter-.*-4$/ }).click()
     const chart = page.getByRole('img', { name: /^Readings of 1-0:1.8.0\*255 \(W h\)/ })
-    await chart.locator('canvas').waitFor()
+    await chart.locator('circle').first().waitFor()
     const rows = page.getByRole('region', { name: 'Readings' }).locator('tbody tr')
     const values = await rows.locator('[data-label=Reading]').allTextContents()
     expect(await chart.getAttribute('aria-label')).toContain(
