@@ -3,6 +3,7 @@ import { useAddress } from './address.js'
 import { formatTime } from './format.js'
 import { type Live, needsSignIn, useLive } from './live.js'
 import { ApiPage } from './pages/api.js'
+import { ApprovalPage } from './pages/approval.js'
 import { BlockPage } from './pages/block.js'
 import { BlocksPage, OlderBlocksPage } from './pages/blocks.js'
 import { ContractsPage } from './pages/contracts.js'
@@ -29,6 +30,7 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string) => JSX.Eleme
   transaction: (_, id) => <TransactionPage id={id} />,
   instruments: () => <InstrumentsPage />,
   instrument: (_, id) => <InstrumentPage id={id} />,
+  approval: (_, id) => <ApprovalPage id={id} />,
   fuel: (_, view) => <FuelPage view={view} />,
   measuring: () => <MeasuringPage />,
   logbook: () => <LogbookPage />,

@@ -10,6 +10,8 @@ import { judgeAnchored, resultSigner } from '../../src/client/records/anchored-k
 import { readBatchRecord } from '../../src/client/records/batch-record.js'
 import { readFleetRecord } from '../../src/client/records/fleet-record.js'
 import { instrumentStateKey } from '../../src/client/records/pki.js'
+import { approvalNotice } from '../../src/client/records/type-approval.js'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../src/protocol/chain/index.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { ProvenFuel } from './fuel/proven.js'
@@ -146,7 +148,8 @@ function judgeReceipt({ light, genesis }: Network, text: string, stateOf: StateO
     try {
       const proven = readStateFile(light, nobleSuite.sha256, state)
       const current = { legal: judgeAnchored(proven, checked.receipt), knownAtHeight: proven.height }
-      checked = { ...checked, current, signer: judgeResult(checked.receipt, proven), state }
+      const notice = approvalNotice(proven.value as InstrumentRecord | undefined)
+      checked = { ...checked, ...notice, current, signer: judgeResult(checked.receipt, proven), state }
     } catch (error) {
       return failure('proofNotUsed', error)
     }

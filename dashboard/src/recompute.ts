@@ -1,3 +1,4 @@
+import { type ApprovalStatus, readApproval } from '../../src/apps/meters/type-approval.js'
 import { fromHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { fileText } from '../../src/base/file-text.js'
@@ -19,6 +20,7 @@ import { type ProgramKind, programKind } from '../../src/contracts/measuring/v1-
 import { mergedParameters } from '../../src/contracts/measuring/v1-3/device-values.js'
 import { profileOf } from '../../src/contracts/measuring/v1-3/records.js'
 import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.js'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { type Attestable, measurementOf } from './attestation.js'
 import { verifyingClient } from './proofs.js'
 import { t } from './texts.js'
@@ -32,6 +34,7 @@ export interface Recorded extends Attestable {
   readonly height: number
   /** Verdicts on the instrument by its current state, if one signed the raw data. */
   readonly signer: ResultVerdicts | undefined
+  readonly typeApproval: ApprovalStatus | undefined
 }
 
 /** `sawNaN` is set only if the result differs, and its program has no profile. */
@@ -55,7 +58,9 @@ export async function recordedResult(transaction: string): Promise<Recorded> {
   const { height } = receipt
   const key = result.signed ? instrumentStateKey(result.signed.instrument) : undefined
   const state = key === undefined ? undefined : { key, ...(await client.state(key, { minHeight: height })) }
-  return { ...(result as Recorded), height, signer: judgeResult(receipt, state) }
+  const approval = (state?.value as InstrumentRecord | undefined)?.approval
+  const typeApproval = await readApproval(client, approval, { minHeight: state?.height })
+  return { ...(result as Recorded), height, signer: judgeResult(receipt, state), typeApproval }
 }
 
 /** @throws Error with the reason if there is no verdict, such as raw data that belongs to another result */

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { type ApprovalStatus, readApproval } from '../../../src/apps/meters/type-approval.js'
 import { entitlementOf, instrumentStateKey } from '../../../src/client/records/pki.js'
 import {
   type HistoryEntry,
@@ -9,6 +10,7 @@ import {
 import { lastMove } from '../../../src/metrology/rules/pki/legal-life.js'
 import { formatTime } from '../format.js'
 import { useData } from '../live.js'
+import { approvalFields, approvalText } from '../parts/approval.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
 import { Fields } from '../parts/fields.js'
@@ -23,19 +25,22 @@ import { t } from '../texts.js'
 interface Proven {
   readonly height: number
   readonly record: InstrumentRecord | undefined
+  readonly approval: ApprovalStatus | undefined
 }
 
-/** Reads the record of an instrument, and verifies its proof in the browser. */
+/** Reads the records of an instrument and of its type approval, and verifies their proofs in the browser. */
 async function load(id: string): Promise<Proven> {
-  const { value, height } = await (await verifyingClient()).state(instrumentStateKey(id))
-  return { height, record: value as InstrumentRecord | undefined }
+  const client = await verifyingClient()
+  const { value, height } = await client.state(instrumentStateKey(id))
+  const record = value as InstrumentRecord | undefined
+  return { height, record, approval: await readApproval(client, record?.approval, { minHeight: height }) }
 }
 
 export function InstrumentPage({ id }: { readonly id: string }) {
   const instrument = useData(() => load(id), id)
   return (
     <Loaded of={instrument}>
-      {({ height, record }) =>
+      {({ height, record, approval }) =>
         record === undefined ? (
           <>
             <div class="headline bad" role="status">
@@ -46,14 +51,14 @@ export function InstrumentPage({ id }: { readonly id: string }) {
             </Card>
           </>
         ) : (
-          <Content record={record} height={height} />
+          <Content record={record} height={height} approval={approval} />
         )
       }
     </Loaded>
   )
 }
 
-function Content({ record, height }: { readonly record: InstrumentRecord; readonly height: number }) {
+function Content({ record, height, approval }: Proven & { readonly record: InstrumentRecord }) {
   const nowMs = Date.now()
   const state = { key: instrumentStateKey(record.instrument), value: record, height }
   const { entitled, status, verifiedUntilMs, verificationExpired } = entitlementOf(state, { timeMs: nowMs })
@@ -63,6 +68,9 @@ function Content({ record, height }: { readonly record: InstrumentRecord; readon
       <div class={`headline ${entitled && !verificationExpired ? 'good' : 'bad'}`} role="status">
         <h1>{t(entitled ? 'mayMeasure' : 'mayNotMeasure', { id: record.instrument, status })}</h1>
         {verificationExpired ? <p>{t('verificationOver', { time: formatTime(verifiedUntilMs ?? 0) })}</p> : null}
+        {approval?.status === 'withdrawn' && (
+          <p>{`${t('approval')} ${approval.approval}: ${approvalText(approval)}`}</p>
+        )}
         <p>{t('provenState', { height })}</p>
       </div>
       <Card title={t('instrument')}>
@@ -71,7 +79,7 @@ function Content({ record, height }: { readonly record: InstrumentRecord; readon
             [t('type'), record.type],
             [t('manufacturer'), record.organization],
             [t('operator'), record.operator],
-            [t('approval'), record.approval ?? '–'],
+            ...(approval ? approvalFields(approval) : [[t('approval'), '–'] as const]),
             [t('serial'), record.serial ?? '–'],
             [t('seals'), record.seals.join(', ') || '–'],
             [t('verifiedUntil'), verifiedUntilMs === null ? '–' : <Time key="until" ms={verifiedUntilMs} />],

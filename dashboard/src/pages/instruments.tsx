@@ -1,9 +1,15 @@
 import type { JSX } from 'preact'
+import { approvalStatus } from '../../../src/apps/meters/type-approval.js'
+import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import { setFilters, useAddress } from '../address.js'
+import { useData } from '../live.js'
+import { ApprovalLink, ApprovalMark } from '../parts/approval.js'
 import { Card } from '../parts/card.js'
+import { Loaded } from '../parts/loaded.js'
 import { Pages } from '../parts/pages.js'
 import { INSTRUMENT_COLUMNS, type InstrumentRow, WithSerial } from '../parts/serial-search.js'
-import { Table } from '../parts/table.js'
+import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
+import { allValues, entries } from '../replica.js'
 import { t } from '../texts.js'
 
 /** Searches on submit rather than on every keystroke, because a search can take many requests. */
@@ -15,15 +21,50 @@ function search(event: JSX.TargetedSubmitEvent<HTMLFormElement>): void {
 export function InstrumentsPage() {
   const { serial = '' } = useAddress().filters
   return (
-    <Card title={t('instruments')}>
-      <form class="query" onSubmit={search}>
-        <label>
-          {t('serial')}
-          <input key={serial} name="serial" type="search" defaultValue={serial} />
-        </label>
-        <button type="submit">{t('findSerial')}</button>
-      </form>
-      {serial === '' ? <AllInstruments /> : <WithSerial serial={serial} />}
+    <>
+      <Card title={t('instruments')}>
+        <form class="query" onSubmit={search}>
+          <label>
+            {t('serial')}
+            <input key={serial} name="serial" type="search" defaultValue={serial} />
+          </label>
+          <button type="submit">{t('findSerial')}</button>
+        </form>
+        {serial === '' ? <AllInstruments /> : <WithSerial serial={serial} />}
+      </Card>
+      <Approvals />
+    </>
+  )
+}
+
+const APPROVALS = 'pki/approvals/'
+
+const APPROVAL_COLUMNS: readonly Column<ApprovalRecord>[] = [
+  { title: t('approval'), cell: ({ approval }) => <ApprovalLink id={approval} /> },
+  { title: t('type'), cell: ({ type }) => type },
+  { title: t('manufacturer'), cell: ({ manufacturer }) => manufacturer },
+  { title: t('status'), cell: (record) => <ApprovalMark of={approvalStatus(record)} /> },
+]
+
+const withdrawnMs = ({ withdrawn }: ApprovalRecord): number => withdrawn?.timeMs ?? 0
+
+/** Lists the type approvals, starting with the most recent withdrawal. */
+function Approvals() {
+  const approvals = useData(() => entries<ApprovalRecord>(APPROVALS), APPROVALS)
+  return (
+    <Card title={t('typeApprovals')}>
+      <Loaded of={approvals}>
+        {(found) => (
+          <Table
+            label={t('typeApprovals')}
+            rows={found.map(({ value }) => value).sort((a, b) => withdrawnMs(b) - withdrawnMs(a))}
+            first={FIRST_ROWS}
+            keyOf={({ approval }) => approval}
+            columns={APPROVAL_COLUMNS}
+            all={() => allValues<ApprovalRecord>(APPROVALS)}
+          />
+        )}
+      </Loaded>
     </Card>
   )
 }

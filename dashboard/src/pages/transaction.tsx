@@ -1,3 +1,4 @@
+import { readApproval } from '../../../src/apps/meters/type-approval.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import type { EtalonClient } from '../../../src/client/client.js'
@@ -5,6 +6,7 @@ import { judgeResult } from '../../../src/client/measuring/result-verdict.js'
 import { readStateFile } from '../../../src/client/reads/state-file.js'
 import { currentVerdict, judgeAnchored, resultSigner } from '../../../src/client/records/anchored-key.js'
 import { instrumentStateKey } from '../../../src/client/records/pki.js'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../../src/protocol/chain/index.js'
 import { useData } from '../live.js'
 import { originOf } from '../origin.js'
@@ -31,7 +33,7 @@ async function check(id: string): Promise<CheckedReceipt> {
 async function judged(
   client: EtalonClient,
   receipt: VerifiedReceipt,
-): Promise<Pick<CheckedReceipt, 'current' | 'signer' | 'state'>> {
+): Promise<Pick<CheckedReceipt, 'current' | 'signer' | 'state' | 'typeApproval'>> {
   const named = receipt.events.find(({ name }) => name === 'pki/anchored')?.data ?? resultSigner(receipt)
   if (named === undefined) {
     const current = await currentVerdict(client, receipt)
@@ -41,7 +43,9 @@ async function judged(
   const state = await client.stateFile(instrumentStateKey(instrument), { minHeight: receipt.height })
   const proven = readStateFile(client.light, nobleSuite.sha256, state)
   const current = { legal: judgeAnchored(proven, receipt), knownAtHeight: proven.height }
-  return { state, current, signer: judgeResult(receipt, proven) }
+  const approval = (proven.value as InstrumentRecord | undefined)?.approval
+  const typeApproval = await readApproval(client, approval, { minHeight: proven.height })
+  return { state, current, signer: judgeResult(receipt, proven), typeApproval }
 }
 
 export function TransactionPage({ id }: { readonly id: string }) {

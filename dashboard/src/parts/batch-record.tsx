@@ -7,6 +7,7 @@ import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'
 import { t } from '../verify-texts.js'
+import { approvalFields } from './approval.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'
 import { Fields } from './fields.js'
@@ -44,6 +45,7 @@ export function BatchRecord(properties: {
             [t('key'), key],
             [t('keyAtThatTime'), <KeyVerdict key="key" legal={legal} />],
             [t('findings'), quality.findings.join(', ') || '–'],
+            ...approvalFields(verdict.typeApproval),
             [t('signedText'), <code key="text">{record.message}</code>],
           ]}
         />

@@ -46,7 +46,15 @@ export function Figures(properties: {
   )
 }
 
-function Figure({ term, value, note }: { readonly term: string; readonly value: string; readonly note?: string }) {
+export function Figure({
+  term,
+  value,
+  note,
+}: {
+  readonly term: string
+  readonly value: string
+  readonly note?: string
+}) {
   return (
     <div>
       <dt>{term}</dt>

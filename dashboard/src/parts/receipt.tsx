@@ -1,3 +1,4 @@
+import type { ApprovalStatus } from '../../../src/apps/meters/type-approval.js'
 import { refusalText } from '../../../src/base/time-text.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import type { ResultVerdicts } from '../../../src/client/measuring/result-verdict.js'
@@ -11,6 +12,7 @@ import { measurementOf } from '../attestation.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'
 import { t } from '../texts.js'
+import { approvalFields } from './approval.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'
 import { ProofCode } from './codes.js'
@@ -33,6 +35,8 @@ export interface CheckedReceipt extends SoleSigners {
   readonly current?: CurrentVerdict
   /** Verdicts on the instrument that signed a measuring result's raw data. */
   readonly signer?: ResultVerdicts | undefined
+  /** The type approval that the instrument's state names. */
+  readonly typeApproval?: ApprovalStatus | undefined
   /** Text of the genesis document. */
   readonly genesis: string
   /** State file on which `current` is based. */
@@ -53,7 +57,7 @@ export function Receipt(checked: CheckedReceipt) {
       <Reading {...checked} />
       {signer === undefined ? null : (
         <Card title={t('instrument')}>
-          <Fields of={[...instrumentFields(signer)]} />
+          <Fields of={[...instrumentFields(signer), ...approvalFields(checked.typeApproval)]} />
         </Card>
       )}
       <Entry receipt={receipt} />
@@ -103,7 +107,7 @@ interface Anchored {
 }
 
 /** The reading of an instrument, if the transaction anchored one. */
-function Reading({ receipt, current, isAlone = false }: CheckedReceipt) {
+function Reading({ receipt, current, typeApproval, isAlone = false }: CheckedReceipt) {
   const anchored = receipt.events.find(({ name }) => name === 'pki/anchored')
   if (anchored === undefined || receipt.status !== 'done') return null
   const { instrument, findings } = anchored.data as {
@@ -136,6 +140,7 @@ function Reading({ receipt, current, isAlone = false }: CheckedReceipt) {
             <KeyVerdict key="key" legal={current?.legal ?? { ...legal, usages: ['measure'], invalidSinceMs: null }} />,
           ],
           [t('findings'), <Findings key="findings" of={findings} />],
+          ...approvalFields(typeApproval),
           ...(isAlone ? [] : [[t('keys'), <StateProof key="keys" of={instrumentStateKey(instrument)} />] as const]),
         ]}
       />

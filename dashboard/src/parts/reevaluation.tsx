@@ -6,6 +6,7 @@ import { setFilters } from '../address.js'
 import { computationText, remarksText } from '../attestation.js'
 import { isSameResult, type Recomputed, type Recorded, recompute, recordedResult } from '../recompute.js'
 import { t } from '../texts.js'
+import { approvalFields } from './approval.js'
 import { Card } from './card.js'
 import { computedFields } from './computed.js'
 import { UsedValues } from './device-values.js'
@@ -145,6 +146,7 @@ function Comparison({ recorded, again }: Outcome) {
           ...(calibration ? [[t('deviceValues'), <UsedValues key="values" of={calibration} />] as const] : []),
           [t('rawData'), originText(recorded.signed ?? null)],
           ...instrumentFields(recorded.signer),
+          ...approvalFields(recorded.typeApproval),
           [t('recordedResult'), computationText(recorded)],
           ...(remarks === '' ? [] : [[t('remarks'), remarks] as const]),
         ]}

@@ -164,6 +164,47 @@ export const INSTRUMENTS = {
   ],
   manufacturer: ['Manufacturer', 'Hersteller', 'Fabricante'],
   approval: ['Type approval', 'Baumusterprüfung', 'Aprovação de modelo'],
+  typeApprovals: ['Type approvals', 'Baumusterprüfungen', 'Aprovações de modelo'],
+  approvalValid: [
+    'valid, granted by {by} on {time}',
+    'gültig, erteilt von {by} am {time}',
+    'válida, concedida por {by} em {time}',
+  ],
+  approvalValidUntil: ['valid until {time}', 'gültig bis {time}', 'válida até {time}'],
+  approvalExpired: ['expired on {time}', 'abgelaufen am {time}', 'expirada em {time}'],
+  approvalWithdrawn: [
+    'withdrawn by {by} on {time}: {reason}',
+    'zurückgezogen von {by} am {time}: {reason}',
+    'retirada por {by} em {time}: {reason}',
+  ],
+  approvalUnchecked: [
+    'not checked for a withdrawal',
+    'nicht auf eine Rücknahme geprüft',
+    'não foi verificado se foi retirada',
+  ],
+  installedStayValid: [
+    'Installed instruments stay valid unless they are suspended.',
+    'Eingebaute Messgeräte bleiben gültig, solange sie nicht gesperrt werden.',
+    'Os instrumentos instalados continuam válidos, a menos que sejam suspensos.',
+  ],
+  unknownApproval: [
+    'There is no type approval {id} at height {height}.',
+    'Auf Höhe {height} gibt es keine Baumusterprüfung {id}.',
+    'Não há aprovação de modelo {id} na altura {height}.',
+  ],
+  grantedBy: ['Granted by', 'Erteilt von', 'Concedida por'],
+  certificateHash: ['SHA-256 of the certificate', 'SHA-256 der Bescheinigung', 'SHA-256 do certificado'],
+  withoutApproval: ['Without an approval', 'Ohne Baumusterprüfung', 'Sem aprovação'],
+  withoutApprovalNote: [
+    'same type and manufacturer; not listed',
+    'gleiche Art, gleicher Hersteller; nicht aufgeführt',
+    'mesmo tipo e fabricante; não listados',
+  ],
+  recallNote: [
+    'The CSV file has all of them, in a form that etalon meter suspend --list reads.',
+    'Die CSV-Datei enthält alle, so wie etalon meter suspend --list sie liest.',
+    'O arquivo CSV contém todos, no formato que etalon meter suspend --list lê.',
+  ],
   serial: ['Serial number', 'Seriennummer', 'Número de série'],
   findSerial: ['Find', 'Suchen', 'Buscar'],
   withSerial: [

@@ -10,7 +10,7 @@ import { Registry } from './lists/registry.js'
 
 /** Finds all instruments of a type approval, with any version of `pki`. */
 
-interface ApprovedInstrument {
+export interface ApprovedInstrument {
   readonly instrument: string
   readonly serial: string | null
   readonly operator: string

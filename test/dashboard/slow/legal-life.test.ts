@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs'
+import { parse } from 'csv-parse/sync'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
@@ -7,15 +9,16 @@ import { Nodes } from '../../support/processes.js'
 const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
 const DAY_MS = 86_400_000
 
-describe.skipIf(!isInstalled)('with pki 2.2.0, the dashboard', () => {
+describe.skipIf(!isInstalled)('the dashboard', () => {
   let network: Nodes
   let browser: Browser
   let page: Page
 
+  const submit = async (organization: number, method: string, args: object) =>
+    expect(await network.client(0, organization).submit('pki', method, args as never)).toMatchObject({ code: '' })
+
   beforeAll(async () => {
     ;[network, browser] = await Promise.all([Nodes.start(1, { organizations: 4 }), launchBrowser()])
-    const submit = async (organization: number, method: string, args: object) =>
-      expect(await network.client(0, organization).submit('pki', method, args as never)).toMatchObject({ code: '' })
     const ago = (days: number) => Date.now() - days * DAY_MS
     for (const instrument of ['old', 'new']) {
       await submit(MAKER, 'propose', { ...proposal('maker', makeMeter(instrument)), operator: 'utility', serial: '42' })
@@ -59,6 +62,44 @@ describe.skipIf(!isInstalled)('with pki 2.2.0, the dashboard', () => {
     await page.getByRole('heading', { name: 'Instruments with this serial number' }).waitFor()
     await page.getByRole('link', { name: 'old', exact: true }).waitFor()
     expect(await page.getByRole('link', { name: 'new', exact: true }).count()).toBe(0)
+  })
+
+  test("shows a withdrawn type on its instruments' pages, and lists them on its own page and in a CSV file", async () => {
+    const [approval, reason] = ['DE-27/1', 'reads 4 % <i>high</i>']
+    const meter = (id: string) => ({ ...proposal('maker', makeMeter(id)), type: 'heat meter' })
+    const type = { type: 'heat meter', manufacturer: 'maker', documentHash: 'a'.repeat(64) }
+    for (const id of [approval, 'DE-27/2']) await submit(NOTIFIED, 'approveType', { ...type, approval: id })
+    for (const id of ['h-1', 'h-2']) await submit(MAKER, 'propose', { ...meter(id), approval, serial: `=${id}` })
+    await submit(MAKER, 'propose', { ...meter('h-3'), approval: 'DE-27/2' })
+    await submit(MAKER, 'propose', meter('h-4'))
+    await submit(NOTIFIED, 'endorse', { instrument: 'h-1' })
+    const client = network.client(0, NOTIFIED)
+    const { height } = await client.submit('pki', 'withdrawType', { approval, reason })
+    await client.state(`pki/approvals/${approval}`, { minHeight: height })
+
+    await page.goto(`${network.url(0)}/#/instruments`)
+    await page.getByRole('region', { name: 'Type approvals' }).getByRole('row').nth(1).getByText(reason).waitFor()
+    await page.goto(`${network.url(0)}/#/instrument/h-1`)
+    await page.getByRole('status').getByText('h-1 may sign readings').waitFor()
+    await page
+      .getByRole('status')
+      .getByText(/withdrawn by notified on .*: reads 4 %/)
+      .waitFor()
+    await page.getByRole('link', { name: approval }).click()
+    await page.getByText('Installed instruments stay valid').waitFor()
+    await page.getByRole('link', { name: 'h-2' }).waitFor()
+    expect(await page.locator('.figures > div').allTextContents()).toEqual([
+      ...['Instruments2', 'active1', 'proposed1'],
+      expect.stringMatching(/^Without an approval1same/),
+    ])
+    expect(await violations(page)).toEqual([])
+    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'CSV' }).click()])
+    expect(parse(readFileSync(await file.path()), { bom: true, columns: true })).toMatchObject([
+      { instrument: 'h-1', serial: "'=h-1", operator: 'maker', status: 'active' },
+      { instrument: 'h-2', status: 'proposed' },
+    ])
+    await page.goto(`${network.url(0)}/#/approval/none`)
+    await page.getByText('There is no type approval none').waitFor()
   })
 
   test('lists the archives, and warns about an archive that has had no recent closing', async () => {

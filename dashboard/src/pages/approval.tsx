@@ -1,0 +1,115 @@
+import { type ApprovedInstrument, instrumentsOfApproval } from '../../../src/apps/meters/approval-instruments.js'
+import { approvalStateKey, approvalStatus } from '../../../src/apps/meters/type-approval.js'
+import { groupBy } from '../../../src/base/group-by.js'
+import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
+import { formatNumber } from '../format.js'
+import { useData } from '../live.js'
+import { approvalText } from '../parts/approval.js'
+import { Card } from '../parts/card.js'
+import { Time } from '../parts/cells.js'
+import { Fields } from '../parts/fields.js'
+import { Figure } from '../parts/figures.js'
+import { Moment } from '../parts/links.js'
+import { Loaded } from '../parts/loaded.js'
+import { InstrumentLink } from '../parts/serial-search.js'
+import { type Column, Table } from '../parts/table.js'
+import { Verdict } from '../parts/verdict.js'
+import { verifyingClient } from '../proofs.js'
+import { t } from '../texts.js'
+
+const FIRST_INSTRUMENTS = 20
+
+/** The CSV file has the same headers in every language, so that `etalon meter suspend --list` can read it. */
+const COLUMNS: readonly Column<ApprovedInstrument>[] = [
+  { title: 'instrument', heading: t('instrument'), cell: ({ instrument }) => <InstrumentLink id={instrument} /> },
+  { title: 'serial', heading: t('serial'), cell: ({ serial }) => serial ?? '–' },
+  { title: 'operator', heading: t('operator'), cell: ({ operator }) => operator },
+  { title: 'status', heading: t('status'), cell: ({ status }) => status },
+  {
+    title: 'verified until',
+    heading: t('verifiedUntil'),
+    cell: ({ verifiedUntilMs }) => (verifiedUntilMs === null ? '–' : <Time ms={verifiedUntilMs} />),
+  },
+]
+
+/** Reads the record of an approval, and verifies its proof in the browser. */
+async function load(id: string) {
+  const { value, height } = await (await verifyingClient()).state(approvalStateKey(id))
+  return { height, record: value as ApprovalRecord | undefined }
+}
+
+/** A type approval with all its instruments, which a recall would affect. */
+export function ApprovalPage({ id }: { readonly id: string }) {
+  const approval = useData(() => load(id), id)
+  return (
+    <Loaded of={approval}>
+      {({ height, record }) =>
+        record === undefined ? (
+          <Verdict isGood={false} text={t('unknownApproval', { id, height })} />
+        ) : (
+          <Content record={record} height={height} />
+        )
+      }
+    </Loaded>
+  )
+}
+
+interface Proven {
+  readonly record: ApprovalRecord
+  readonly height: number
+}
+
+function Content({ record, height }: Proven) {
+  const status = approvalStatus(record)
+  const isValid = status.status === 'valid'
+  return (
+    <>
+      <Verdict
+        {...(status.status !== 'expired' && { isGood: isValid })}
+        text={`${t('approval')} ${record.approval}: ${approvalText(status)}`}
+        note={`${isValid ? '' : t('installedStayValid')} ${t('provenState', { height })}`}
+      />
+      <Card title={t('approval')}>
+        <Fields
+          of={[
+            [t('type'), record.type],
+            [t('manufacturer'), record.manufacturer],
+            [t('grantedBy'), record.organization],
+            [t('since'), <Moment key="granted" at={record.granted} />],
+            [t('validUntil'), record.validUntilMs === null ? t('unlimited') : <Time ms={record.validUntilMs} />],
+            [t('certificateHash'), <code key="hash">{record.documentHash}</code>],
+          ]}
+        />
+      </Card>
+      <Instruments record={record} height={height} />
+    </>
+  )
+}
+
+function Instruments({ record, height }: Proven) {
+  const found = useData(async () => instrumentsOfApproval(await verifyingClient(), record, height), record.approval)
+  return (
+    <Loaded of={found}>
+      {({ instruments, withoutApproval }) => (
+        <>
+          <dl class="figures">
+            <Figure term={t('instruments')} value={formatNumber(instruments.length)} />
+            {[...groupBy(instruments, ({ status }) => status)].map(([status, own]) => (
+              <Figure key={status} term={status} value={formatNumber(own.length)} />
+            ))}
+            <Figure term={t('withoutApproval')} value={formatNumber(withoutApproval)} note={t('withoutApprovalNote')} />
+          </dl>
+          <Card title={t('instruments')} note={t('recallNote')}>
+            <Table
+              label={t('instruments')}
+              rows={instruments}
+              first={FIRST_INSTRUMENTS}
+              keyOf={({ instrument }) => instrument}
+              columns={COLUMNS}
+            />
+          </Card>
+        </>
+      )}
+    </Loaded>
+  )
+}
