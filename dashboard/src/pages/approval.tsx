@@ -26,7 +26,7 @@ const COLUMNS: readonly Column<ApprovedInstrument>[] = [
   { title: 'operator', heading: t('operator'), cell: ({ operator }) => operator },
   { title: 'status', heading: t('status'), cell: ({ status }) => status },
   {
-    title: 'verified until',
+    title: 'verified-until',
     heading: t('verifiedUntil'),
     cell: ({ verifiedUntilMs }) => (verifiedUntilMs === null ? '–' : <Time ms={verifiedUntilMs} />),
   },

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
+import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { Nodes } from '../../support/processes.js'
 
@@ -98,6 +100,12 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
       { instrument: 'h-1', serial: "'=h-1", operator: 'maker', status: 'active' },
       { instrument: 'h-2', status: 'proposed' },
     ])
+    const key = join(network.cluster.folder, 'notified/admin.key.json')
+    const target = ['--url', network.url(0), '--genesis', join(network.cluster.folder, 'genesis.json'), '--key', key]
+    const recall = ['meter', 'suspend', '--list', await file.path(), '--reserved', '--reason', 'recall', ...target]
+    expect(await inProcess(...recall)).toMatchObject({ exit: 0 })
+    await page.reload()
+    await page.getByRole('row', { name: /^h-1 .* suspended/ }).waitFor()
     await page.goto(`${network.url(0)}/#/approval/none`)
     await page.getByText('There is no type approval none').waitFor()
   })
