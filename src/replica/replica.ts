@@ -35,11 +35,19 @@ import { enterNextView } from './ordering/view-change.js'
 import type { OnFresh } from './reads/fresh-reads.js'
 import { replaceView } from './recovery/replace-view.js'
 import { reportAbstention } from './status/abstention-report.js'
+import { awaitedVotes } from './status/awaited-votes.js'
 import { peersOf } from './status/peer-summary.js'
 import { changedError, problemText } from './status/problem-text.js'
 import { releasesOf } from './status/releases.js'
 import { networkOf, statusOf } from './status/replica-status.js'
-import type { BudgetStatus, NetworkView, PeerSummary, Releases, SnapshotSummary } from './status/status-types.js'
+import type {
+  AwaitedVote,
+  BudgetStatus,
+  NetworkView,
+  PeerSummary,
+  Releases,
+  SnapshotSummary,
+} from './status/status-types.js'
 import { adoptSnapshot } from './transfer/adopt-snapshot.js'
 import { type ReplicaParts, wire } from './wiring.js'
 
@@ -233,6 +241,11 @@ export class Replica implements ReplicaInterface {
   /** Returns this replica's contract versions, and the members that lack a proposed or approved version. */
   releases(): Releases {
     return releasesOf(this.#parts)
+  }
+
+  /** Returns the open proposals on which this replica's organization may vote and has not, soonest expiry first. */
+  awaitingVote(): readonly AwaitedVote[] {
+    return awaitedVotes(this.#parts)
   }
 
   /** Returns how much of the daily budget each organization has used, or `undefined` if no budget is set. */

@@ -88,6 +88,13 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** A warning for each organization that has used most or all of its budget. */
     warnings: Record<string, string>
   }
+  /** The open proposals on which this replica's organization may vote and has not, soonest expiry first. Absent before 0.9.0. */
+  awaitingVote?: {
+    /** Number of the proposal. */
+    proposal: number
+    /** The last block time at which a vote is accepted. */
+    expiresMs: number
+  }[]
   /** The sequence number of a network configuration, starting at 0. */
   view: number
   /** Bounds of every proposal in the view (rule N1). */

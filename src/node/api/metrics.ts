@@ -120,6 +120,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     status: () => replica.status(),
     isObserver: () => replica.isObserver(),
     releases: () => replica.releases(),
+    awaitingVote: () => replica.awaitingVote(),
     budget: () => replica.budget(),
     peers: () => replica.peers(),
     snapshots: () => replica.snapshots(),

@@ -22,6 +22,7 @@ export interface ApiModules {
     | 'isObserver'
     | 'peers'
     | 'releases'
+    | 'awaitingVote'
     | 'network'
     | 'onFinal'
     | 'readIndex'

@@ -22,6 +22,7 @@ export function nodeStatus({ added, attester, context, reads = 'open', replica, 
     silentMembers,
     reads,
     attestation: attester?.status() ?? { enabled: false, waiting: 0 },
+    awaitingVote: replica.awaitingVote(),
     behind: blocksBehind(replica),
     ...defined({ added: added?.(), budget: replica.budget() }),
   }

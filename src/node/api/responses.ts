@@ -40,6 +40,11 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
   readonly added?: status.AddedBytes
   /** Daily budget usage. Absent if the network has no budget. */
   readonly budget?: status.BudgetStatus
+  /**
+   * The open proposals on which this replica's organization may vote and has not, soonest expiry first. Absent before
+   * 0.9.0.
+   */
+  readonly awaitingVote?: readonly status.AwaitedVote[]
 }
 
 /** Whether the replica can serve clients, and if not, why. */

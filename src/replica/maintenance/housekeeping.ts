@@ -1,4 +1,5 @@
 import { quorumOf } from '../../consensus/index.js'
+import { VoteNotices } from '../status/awaited-votes.js'
 import { FollowingWatch } from '../status/following.js'
 import { awaitedHeight } from '../status/releases.js'
 import { networkOf } from '../status/replica-status.js'
@@ -17,6 +18,7 @@ const MAINTENANCE_MS = 500
 export class Housekeeping {
   readonly #parts: ReplicaParts
   readonly #following = new FollowingWatch()
+  readonly #votes = new VoteNotices()
   readonly #cancels = new Map<number, () => void>()
   #isStopped = false
 
@@ -63,6 +65,8 @@ export class Housekeeping {
     this.#parts.links.check(this.#parts.context.views.newest, this.#parts.measures.nowMs())
     this.#parts.roles.check()
     this.#following.check(this.#parts)
+    // A replica that is catching up would announce proposals that have long been decided.
+    if (health.isRunning && this.#parts.observing.staleText() === undefined) this.#votes.check(this.#parts)
     if (health.isRunning) this.#parts.history.check()
     this.#measure()
     this.#checkFreeSpace()

@@ -107,7 +107,7 @@ export function awaitedHeight(input: ReleasesInput): Height | undefined {
  * Returns an empty list if `read` throws. A halted replica must still report its status, whose `problem` field explains
  * the failure.
  */
-function orNone<T>(read: () => readonly T[]): readonly T[] {
+export function orNone<T>(read: () => readonly T[]): readonly T[] {
   try {
     return read()
   } catch {

@@ -124,6 +124,17 @@ export interface Releases {
   readonly takeovers: readonly Takeover[]
 }
 
+/**
+ * An open proposal on which an organization may vote and has not. The status is public, so it says nothing about the
+ * proposal's content.
+ */
+export interface AwaitedVote {
+  /** Number of the proposal. */
+  readonly proposal: number
+  /** The last block time at which a vote is accepted. */
+  readonly expiresMs: TimeMs
+}
+
 /** Usage of the daily budget, as counted by one replica. */
 export interface BudgetStatus {
   /** Bytes that each organization may add per day. */

@@ -1,0 +1,69 @@
+import { timeText } from '../../base/time-text.js'
+import { proposals, register, views } from '../../contracts/governance/records.js'
+import { governanceState } from '../../contracts/governance/wanted-versions.js'
+import type { Logger, StateReader } from '../../protocol/ports.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+import { orNone } from './releases.js'
+import type { AwaitedVote } from './status-types.js'
+
+/** A proposal that still awaits the vote this long before it expires is logged a second time. */
+export const REMINDER_MS = 24 * 3_600_000
+
+interface VotingParts {
+  readonly context: { readonly organization: string }
+  /** The final state, so that an admin who has the receipt for a vote no longer sees the proposal. */
+  readonly chain: { readonly finalState: StateReader }
+  /** The network's time, which passes even while no block is made. */
+  readonly submissions: { readonly timeMs: TimeMs }
+}
+
+/**
+ * Returns the proposals on which `governance/vote` would accept a vote of this replica's organization, soonest expiry
+ * first. It reads only open proposals, whose number the contract limits.
+ */
+export function awaitedVotes({ chain, context: { organization }, submissions }: VotingParts): readonly AwaitedVote[] {
+  return orNone(() => {
+    const state = governanceState(chain.finalState)
+    const { open, view } = register.get(state)
+    const unexpired = open.filter(({ expiresMs }) => expiresMs >= submissions.timeMs)
+    if (unexpired.length === 0) return []
+    if (!views.expect(state, view).replicas.some((it) => it.organization === organization)) return []
+    const isAwaited = ({ id }: { readonly id: number }): boolean => {
+      const { approvals, rejections } = proposals.expect(state, id)
+      return !approvals.includes(organization) && !rejections.includes(organization)
+    }
+    const awaited = unexpired.filter(isAwaited).map(({ id, expiresMs }) => ({ proposal: id, expiresMs }))
+    return awaited.sort((a, b) => a.expiresMs - b.expiresMs || a.proposal - b.proposal)
+  })
+}
+
+/**
+ * Logs each proposal that awaits this organization's vote once per process, and again shortly before it expires.
+ *
+ * Invariant: it remembers only the proposals that were awaited at the last check.
+ */
+export class VoteNotices {
+  /** When to remind of each logged proposal, or `undefined` once that is done. */
+  #reminders = new Map<number, TimeMs | undefined>()
+
+  check(parts: VotingParts & { readonly logger: Pick<Logger, 'warn'> }): void {
+    const { timeMs } = parts.submissions
+    const next = new Map<number, TimeMs | undefined>()
+    for (const { proposal, expiresMs } of awaitedVotes(parts)) {
+      const fields = { proposal, expires: timeText(expiresMs) }
+      const reminderMs = this.#reminders.get(proposal)
+      if (!this.#reminders.has(proposal)) {
+        parts.logger.warn(fields, "a proposal awaits this organization's vote: etalon org proposals --open")
+        // With less than four days left, the reminder comes in the last quarter of the time.
+        next.set(proposal, expiresMs - Math.min(REMINDER_MS, (expiresMs - timeMs) / 4))
+      } else if (reminderMs !== undefined && timeMs >= reminderMs) {
+        parts.logger.warn(
+          fields,
+          "a proposal expires soon without this organization's vote: etalon org proposals --open",
+        )
+        next.set(proposal, undefined)
+      } else next.set(proposal, reminderMs)
+    }
+    this.#reminders = next
+  }
+}
