@@ -1,6 +1,7 @@
 import { anchoredRecords } from '../../client/records/records.js'
 import { timedRecordStatement } from '../../metrology/rules/pki/statements.js'
-import { enrollMeter, type Meter, signText } from './meter.js'
+import { approveType, enrollMeter } from './enrollment.js'
+import { type Meter, signText } from './meter.js'
 import type { Stage } from './stage.js'
 
 /** A simulated energy meter. */
@@ -19,9 +20,10 @@ const LOST_EVERY = 10
  * @param series a string to include in the meters' ids, so that `meter-1` stays free for users to register
  */
 export async function energyMeters(stage: Stage, series: string): Promise<readonly EnergyMeter[]> {
+  const type = await approveType(stage, 'DE-26-MI003-0101', 'electricity meter')
   const meters: EnergyMeter[] = []
   for (let number = 1; number <= METERS; number++) {
-    const meter = await enrollMeter(stage, `meter-${series}-${number}`)
+    const meter = await enrollMeter(stage, `meter-${series}-${number}`, type)
     meters.push({ ...meter, losesReadings: number === METERS, ...(await lastReading(stage, meter)) })
   }
   return meters

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { DAY_MS } from '../../base/units.js'
 import { replaceFile } from '../../platform/replace-file.js'
+import { approveType, enroll } from './enrollment.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
 import { energyReading, ocmfRecord } from './ocmf.js'
 import type { Stage } from './stage.js'
@@ -34,13 +35,13 @@ interface Household {
 /** Enrolls the household meters. Their endorsements are backdated to before the week that the demo shows. */
 export async function households(stage: Stage, series: string): Promise<readonly Household[]> {
   const startMs = await stage.step('start', () => (Math.floor(Date.now() / DAY_MS) - DAYS - 2) * DAY_MS)
+  const type = await approveType(stage, 'DE-26-MI003-0102', 'electricity meter')
   const all: Household[] = []
   for (let number = 1; number <= HOUSEHOLDS; number++) {
     const key = await stage.step('key', () => newKey().export({ type: 'pkcs8', format: 'pem' }) as string)
     const meter = makeMeter(`household-${series}-${number}`, createPrivateKey(key))
     const serial = `1DEM00${series.toUpperCase()}0${number}`
-    await stage.submit('maker', 'pki', 'propose', { ...proposal('maker', meter), serial })
-    await stage.submit('notified', 'pki', 'endorse', { instrument: meter.id, attested: 'register', sinceMs: startMs })
+    await enroll(stage, { ...proposal('maker', meter), ...type, serial }, startMs)
     all.push({ meter, serial, startMs, counter: 0, wattHours: 4_210_000 * number })
   }
   return all

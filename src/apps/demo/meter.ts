@@ -1,6 +1,5 @@
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
+import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { possessionStatement } from '../../client/index.js'
-import type { Stage } from './stage.js'
 
 /** A meter with its own key. */
 export interface Meter {
@@ -28,13 +27,4 @@ export const signText = (meter: Meter, text: string): string =>
 export function proposal(organization: string, meter: Meter) {
   const possession = signText(meter, possessionStatement(organization, meter.id, meter.point))
   return { instrument: meter.id, type: 'electricity meter', pem: meter.pem, possession }
-}
-
-/** The manufacturer proposes a meter, and the notified body endorses it. */
-export async function enrollMeter(stage: Stage, id: string): Promise<Meter> {
-  const key = await stage.step('key', () => newKey().export({ type: 'pkcs8', format: 'pem' }) as string)
-  const meter = makeMeter(id, createPrivateKey(key))
-  await stage.submit('maker', 'pki', 'propose', proposal('maker', meter))
-  await stage.submit('notified', 'pki', 'endorse', { instrument: id })
-  return meter
 }

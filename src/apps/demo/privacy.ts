@@ -1,7 +1,8 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { makePaillierSecret } from '../../base/crypto/native-paillier.js'
 import { contributionStatement, encryptReading, openProduct, paillierPublicPart } from '../../client/index.js'
-import { enrollMeter, type Meter, signText } from './meter.js'
+import { approveType, enrollMeter } from './enrollment.js'
+import { type Meter, signText } from './meter.js'
 import type { Scene, Stage } from './stage.js'
 
 const HOUSES = 6
@@ -23,8 +24,9 @@ export const privacyScene: Scene = {
     const key = 'street-sums'
     const { n, roots } = paillierPublicPart(nativeSuite.sha256, secret)
     await stage.submit('nmi', 'privacy', 'registerKey', { key, n, roots })
+    const type = await approveType(stage, 'DE-26-MI003-0103', 'electricity meter')
     const houses: Meter[] = []
-    for (let number = 1; number <= HOUSES; number++) houses.push(await enrollMeter(stage, `house-${number}`))
+    for (let number = 1; number <= HOUSES; number++) houses.push(await enrollMeter(stage, `house-${number}`, type))
     const cohort = 'street-7'
     await collect(stage, { cohort, key, n }, houses)
     const { product } = await stage.submit('nmi', 'privacy', 'closeCohort', { cohort })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { DAY_MS } from '../../base/units.js'
 import { instrumentStateKey } from '../../client/index.js'
 import { replaceFile } from '../../platform/replace-file.js'
+import { approveType, enroll } from './enrollment.js'
 import { type Meter, makeMeter } from './meter.js'
 import type { Stage } from './stage.js'
 
@@ -32,8 +33,8 @@ export async function downloadFromSmartMeter(stage: Stage, series: string): Prom
   })
   const gateway = makeMeter(`smgw-${series}`, createPrivateKey(key))
   const { id: instrument, pem } = gateway
-  await stage.submit('maker', 'pki', 'propose', { instrument, type: 'smart meter gateway', pem })
-  await stage.submit('notified', 'pki', 'endorse', { instrument, attested: 'register', sinceMs: dayMs })
+  const type = await approveType(stage, 'DE-26-M-0105', 'smart meter gateway')
+  await enroll(stage, { instrument, pem, ...type }, dayMs)
   const proof = await stage.clientOf('notified').stateFile(instrumentStateKey(instrument))
   replaceFile(join(stage.folder, PROOF_FILE), proof, 0o666)
   replaceFile(join(stage.folder, SMART_METER_FILE), exportOf(gateway, dayMs), 0o666)

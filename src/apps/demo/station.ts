@@ -2,6 +2,7 @@ import { createPrivateKey, sign } from 'node:crypto'
 import { join } from 'node:path'
 import { DAY_MS, HOUR_MS } from '../../base/units.js'
 import { replaceFile } from '../../platform/replace-file.js'
+import { approveType, enroll } from './enrollment.js'
 import { callDemoGateway } from './households.js'
 import { makeMeter, newKey, proposal } from './meter.js'
 import { ocmfRecord, ocmfTime } from './ocmf.js'
@@ -36,8 +37,8 @@ export async function chargeAtStation(stage: Stage, series: string, gateway: str
   const key = await stage.step('key', () => newKey().export({ type: 'pkcs8', format: 'pem' }) as string)
   const meter = makeMeter(`station-${series}`, createPrivateKey(key))
   const serial = `1DEM01${series.toUpperCase()}01`
-  await stage.submit('maker', 'pki', 'propose', { ...proposal('maker', meter), type: 'charging station', serial })
-  await stage.submit('notified', 'pki', 'endorse', { instrument: meter.id, attested: 'register', sinceMs: dayMs })
+  const type = await approveType(stage, 'DE-26-M-0104', 'charging station')
+  await enroll(stage, { ...proposal('maker', meter), ...type, serial }, dayMs)
   let register = 2_850_685
   const records = SESSIONS.map(({ card, beginHour, endHour, wattHours }, index) => {
     const reading = (hour: number, TX: string, RV: number): string =>

@@ -16,6 +16,7 @@ import { Journal } from './journal.js'
 import { logbookScene } from './logbook.js'
 import { measuringScene } from './measuring.js'
 import { privacyScene } from './privacy.js'
+import { recallScene } from './recall.js'
 import { downloadFromSmartMeter } from './smart-meter.js'
 import type { Scene, Stage, Submit } from './stage.js'
 import { chargeAtStation, saveSession } from './station.js'
@@ -23,7 +24,7 @@ import { chargeAtStation, saveSession } from './station.js'
 const PAUSE_MS = 200
 const SEED = 1
 const JOURNAL_FILE = 'demo.json'
-const SCENES: readonly Scene[] = [fuelScene, measuringScene, logbookScene, privacyScene]
+const SCENES: readonly Scene[] = [fuelScene, recallScene, measuringScene, logbookScene, privacyScene]
 
 /**
  * Submits the demo's transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations
@@ -152,9 +153,11 @@ export class DemoWorld {
     }
   }
 
-  /** Counts a successful transaction. @throws Error if the transaction was refused */
+  /** Counts a successful transaction. @throws Error with the refusal's `code` if the transaction was refused */
   #counted(receipt: VerifiedReceipt): VerifiedReceipt {
-    if (receipt.status === 'refused') throw new Error(`refused with ${receipt.code}: ${receipt.detail}`)
+    if (receipt.status === 'refused') {
+      throw Object.assign(new Error(`refused with ${receipt.code}: ${receipt.detail}`), { code: receipt.code })
+    }
     this.transactions += 1
     return receipt
   }

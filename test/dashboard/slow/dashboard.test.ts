@@ -6,6 +6,8 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { DemoWorld } from '../../../dist/src/apps/demo/world.js'
 import { surveyScene } from '../../../dist/src/apps/surveys/demo.js'
+import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { eventually, Processes } from '../../support/processes.js'
@@ -556,6 +558,7 @@ test.skipIf(!isInstalled)(
     await eventually(() => demo.lastReceipt !== undefined, 'a reading')
     expect(demo.lastReceipt?.result).toMatchObject({ previous: expect.any(Number) })
     expect((await keys('pki/instruments/')).map((id) => id.replace(/-\w{6}-/, '-'))).toEqual([
+      ...['heat-meter-1', 'heat-meter-2'],
       ...['house-1', 'house-2', 'house-3', 'house-4', 'house-5', 'house-6'],
       ...['meter-1', 'meter-2', 'meter-3', 'meter-4'],
     ])
@@ -564,6 +567,22 @@ test.skipIf(!isInstalled)(
     expect(demoProblems).toEqual([])
   },
 )
+
+test.skipIf(!isInstalled)("the demo's meters are approved, sealed and verified, and one type is recalled", async () => {
+  await lastScene()
+  const valuesOf = async <T>(prefix: string): Promise<readonly T[]> => {
+    const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
+    return entries.map(({ value }: { readonly value: T }) => value)
+  }
+  const meters = await valuesOf<InstrumentRecord>('pki/instruments/')
+  const having = (event: string) => meters.filter(({ history }) => history.some((it) => it.event === event))
+  expect(meters.filter(({ approval, serial, seals }) => approval && serial && seals.length > 0)).toHaveLength(12)
+  expect(new Set(meters.map(({ serial }) => serial)).size).toBe(12)
+  expect(having('verified')).toHaveLength(12)
+  const withdrawn = (await valuesOf<ApprovalRecord>('pki/approvals/')).filter((it) => it.withdrawn !== null)
+  expect(withdrawn).toHaveLength(1)
+  expect(having('suspended')).toMatchObject([{ instrument: 'heat-meter-1', approval: withdrawn[0]?.approval }])
+})
 
 test.skipIf(!isInstalled)(
   "an instrument's page charts the readings for a period, and describes findings in plain language",
@@ -596,10 +615,10 @@ test.skipIf(!isInstalled)(
 test.skipIf(!isInstalled)(
   "the block explorer shows each transaction's instrument and submitter, and can filter by both",
   async () => {
-    // The last scene proposes the meters of houses, at a height that depends on the speed of the machine.
+    // A later scene proposes the heat meters, at a height that depends on the speed of the machine.
     const receipts = async (height: number) => (await fetch(`${processes.url(0)}/v1/blocks/${height}/receipts`)).text()
     let below = 1
-    while (below < 60 && !(await receipts(below)).includes('house-')) below++
+    while (below < 60 && !(await receipts(below)).includes('heat-meter-')) below++
     const page = await open(`blocks/${below}`)
     const column = (name: string) => page.locator(`td[data-label="${name}"]`)
     await page.getByLabel('Submitted by').fill('maker')
