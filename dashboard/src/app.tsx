@@ -1,7 +1,10 @@
 import type { JSX } from 'preact'
+import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
+import type { NodeStatus } from '../../src/node/api/responses.js'
 import { useAddress } from './address.js'
 import { formatTime } from './format.js'
-import { type Live, needsSignIn, useLive } from './live.js'
+import { type Live, needsSignIn, useCurrent, useLive } from './live.js'
+import { nameOf, setNames } from './names.js'
 import { ApiPage } from './pages/api.js'
 import { ApprovalPage } from './pages/approval.js'
 import { BlockPage } from './pages/block.js'
@@ -9,22 +12,25 @@ import { BlocksPage, OlderBlocksPage } from './pages/blocks.js'
 import { ContractsPage } from './pages/contracts.js'
 import { FuelPage } from './pages/fuel.js'
 import { GovernancePage } from './pages/governance.js'
+import { HomePage } from './pages/home.js'
 import { InstrumentPage } from './pages/instrument.js'
 import { InstrumentsPage } from './pages/instruments.js'
 import { LogbookPage } from './pages/logbook.js'
 import { MeasuringPage } from './pages/measuring.js'
+import { NetworkPage } from './pages/network.js'
 import { OrganizationsPage } from './pages/organizations.js'
-import { OverviewPage } from './pages/overview.js'
 import { PrivacyPage } from './pages/privacy.js'
 import { SignInPage } from './pages/sign-in.js'
 import { StatePage } from './pages/state.js'
 import { TransactionPage } from './pages/transaction.js'
 import { Header } from './parts/header.js'
 import { Verdict } from './parts/verdict.js'
+import { entries } from './replica.js'
 import { t } from './texts.js'
 
-const PAGES: Readonly<Record<string, (live: Live, argument: string) => JSX.Element>> = {
-  overview: (live) => <OverviewPage live={live} />,
+const PAGES: Readonly<Record<string, (live: Live, argument: string, status: NodeStatus) => JSX.Element>> = {
+  home: (live, _, status) => <HomePage live={live} status={status} />,
+  network: (live) => <NetworkPage live={live} />,
   blocks: (live, below) => (below === '' ? <BlocksPage live={live} /> : <OlderBlocksPage below={Number(below)} />),
   block: (_, height) => <BlockPage height={height} />,
   transaction: (_, id) => <TransactionPage id={id} />,
@@ -45,33 +51,55 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string) => JSX.Eleme
 export function App() {
   const live = useLive()
   const { page: asked, argument } = useAddress()
-  const page = asked in PAGES ? asked : 'overview'
+  // Earlier releases linked to the network page as `overview`.
+  const page = asked === 'overview' ? 'network' : Object.hasOwn(PAGES, asked) ? asked : 'home'
+  const hasNames = useNames(live.status)
   return (
     <>
       <Header network={live.status?.network} page={page} />
       <main key={`${page}/${argument}`} class={live.isReachable ? undefined : 'stale'}>
-        <Page live={live} page={page} argument={argument} />
+        <Page live={live} page={page} argument={argument} hasNames={hasNames} />
       </main>
     </>
   )
 }
 
+const NAMES_MS = 60_000
+
+/** Loads the organizations' names. Returns whether the first attempt has ended. After a failure, pages show ids. */
+function useNames(status: NodeStatus | undefined): boolean {
+  const mayRead = status !== undefined && !needsSignIn(status)
+  const load = async (): Promise<boolean> => {
+    if (mayRead) setNames((await entries<OrganizationRecord>('identity/organizations/')).map(({ value }) => value))
+    return mayRead
+  }
+  const { data, error } = useCurrent(load, mayRead, NAMES_MS)
+  return data === true || error !== undefined
+}
+
 /** Pages whose entire content is verified in the browser. All other pages show a note that they are unproven. */
 const PROVEN = ['transaction', 'state']
 
-function Page({ live, page, argument }: { readonly live: Live; readonly page: string; readonly argument: string }) {
+function Page(properties: {
+  readonly live: Live
+  readonly page: string
+  readonly argument: string
+  readonly hasNames: boolean
+}) {
+  const { live, page, argument, hasNames } = properties
   const { status, isReachable, answeredMs } = live
   if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
   if (needsSignIn(status)) return <SignInPage />
+  if (!hasNames && isReachable) return <p class="note">{t('loading')}</p>
   return (
     <>
       {PROVEN.includes(page) ? null : (
-        <p class="note unproven">{t('unproven', { organization: status.organization })}</p>
+        <p class="note unproven">{t('unproven', { organization: nameOf(status.organization) })}</p>
       )}
       {isReachable ? null : (
         <Verdict isGood={false} text={t('unreachable')} note={t('outdated', { time: formatTime(answeredMs) })} />
       )}
-      {PAGES[page]?.(live, argument)}
+      {PAGES[page]?.(live, argument, status)}
     </>
   )
 }

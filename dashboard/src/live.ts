@@ -32,12 +32,16 @@ export function useData<T>(load: () => Promise<T>, key: unknown): { readonly dat
 const RELOAD_MS = 5_000
 
 /** Loads data when `key` changes, and then again every few seconds. Shows the old data in the meantime. */
-export function useCurrent<T>(load: () => Promise<T>, key: unknown): { readonly data?: T; readonly error?: string } {
+export function useCurrent<T>(
+  load: () => Promise<T>,
+  key: unknown,
+  everyMs = RELOAD_MS,
+): { readonly data?: T; readonly error?: string } {
   const [turn, setTurn] = useState(0)
   const newest = useData(load, `${key} ${turn}`)
   const shown = useRef<{ readonly key: unknown; readonly state: typeof newest }>()
   useEffect(() => {
-    const timer = setInterval(() => setTurn((count) => count + 1), RELOAD_MS)
+    const timer = setInterval(() => setTurn((count) => count + 1), everyMs)
     return () => clearInterval(timer)
   }, [])
   const before = shown.current

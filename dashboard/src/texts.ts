@@ -4,6 +4,7 @@ import { COMMON } from './texts/common.js'
 import { CONTRACTS } from './texts/contracts.js'
 import { EVIDENCE } from './texts/evidence.js'
 import { FUEL } from './texts/fuel.js'
+import { HOME } from './texts/home.js'
 import { INSTRUMENTS } from './texts/instruments.js'
 import { NETWORK } from './texts/network.js'
 import { PROGRAMS } from './texts/programs.js'
@@ -18,6 +19,7 @@ export const TEXTS = {
   ...CONTRACTS,
   ...EVIDENCE,
   ...FUEL,
+  ...HOME,
   ...INSTRUMENTS,
   ...NETWORK,
   ...PROGRAMS,

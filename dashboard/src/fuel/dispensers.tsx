@@ -2,6 +2,7 @@ import { formatPpm } from '../format.js'
 import { percentField, stateColumn, Time } from '../parts/cells.js'
 import { Moment } from '../parts/links.js'
 import { Mark } from '../parts/mark.js'
+import { Organization } from '../parts/organization.js'
 import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
 import { t } from '../texts.js'
 import type { Dispenser } from './region.js'
@@ -12,7 +13,7 @@ const COLUMNS: readonly Column<Dispenser>[] = [
   { title: t('owner'), cell: ({ owner }) => owner },
   { title: t('status'), cell: ({ status }) => <Mark isGood={status === 'in-service'}>{t(status)}</Mark> },
   { title: t('lastInspection'), cell: ({ inspection }) => (inspection === null ? '–' : <Moment at={inspection.at} />) },
-  { title: t('by'), cell: ({ inspection }) => inspection?.organization ?? '–' },
+  { title: t('by'), cell: ({ inspection }) => (inspection ? <Organization id={inspection.organization} /> : '–') },
   {
     title: t('errorFound'),
     cell: errorText,

@@ -7,7 +7,9 @@ import type {
   SurveyResult,
 } from '../../../src/contracts/fuel/v1-1/records.js'
 import { formatDate, formatNumber, formatPpm } from '../format.js'
+import { nameOf } from '../names.js'
 import { Mark } from '../parts/mark.js'
+import { Organization } from '../parts/organization.js'
 import type { Column } from '../parts/table.js'
 import { t } from '../texts.js'
 
@@ -24,13 +26,15 @@ export function oddsText(evidenceMilli: number): string {
 }
 
 export const accuserText = ({ loneAccuser, strongest }: StationFinding): string =>
-  loneAccuser === null ? '' : t('loneAccuser', { loneAccuser, odds: oddsText(strongest.evidenceMilli) })
+  loneAccuser === null
+    ? ''
+    : t('loneAccuser', { loneAccuser: nameOf(loneAccuser), odds: oddsText(strongest.evidenceMilli) })
 
 export const uncreditedText = ({ uncreditedPpm }: StationFinding): string =>
   uncreditedPpm === undefined ? '' : t('uncredited', { deviation: formatPpm(1e6 * deviationOf(uncreditedPpm)) })
 
 export const inspectionText = ({ at, passed, inspector, organization }: StationInspection): string =>
-  `${formatDate(at.timeMs)}, ${inspector} (${organization}), ${t(passed ? 'passed' : 'failed')}`
+  `${formatDate(at.timeMs)}, ${inspector} (${nameOf(organization)}), ${t(passed ? 'passed' : 'failed')}`
 
 export const periodText = ({ from, to }: StationFinding): string => (from === undefined ? '–' : `${from} – ${to}`)
 
@@ -56,7 +60,7 @@ export const rangeOf = (estimates: readonly Estimate[]): number =>
 type ShownResult = Omit<SurveyResult, 'survey'> & { readonly status: ResultStatus }
 
 export const resultColumns = (rangePpm: number): readonly Column<ShownResult>[] => [
-  { title: t('organization'), cell: ({ organization }) => organization },
+  { title: t('organization'), cell: ({ organization }) => <Organization id={organization} /> },
   { title: t('product'), cell: ({ product, method }) => `${t(product)}, ${t(`by-${method}`)}` },
   { title: t('period'), cell: ({ from, to }) => `${from} – ${to}` },
   { title: t('deviation'), cell: (result) => <Deviation of={result} rangePpm={rangePpm} /> },

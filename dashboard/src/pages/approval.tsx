@@ -11,6 +11,7 @@ import { Fields } from '../parts/fields.js'
 import { Figure } from '../parts/figures.js'
 import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
+import { Organization } from '../parts/organization.js'
 import { InstrumentLink } from '../parts/serial-search.js'
 import { type Column, Table } from '../parts/table.js'
 import { Verdict } from '../parts/verdict.js'
@@ -23,7 +24,7 @@ const FIRST_INSTRUMENTS = 20
 const COLUMNS: readonly Column<ApprovedInstrument>[] = [
   { title: 'instrument', heading: t('instrument'), cell: ({ instrument }) => <InstrumentLink id={instrument} /> },
   { title: 'serial', heading: t('serial'), cell: ({ serial }) => serial ?? '–' },
-  { title: 'operator', heading: t('operator'), cell: ({ operator }) => operator },
+  { title: 'operator', heading: t('operator'), cell: ({ operator }) => <Organization id={operator} /> },
   { title: 'status', heading: t('status'), cell: ({ status }) => status },
   {
     title: 'verified-until',
@@ -73,8 +74,8 @@ function Content({ record, height }: Proven) {
         <Fields
           of={[
             [t('type'), record.type],
-            [t('manufacturer'), record.manufacturer],
-            [t('grantedBy'), record.organization],
+            [t('manufacturer'), <Organization key="maker" id={record.manufacturer} />],
+            [t('grantedBy'), <Organization key="body" id={record.organization} />],
             [t('since'), <Moment key="granted" at={record.granted} />],
             [t('validUntil'), record.validUntilMs === null ? t('unlimited') : <Time ms={record.validUntilMs} />],
             [t('certificateHash'), <code key="hash">{record.documentHash}</code>],

@@ -15,6 +15,7 @@ import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
 import { Fields } from '../parts/fields.js'
 import { Loaded } from '../parts/loaded.js'
+import { Organization } from '../parts/organization.js'
 import { Readings } from '../parts/readings.js'
 import { InstrumentLink, WithSerial } from '../parts/serial-search.js'
 import { type Column, Table } from '../parts/table.js'
@@ -77,8 +78,8 @@ function Content({ record, height, approval }: Proven & { readonly record: Instr
         <Fields
           of={[
             [t('type'), record.type],
-            [t('manufacturer'), record.organization],
-            [t('operator'), record.operator],
+            [t('manufacturer'), <Organization key="maker" id={record.organization} />],
+            [t('operator'), <Organization key="operator" id={record.operator} />],
             ...(approval ? approvalFields(approval) : [[t('approval'), '–'] as const]),
             [t('serial'), record.serial ?? '–'],
             [t('seals'), record.seals.join(', ') || '–'],
@@ -168,7 +169,7 @@ function detailOf(it: HistoryEntry) {
 const HISTORY: readonly Column<HistoryEntry>[] = [
   { title: t('eventName'), cell: ({ event }) => event },
   { title: t('key'), cell: ({ key }) => key ?? t('all') },
-  { title: t('by'), cell: ({ by }) => by },
+  { title: t('by'), cell: ({ by }) => <Organization id={by} /> },
   { title: t('since'), cell: ({ sinceMs }) => <Time ms={sinceMs} /> },
   { title: t('height'), cell: ({ height }) => <a href={`#/block/${height}`}>{height}</a> },
   { title: t('reason'), cell: ({ reason }) => reason },

@@ -6,6 +6,7 @@ import { useData } from '../live.js'
 import { ApprovalLink, ApprovalMark } from '../parts/approval.js'
 import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
+import { Organization } from '../parts/organization.js'
 import { Pages } from '../parts/pages.js'
 import { INSTRUMENT_COLUMNS, type InstrumentRow, WithSerial } from '../parts/serial-search.js'
 import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
@@ -42,7 +43,7 @@ const APPROVALS = 'pki/approvals/'
 const APPROVAL_COLUMNS: readonly Column<ApprovalRecord>[] = [
   { title: t('approval'), cell: ({ approval }) => <ApprovalLink id={approval} /> },
   { title: t('type'), cell: ({ type }) => type },
-  { title: t('manufacturer'), cell: ({ manufacturer }) => manufacturer },
+  { title: t('manufacturer'), cell: ({ manufacturer }) => <Organization id={manufacturer} /> },
   { title: t('status'), cell: (record) => <ApprovalMark of={approvalStatus(record)} /> },
 ]
 

@@ -13,6 +13,7 @@ import {
 } from '../attestation.js'
 import { short } from '../format.js'
 import { useCurrent } from '../live.js'
+import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
@@ -22,6 +23,7 @@ import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
+import { Organization } from '../parts/organization.js'
 import { ProgramVersion } from '../parts/program-version.js'
 import { originText, Reevaluation } from '../parts/reevaluation.js'
 import { type Column, Table } from '../parts/table.js'
@@ -73,7 +75,11 @@ const SOFTWARE: readonly Column<SoftwareRecord>[] = [
     cell: ({ parametersHash: hash }) => <code title={hash}>{short(hash)}</code>,
   },
   { title: t('certificate'), cell: ({ certificate }) => certificate },
-  { title: t('approvedBy'), cell: ({ approvals }) => approvals.map(({ organization }) => organization).join(', ') },
+  {
+    title: t('approvedBy'),
+    cell: ({ approvals }) => approvals.map(({ organization }) => nameOf(organization)).join(', '),
+    csv: ({ approvals }) => ({ [t('approvedBy')]: approvals.map(({ organization }) => organization).join(', ') }),
+  },
   stateColumn(({ software, version }) => measuringKeys.software(software, version)),
 ]
 
@@ -137,7 +143,7 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
       ),
     },
     { title: t('software'), cell: ({ software }) => software },
-    { title: t('operator'), cell: ({ operator }) => operator },
+    { title: t('operator'), cell: ({ operator }) => <Organization id={operator} /> },
     { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
     stateColumn(({ system }) => measuringKeys.system(system)),
     // Programs read CSV columns by position, so new columns go last.

@@ -11,6 +11,7 @@ import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
+import { Organization } from '../parts/organization.js'
 import { type Column, Table } from '../parts/table.js'
 import { Verdict } from '../parts/verdict.js'
 import { verifyingClient } from '../proofs.js'
@@ -77,7 +78,11 @@ const COHORTS: readonly Column<CohortRecord>[] = [
     cell: (record) => <strong>{sumText(record)}</strong>,
     csv: ({ opened, unit }) => ({ [t('sum')]: opened?.sum, [t('unit')]: unitSymbol(unit) }),
   },
-  { title: t('keyOwner'), heading: t('keyOwnerHeading'), cell: ({ organization }) => organization },
+  {
+    title: t('keyOwner'),
+    heading: t('keyOwnerHeading'),
+    cell: ({ organization }) => <Organization id={organization} />,
+  },
   { title: t('created'), cell: ({ created }) => <Moment at={created} /> },
   {
     title: t('sumCheck'),
@@ -89,7 +94,11 @@ const COHORTS: readonly Column<CohortRecord>[] = [
 
 const KEYS: readonly Column<PaillierKeyRecord>[] = [
   { title: t('key'), cell: ({ key }) => key },
-  { title: t('keyOwner'), heading: t('keyOwnerHeading'), cell: ({ organization }) => organization },
+  {
+    title: t('keyOwner'),
+    heading: t('keyOwnerHeading'),
+    cell: ({ organization }) => <Organization id={organization} />,
+  },
   { title: 'N', cell: ({ n }) => <code>{short(n)}</code>, csv: ({ n }) => ({ N: n }) },
   { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
   stateColumn(({ key }) => privacyKeys.key(key)),

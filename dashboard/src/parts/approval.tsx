@@ -1,5 +1,6 @@
 import type { ApprovalStatus, CheckedApproval } from '../../../src/apps/meters/type-approval.js'
 import { formatTime } from '../format.js'
+import { nameOf } from '../names.js'
 import { t } from '../texts.js'
 import { Mark } from './mark.js'
 
@@ -10,8 +11,9 @@ export const ApprovalLink = ({ id }: { readonly id: string }) => (
 )
 
 export function approvalText({ status, withdrawn, validUntilMs, grantedBy, grantedMs }: CheckedApproval): string {
-  if (withdrawn !== null) return t('approvalWithdrawn', { ...withdrawn, time: formatTime(withdrawn.timeMs) })
-  if (validUntilMs === null) return t('approvalValid', { by: grantedBy, time: formatTime(grantedMs) })
+  if (withdrawn !== null)
+    return t('approvalWithdrawn', { ...withdrawn, by: nameOf(withdrawn.by), time: formatTime(withdrawn.timeMs) })
+  if (validUntilMs === null) return t('approvalValid', { by: nameOf(grantedBy), time: formatTime(grantedMs) })
   return t(status === 'expired' ? 'approvalExpired' : 'approvalValidUntil', { time: formatTime(validUntilMs) })
 }
 

@@ -2,11 +2,13 @@ import { type ListedArchive, listArchives, runsPki22 } from '../../../src/client
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatTime } from '../format.js'
 import { useCurrent } from '../live.js'
+import { nameOf } from '../names.js'
 import { query } from '../replica.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { Count, Time } from './cells.js'
 import { Mark } from './mark.js'
+import { Organization } from './organization.js'
 import { type Column, Table } from './table.js'
 
 /**
@@ -27,7 +29,11 @@ export function StoppedArchives({ of }: Archives) {
     <div class="headline bad" role="alert">
       {stopped.map(({ organization, archive, opened, last }) => (
         <p key={organization}>
-          {t('archiveStopped', { organization, archive, time: formatTime((last ?? opened).timeMs) })}
+          {t('archiveStopped', {
+            organization: nameOf(organization),
+            archive,
+            time: formatTime((last ?? opened).timeMs),
+          })}
         </p>
       ))}
     </div>
@@ -35,7 +41,14 @@ export function StoppedArchives({ of }: Archives) {
 }
 
 const COLUMNS: readonly Column<ListedArchive>[] = [
-  { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
+  {
+    title: t('organization'),
+    cell: ({ organization }) => (
+      <strong>
+        <Organization id={organization} />
+      </strong>
+    ),
+  },
   { title: t('number'), cell: ({ archive }) => archive },
   {
     title: t('state'),

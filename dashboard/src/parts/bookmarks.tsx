@@ -26,7 +26,7 @@ function choose(choice: string): void {
     location.hash = choice
     return
   }
-  const address = location.hash || '#/overview'
+  const address = location.hash || '#/home'
   const others = bookmarks().filter((it) => it.address !== address)
   const name = choice === 'save' ? prompt(t('bookmarkName'), decodeURIComponent(address.slice(2)))?.trim() : undefined
   if (choice === 'save' && !name) return

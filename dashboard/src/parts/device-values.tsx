@@ -11,6 +11,7 @@ import { t } from '../texts.js'
 import { Fields } from './fields.js'
 import { Moment, StateProof } from './links.js'
 import { Loaded } from './loaded.js'
+import { Organization } from './organization.js'
 
 export const valuesText = (values: DeviceValues): string =>
   Object.entries(values)
@@ -47,7 +48,7 @@ export function CurrentValues({ system }: { readonly system: string }) {
               [
                 t('calibratedBy'),
                 <>
-                  {found.organization}, <Moment at={found} />, <StateProof of={found.key} />
+                  <Organization id={found.organization} />, <Moment at={found} />, <StateProof of={found.key} />
                 </>,
               ],
             ]}

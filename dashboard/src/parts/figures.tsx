@@ -1,6 +1,7 @@
 import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatAge, formatAgo, formatBytes, formatNumber } from '../format.js'
+import { nameOf } from '../names.js'
 import { t } from '../texts.js'
 
 const MINUTE_MS = 60_000
@@ -16,7 +17,7 @@ export function Figures(properties: {
   const nowMs = Date.now()
   const recent = blocks.filter(({ timeMs }) => nowMs - timeMs <= MINUTE_MS)
   const count = recent.reduce((sum, { transactions }) => sum + transactions.length, 0)
-  const leader = members.find(({ replica }) => replica === status.leader)?.organization ?? String(status.leader)
+  const leader = nameOf(members.find(({ replica }) => replica === status.leader)?.organization ?? String(status.leader))
   return (
     <dl class="figures">
       <Figure term={t('height')} value={formatNumber(status.finalized)} />

@@ -3,21 +3,12 @@ import { useEffect, useRef } from 'preact/hooks'
 import { LANGUAGES, type Language } from '../../../src/apps/verify/bill/languages.js'
 import { CLOCKS, type Clock, chooseClock, currentClock } from '../format.js'
 import { READER, signOut } from '../session.js'
-import { chooseLanguage, currentLanguage, type TextKey, t } from '../texts.js'
+import { chooseLanguage, currentLanguage, t } from '../texts.js'
 import { Bookmarks } from './bookmarks.js'
 
 /** The header bar shows as many of these pages as fit. */
-const MAIN_PAGES = [
-  'overview',
-  'blocks',
-  'instruments',
-  'fuel',
-  'measuring',
-  'logbook',
-  'privacy',
-  'governance',
-] as const
-const ALL_PAGES = [...MAIN_PAGES, 'organizations', 'contracts', 'api'] as const
+const MAIN_PAGES = ['home', 'instruments', 'fuel', 'measuring', 'logbook', 'privacy', 'governance', 'network'] as const
+const ALL_PAGES = [...MAIN_PAGES, 'blocks', 'organizations', 'contracts', 'api'] as const
 
 /** The header, which is a single row at any width. Its menu lists all pages and the user's preferences. */
 export function Header({ network, page }: { readonly network: string | undefined; readonly page: string }) {
@@ -27,14 +18,14 @@ export function Header({ network, page }: { readonly network: string | undefined
     addEventListener('hashchange', close)
     return () => removeEventListener('hashchange', close)
   }, [])
-  const link = (name: TextKey) => (
+  const link = (name: (typeof ALL_PAGES)[number]) => (
     <a key={name} href={`#/${name}`} aria-current={name === page ? 'page' : undefined} onClick={close}>
       {t(name)}
     </a>
   )
   return (
     <header>
-      <a class="brand" href="#/overview">
+      <a class="brand" href="#/home">
         <img src="icon.svg" alt="" width="28" height="28" />
         <span>
           etalon <small>{network}</small>
@@ -46,7 +37,10 @@ export function Header({ network, page }: { readonly network: string | undefined
         {t('menu')}
       </button>
       <div ref={menu} id="menu" class="menu" popover="auto">
-        <nav aria-label={t('menu')}>{ALL_PAGES.map(link)}</nav>
+        <nav aria-label={t('menu')}>
+          {ALL_PAGES.map(link)}
+          <a href="verify.html">{t('checkBill')}</a>
+        </nav>
         <Bookmarks />
         <ClockChoice />
         <LanguageChoice />

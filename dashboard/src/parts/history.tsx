@@ -1,5 +1,6 @@
 import type { HistoryStatus } from '../../../src/replica/history/history-status.js'
 import { formatNumber } from '../format.js'
+import { nameOf } from '../names.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { Mark } from './mark.js'
@@ -10,7 +11,7 @@ export function WholeHistory({
 }: {
   readonly of: HistoryStatus
 }) {
-  const names = [...new Set(holders.map(({ organization }) => organization))].join(', ')
+  const names = [...new Set(holders.map(({ organization }) => nameOf(organization)))].join(', ')
   const ranges = [...gaps, ...damaged].map(({ from, to }) => `${formatNumber(from)}–${formatNumber(to)}`).join('; ')
   return (
     <Card title={t('wholeHistory')}>

@@ -3,6 +3,7 @@ import type { LeaderChange } from '../../../src/replica/status/leader-changes.js
 import { type TextKey, t } from '../texts.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'
+import { Organization } from './organization.js'
 import { Table } from './table.js'
 
 const CAUSES: Readonly<Record<string, TextKey>> = {
@@ -25,7 +26,7 @@ export function LeaderChanges(properties: {
 }) {
   const { changes, members } = properties
   if (changes.length === 0) return null
-  const nameOf = (id: number): string => members.find(({ replica }) => replica === id)?.organization ?? `${id}`
+  const organizationOf = (id: number): string => members.find(({ replica }) => replica === id)?.organization ?? `${id}`
   return (
     <Card title={t('leaderChanges')} note={t('leaderChangesNote')}>
       <Table
@@ -35,7 +36,7 @@ export function LeaderChanges(properties: {
         columns={[
           { title: t('time'), cell: ({ timeMs }) => <Time ms={timeMs} /> },
           { title: t('regency'), cell: ({ regency }) => regency },
-          { title: t('newLeader'), cell: ({ leader }) => nameOf(leader) },
+          { title: t('newLeader'), cell: ({ leader }) => <Organization id={organizationOf(leader)} /> },
           { title: t('reason'), cell: ({ cause = '' }) => t(CAUSES[cause] ?? 'causeOthers') },
         ]}
       />

@@ -1,5 +1,6 @@
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatNumber, formatTime } from '../format.js'
+import { nameOf } from '../names.js'
 import { t } from '../texts.js'
 
 /**
@@ -10,7 +11,7 @@ export function PendingChanges({ status }: { readonly status: NodeStatus | undef
   if (status === undefined) return null
   const spareMembers = status.voting + status.silentMembers.length - status.votesNeeded
   const missing = status.missingVersions.map(({ approved, lacking, engine, ...version }) => {
-    const members = lacking.map(({ organization, release }) => `${organization} (${release ?? '?'})`).join(', ')
+    const members = lacking.map(({ organization, release }) => `${nameOf(organization)} (${release ?? '?'})`).join(', ')
     const installed = approved ? 'approvedMissing' : 'proposedMissing'
     const text = t(engine === undefined ? installed : 'sandboxMissing', {
       ...version,
@@ -20,7 +21,7 @@ export function PendingChanges({ status }: { readonly status: NodeStatus | undef
     return lacking.length > spareMembers ? `${text} ${t('noQuorumHasIt')}` : text
   })
   const takeovers = status.takeovers.map(({ organization, proposal, dueMs }) =>
-    t('takeover', { organization, proposal, time: formatTime(dueMs) }),
+    t('takeover', { organization: nameOf(organization), proposal, time: formatTime(dueMs) }),
   )
   const switches = status.pendingSwitches.map(({ name, version, proposal, from }) => {
     const blocks = formatNumber(Math.max(0, from - status.finalized))

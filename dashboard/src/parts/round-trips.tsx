@@ -1,6 +1,7 @@
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatAgo, formatNumber } from '../format.js'
+import { nameOf } from '../names.js'
 import { t } from '../texts.js'
 import { Scroll } from './scroll.js'
 
@@ -23,7 +24,7 @@ export function RoundTrips({
             <th scope="col">{t('replica')}</th>
             {members.map(({ replica, organization }) => (
               <th key={replica} scope="col">
-                <abbr title={organization}>{replica}</abbr>
+                <abbr title={nameOf(organization)}>{replica}</abbr>
               </th>
             ))}
             <th scope="col">{t('claimed')}</th>
@@ -34,7 +35,7 @@ export function RoundTrips({
             const row = rowOf(status, replica)
             return (
               <tr key={replica}>
-                <th scope="row">{`${replica} ${organization}`}</th>
+                <th scope="row">{`${replica} ${nameOf(organization)}`}</th>
                 {members.map((other) => (
                   <Cell key={other.replica} isOwn={other.replica === replica} ms={row.get(other.replica)} />
                 ))}

@@ -5,6 +5,7 @@ import { useData } from '../live.js'
 import { get, query } from '../replica.js'
 import { t } from '../texts.js'
 import { Loaded } from './loaded.js'
+import { Organization } from './organization.js'
 import { type Column, Table } from './table.js'
 
 export interface InstrumentRow {
@@ -22,7 +23,7 @@ export const InstrumentLink = ({ id }: { readonly id: string }) => (
 export const INSTRUMENT_COLUMNS: readonly Column<InstrumentRow>[] = [
   { title: t('instrument'), cell: ({ instrument }) => <InstrumentLink id={instrument} /> },
   { title: t('type'), cell: ({ type }) => type },
-  { title: t('operator'), cell: ({ operator }) => operator },
+  { title: t('operator'), cell: ({ operator }) => <Organization id={operator} /> },
   { title: t('status'), cell: ({ status }) => status },
   { title: t('keys'), cell: ({ keys }) => keys },
 ]

@@ -2,6 +2,7 @@ import type { BlockEvent } from '../../../src/node/api/responses.js'
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatNumber } from '../format.js'
 import { useData } from '../live.js'
+import { nameOf } from '../names.js'
 import { loadViews } from '../replica.js'
 import { leaderOf, shareOf, type Views } from '../signing.js'
 import { t } from '../texts.js'
@@ -25,7 +26,7 @@ export function Signatures(properties: {
         <tbody>
           {members.map(({ replica, organization }) => (
             <tr key={replica}>
-              <th scope="row">{organization}</th>
+              <th scope="row">{nameOf(organization)}</th>
               <td class="share">{shareText(shareOf(replica, blocks, views))}</td>
               <td>
                 <div class="cells" aria-hidden="true">

@@ -1,6 +1,5 @@
 /** Texts for the dashboard's navigation and layout, and texts that several topics share. */
 export const COMMON = {
-  overview: ['Overview', 'Übersicht', 'Visão geral'],
   blocks: ['Blocks', 'Blöcke', 'Blocos'],
   instruments: ['Instruments', 'Messgeräte', 'Instrumentos'],
   organizations: ['Organizations', 'Organisationen', 'Organizações'],
@@ -13,7 +12,7 @@ export const COMMON = {
     'Buscar: transação, altura ou instrumento',
   ],
   unproven: [
-    'As reported by the {organization} replica. Click “Proof” to verify an entry in your browser.',
+    'As reported by the replica of {organization}. Click “Proof” to verify an entry in your browser.',
     'Nicht bewiesen: So meldet es die Replik von {organization}, sofern die Seite nicht sagt, dass Ihr Browser es geprüft hat. Links namens „Beweis“ prüfen einen Eintrag.',
     'Não provado: é o que a réplica de {organization} indica, salvo se a página disser que o navegador o verificou. Os links “Prova” verificam uma entrada.',
   ],

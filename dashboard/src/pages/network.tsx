@@ -5,14 +5,17 @@ import type { AbstainingMember, PeerSummary } from '../../../src/replica/status/
 import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { type Live, useData } from '../live.js'
+import { nameOf } from '../names.js'
 import { ArchiveTable, StoppedArchives, useArchives } from '../parts/archives.js'
 import { Card } from '../parts/card.js'
 import { Count } from '../parts/cells.js'
 import { Chart } from '../parts/chart.js'
 import { Figures } from '../parts/figures.js'
+import { healthOf, membersOf } from '../parts/health.js'
 import { WholeHistory } from '../parts/history.js'
 import { LeaderChanges } from '../parts/leader-changes.js'
 import { Mark } from '../parts/mark.js'
+import { Organization } from '../parts/organization.js'
 import { PendingChanges } from '../parts/pending-changes.js'
 import { RoundTrips } from '../parts/round-trips.js'
 import { Signatures } from '../parts/signatures.js'
@@ -21,17 +24,15 @@ import { get } from '../replica.js'
 import { type TextKey, t } from '../texts.js'
 
 const CHART_SECONDS = 120
-/** The time without a new block after which the network counts as idle, in ms. */
-const IDLE_MS = 30_000
 
-export function OverviewPage({ live }: { readonly live: Live }) {
+export function NetworkPage({ live }: { readonly live: Live }) {
   const { status, blocks, isReachable } = live
   const archives = useArchives(status)
   if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
   const members = membersOf(status)
   return (
     <>
-      {isReachable ? <Headline live={live} status={status} members={members.length} /> : null}
+      {isReachable ? <Headline live={live} status={status} /> : null}
       <PendingChanges status={status} />
       <StoppedArchives of={archives} />
       <Figures status={status} blocks={blocks} members={members} />
@@ -47,7 +48,7 @@ export function OverviewPage({ live }: { readonly live: Live }) {
         <Card
           title={t('roundTrips')}
           note={t('roundTripsNote', {
-            organization: status.observer === undefined ? status.organization : status.replica,
+            organization: status.observer === undefined ? nameOf(status.organization) : status.replica,
           })}
         >
           <RoundTrips status={status} members={members} />
@@ -63,36 +64,26 @@ export function OverviewPage({ live }: { readonly live: Live }) {
   )
 }
 
-const membersOf = ({ replica, organization, observer, peers }: NodeStatus): readonly OperatedReplica[] =>
-  [...(observer === undefined ? [{ replica, organization }] : []), ...peers].sort((a, b) => a.replica - b.replica)
-
 /** One sentence on whether the network works, and what to do if it does not. */
-function Headline(properties: { readonly live: Live; readonly status: NodeStatus; readonly members: number }) {
-  const { live, status, members } = properties
-  const { voting, votesNeeded: needed, quorum, problem, advice, health, observer } = status
-  const values = { voting, needed, members }
-  const isIdle = Date.now() - (live.blocks[0]?.timeMs ?? 0) > IDLE_MS
-  const [kind, text] =
-    health !== 'running' || problem !== undefined
-      ? ['bad', t('halted', { problem: problem ?? health })]
-      : quorum !== 'present'
-        ? ['bad', t('stalled', values)]
-        : observer !== undefined && advice !== undefined
-          ? ['bad', t('observerBehind')]
-          : ['good', t(isIdle ? 'idle' : 'finalizing', values)]
+function Headline({ live, status }: { readonly live: Live; readonly status: NodeStatus }) {
+  const { advice, observer } = status
+  const { isGood, text } = healthOf(live, status)
   return (
-    <div class={`headline ${kind}`} role="status">
+    <div class={`headline ${isGood ? 'good' : 'bad'}`} role="status">
       <h1>{text}</h1>
       {observer === undefined ? null : <p>{t('isObserver', { ...status })}</p>}
       {observer?.forwardingProblem === undefined ? null : (
         <p>{t('notForwarding', { problem: observer.forwardingProblem })}</p>
       )}
       {status.silentMembers.map((member) => (
-        <p key={member.replica}>{`${member.organization} ${silenceText(status, member)}`}</p>
+        <p key={member.replica}>{`${nameOf(member.organization)} ${silenceText(status, member)}`}</p>
       ))}
       {status.missingLinks?.map(({ replica, organization, unheard }) => (
         <p key={`link ${replica}`}>
-          {t('missingLink', { organization, peers: unheard.map((peer) => peer.organization).join(', ') })}
+          {t('missingLink', {
+            organization: nameOf(organization),
+            peers: unheard.map((peer) => nameOf(peer.organization)).join(', '),
+          })}
         </p>
       ))}
       {status.blockTimeAheadMs === undefined ? null : <p>{t('blockTimeAhead', { time: isoTime(status.timeMs) })}</p>}
@@ -147,7 +138,14 @@ function Replicas(properties: {
   const { status, members, isKnown } = properties
   const peerOf = ({ replica }: OperatedReplica) => status.peers.find((peer) => peer.replica === replica)
   const columns: readonly Column<OperatedReplica>[] = [
-    { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
+    {
+      title: t('organization'),
+      cell: ({ organization }) => (
+        <strong>
+          <Organization id={organization} />
+        </strong>
+      ),
+    },
     {
       title: t('state'),
       cell: (member) => (isKnown ? <Voting status={status} member={member} /> : <Mark>{t('unknown')}</Mark>),
@@ -165,7 +163,14 @@ function Replicas(properties: {
 }
 
 const OBSERVERS: readonly Column<ObserverSummary>[] = [
-  { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
+  {
+    title: t('organization'),
+    cell: ({ organization }) => (
+      <strong>
+        <Organization id={organization} />
+      </strong>
+    ),
+  },
   { title: t('replica'), cell: ({ replica }) => String(replica) },
   {
     title: t('state'),

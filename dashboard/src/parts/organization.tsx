@@ -1,0 +1,8 @@
+import { nameOf } from '../names.js'
+
+/** An organization's name. Its id is the tooltip, and the value in a CSV file. */
+export const Organization = ({ id }: { readonly id: string }) => (
+  <data value={id} title={id}>
+    {nameOf(id)}
+  </data>
+)
