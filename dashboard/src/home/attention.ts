@@ -57,7 +57,7 @@ export async function suspects(): Promise<Found> {
     isPartial ||= !value.complete || (found[STATIONS_MAX - 1]?.length ?? 0) > 0
     items.push(...found.flat())
   }
-  return { items, limit: isPartial ? t('mayBeMore') : undefined }
+  return { items, note: `${isPartial ? t('mayBeMore') : ''} ${items.length > 0 ? t('reasonToTest') : ''}`.trim() }
 }
 
 const searchLimit = (count: number): string | undefined =>
@@ -73,7 +73,7 @@ export async function withdrawnTypes(): Promise<Found> {
       label: `${it.approval}, ${it.type}`,
       detail: approvalText(approvalStatus(it)),
     }))
-  return { items, limit: searchLimit(approvals.length) }
+  return { items, note: searchLimit(approvals.length) }
 }
 
 interface InstrumentEvent {
@@ -102,15 +102,15 @@ export async function suspendedInstruments(blocks: readonly BlockEvent[]): Promi
     scanned.push(...value)
     isFull = value.length === PAGE
   }
-  const limit = searchLimit(scanned.length)
+  const note = searchLimit(scanned.length)
   const known = new Set(scanned.map(({ instrument }) => instrument))
-  const recent = new Set(limit ? eventsIn(blocks, 'pki/suspended').map(({ instrument }) => instrument) : [])
+  const recent = new Set(note ? eventsIn(blocks, 'pki/suspended').map(({ instrument }) => instrument) : [])
   const others = [...recent].filter((it) => !known.has(it)).slice(0, RECENTLY_SUSPENDED_MAX)
   const read = await Promise.all(others.map((instrument) => query<InstrumentRow>('pki', 'instrument', { instrument })))
   const items = [...read.map(({ value }) => value), ...scanned]
     .filter(({ status }) => status === 'suspended')
     .map(({ instrument, type, operator }) => instrumentItem(instrument, `${type}, ${nameOf(operator)}`))
-  return { items, limit }
+  return { items, note }
 }
 
 /** Returns the newest record with findings of each instrument. */
@@ -121,5 +121,5 @@ export function recentFindings(blocks: readonly BlockEvent[]): Found {
     items.set(instrument, instrumentItem(instrument, findings.map(findingSentence).join(' ')))
   }
   const oldest = blocks.at(-1)
-  return { items: [...items.values()], limit: oldest && t('anchoredSince', { time: formatTime(oldest.timeMs) }) }
+  return { items: [...items.values()], note: oldest && t('anchoredSince', { time: formatTime(oldest.timeMs) }) }
 }

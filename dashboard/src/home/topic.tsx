@@ -13,8 +13,8 @@ export interface Item {
 export interface Found {
   /** The most urgent first. */
   readonly items: readonly Item[]
-  /** Says what was searched, if that was not everything. */
-  readonly limit?: string | undefined
+  /** Qualifies the items, for example if not everything was searched. */
+  readonly note?: string | undefined
 }
 
 const ITEMS_SHOWN = 4
@@ -26,7 +26,7 @@ export function Topic(properties: {
   readonly of: { readonly data?: Found; readonly error?: string }
 }) {
   const { title, href, of } = properties
-  const { items = [], limit } = of.data ?? {}
+  const { items = [], note } = of.data ?? {}
   const hidden = items.length - ITEMS_SHOWN
   return (
     <section class="card" aria-label={title}>
@@ -44,8 +44,8 @@ export function Topic(properties: {
           </li>
         ))}
       </ul>
-      {(hidden > 0 || limit) && (
-        <p class="note">{`${hidden > 0 ? t('andMore', { count: formatNumber(hidden) }) : ''} ${limit ?? ''}`}</p>
+      {(hidden > 0 || note) && (
+        <p class="note">{`${hidden > 0 ? t('andMore', { count: formatNumber(hidden) }) : ''} ${note ?? ''}`}</p>
       )}
     </section>
   )

@@ -24,7 +24,7 @@ export function HomePage({ live, status }: { readonly live: Live; readonly statu
       <PendingChanges status={status} />
       <div class="topics">
         <Topic title={t('awaitedVotes')} href="#/governance" of={{ data: awaitedVotes(status) }} />
-        <Topic title={t('suspects')} href="#/fuel" of={fuel} />
+        <Topic title={t('suspectPlaces')} href="#/fuel" of={fuel} />
         <Topic title={t('withdrawnTypes')} href="#/instruments" of={types} />
         <Topic title={t('suspendedInstruments')} href="#/instruments" of={suspended} />
         <Topic title={t('recentFindings')} href="#/instruments" of={{ data: recentFindings(live.blocks) }} />
@@ -33,7 +33,7 @@ export function HomePage({ live, status }: { readonly live: Live; readonly statu
         <p class="card wraps" role="status">
           <Mark isGood={isGood && (isQuiet || undefined)} isWarning>
             <span>
-              <a href="#/network">{t('network')}</a>: {text}
+              {text} <a href="#/network">{t('network')}</a>
             </span>
           </Mark>
         </p>

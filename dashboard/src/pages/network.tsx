@@ -39,7 +39,7 @@ export function NetworkPage({ live }: { readonly live: Live }) {
       <Card title={t('rate')}>
         <Throughput blocks={blocks} />
       </Card>
-      <Card title={t('replicas')} note={t('replicasNote', { ...status })}>
+      <Card title={t('replicas')} note={t('replicasNote', { ...status, organization: nameOf(status.organization) })}>
         <Replicas status={status} members={members} isKnown={isReachable} />
       </Card>
       <Observers status={status} />

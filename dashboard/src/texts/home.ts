@@ -9,7 +9,7 @@ export const HOME = {
   ],
   awaitedVotes: ['Awaiting your vote', 'Ihre Stimme steht aus', 'Aguardando o seu voto'],
   voteBy: ['Vote by {time}.', 'Abstimmung bis {time}.', 'Vote até {time}.'],
-  suspects: ['Suspect stations and pumps', 'Verdächtige Tankstellen und Säulen', 'Postos e bombas suspeitos'],
+  suspectPlaces: ['Suspect stations and pumps', 'Verdächtige Tankstellen und Säulen', 'Postos e bombas suspeitos'],
   withdrawnTypes: ['Withdrawn types', 'Zurückgezogene Bauarten', 'Modelos retirados'],
   suspendedInstruments: ['Suspended instruments', 'Gesperrte Messgeräte', 'Instrumentos suspensos'],
   recentFindings: ['Recent findings', 'Neue Befunde', 'Observações recentes'],

@@ -17,7 +17,7 @@ import { recordPrograms } from '../programs.js'
 import { BROWSER_STEPS, COMMANDS, VERDICTS } from '../tour.js'
 
 const PAGES = [
-  ...['overview', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
+  ...['home', 'network', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
   ...['fuel', 'fuel/refuels', 'measuring', 'logbook', 'privacy', 'governance', 'state/fuel%2Fanalyses%2Fnorth'],
 ]
 const BUNDLE_BYTES_MAX = 200 * 1024
@@ -94,6 +94,8 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
   const page = await open('')
   const link = (name: string) => page.getByRole('link', { name, exact: true }).first()
   await page.getByText('Healthy: 1 of 1 replicas are voting (1 needed).').waitFor()
+  const findings = page.getByRole('region', { name: 'Recent findings' })
+  await findings.getByText('Records with counters before this one are missing.').waitFor()
 
   const [instruments = '', prefix = '', proof = ''] = reading
   await link(instruments).click()
@@ -524,6 +526,7 @@ test.skipIf(!isInstalled)('a reader bookmarks a page with its filters, and opens
   const menu = page.getByRole('button', { name: 'Menu' })
   await menu.click()
   await Promise.all([page.waitForEvent('load'), bookmarks.selectOption('Bookmark this page …')])
+  await page.getByRole('button', { name: 'Menu' }).click()
   await page.getByRole('link', { name: 'Blocks', exact: true }).click()
   await menu.click()
   await bookmarks.selectOption('What was approved')
@@ -680,7 +683,9 @@ test.skipIf(!isInstalled)(
     const alert = page.getByRole('alert').filter({ hasText: 'This replica is not responding' })
     await alert.waitFor()
     expect(await green()).toBe(0)
-    expect(await page.getByRole('region', { name: 'Replicas' }).textContent()).toContain('nmiunknown')
+    expect(await page.getByRole('region', { name: 'Replicas' }).textContent()).toContain(
+      'National Metrology Instituteunknown',
+    )
     await page.getByRole('link', { name: 'Governance', exact: true }).click()
     await page.getByRole('cell', { name: 'approved' }).first().waitFor()
     expect([await alert.count(), await green()]).toEqual([1, 0])
@@ -689,10 +694,10 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the header stays one row high from 320 to 1,440 pixels wide, and its menu has 11 page links',
+  'the header stays one row high from 320 to 1,440 pixels wide, and its menu has 13 page links',
   async () => {
     const page = await open('')
-    await page.getByText('As reported by the nmi replica').waitFor()
+    await page.getByText('As reported by the replica of National Metrology Institute').waitFor()
     for (const width of [1_440, 1_024, 700, 320]) {
       await page.setViewportSize({ width, height: 800 })
       const header = await page.locator('header').evaluate((it) => [it.clientHeight < 64, it.scrollWidth])
@@ -700,7 +705,7 @@ test.skipIf(!isInstalled)(
     }
     await page.getByRole('button', { name: 'Menu' }).click()
     const links = page.getByRole('navigation', { name: 'Menu' }).getByRole('link')
-    expect(await links.count()).toBe(11)
+    expect(await links.count()).toBe(13)
     await links.getByText('Organizations').click()
     await page.getByRole('heading', { name: 'Organizations' }).waitFor()
     expect(await links.count()).toBe(0)
@@ -724,7 +729,7 @@ async function pretendMembers(page: Page, count: number): Promise<void> {
 }
 
 test.skipIf(!isInstalled)(
-  'the overview shows the round-trip times between all replicas, and how long a replica has been silent',
+  'the network page shows the round-trip times between all replicas, and how long a replica has been silent',
   async () => {
     for (const [count, colorScheme] of [
       [4, 'light'],
@@ -751,7 +756,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'the overview shows pending version switches and admin takeovers, and warns if too few replicas have installed the new version',
+  'the network page shows pending version switches and admin takeovers, and warns if too few replicas have installed the new version',
   async () => {
     const page = await open('blocks')
     const fuel = { name: 'fuel', version: '9.0.0', from: 100_000, proposal: 7, approved: true }
@@ -765,15 +770,17 @@ test.skipIf(!isInstalled)(
     })
     await page.goto(`${processes.url(0)}/#/overview`)
     await page.getByText('Proposal 7 switches to fuel 9.0.0 at height 100,000, in 99,000 blocks.').waitFor()
-    const alert = page.getByRole('alert').filter({ hasText: 'Proposal 8 gives utility a new admin' })
-    expect(await alert.textContent()).toMatch(/not installed at maker \(0.4.0\)\. .* at height 100,000\.$/)
+    const alert = page
+      .getByRole('alert')
+      .filter({ hasText: 'Proposal 8 gives Utility and Market Surveillance a new admin' })
+    expect(await alert.textContent()).toMatch(/not installed at Meter Manufacturer \(0.4.0\)\. .* at height 100,000\.$/)
     lacking.push({ replica: 2, organization: 'notified', release: '0.4.0' })
     await alert.getByText('the whole network stops').waitFor()
     await close(page)
   },
 )
 
-test.skipIf(!isInstalled)("the overview shows its replica's statistics, and why the leader changed", async () => {
+test.skipIf(!isInstalled)("the network page shows its replica's statistics, and why the leader changed", async () => {
   const page = await open('blocks')
   let leaderChanges: readonly object[] = []
   await page.route('**/v1/status', async (route) => {
@@ -853,7 +860,9 @@ test.skipIf(!isInstalled)(
     await eventually(() => demo.lastReceipt !== undefined, 'a reading')
     const { transaction, events } = demo.lastReceipt ?? expect.unreachable()
     const details = [`instrument/${events[0]?.data.instrument}`, `transaction/${transaction}`]
-    const menu = await page.locator('#menu a').evaluateAll((links) => links.map((it) => it.getAttribute('href')))
+    const menu = await page
+      .locator('#menu a[href^="#"]')
+      .evaluateAll((links) => links.map((it) => it.getAttribute('href')))
     expect(PAGES.map((address) => `#/${address}`)).toEqual(expect.arrayContaining(menu))
     for (const address of ['contracts/pki', ...PAGES, ...details]) {
       await show(page, address)

@@ -85,7 +85,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await page.getByRole('status').getByText('h-1 may sign readings').waitFor()
     await page
       .getByRole('status')
-      .getByText(/withdrawn by notified on .*: reads 4 %/)
+      .getByText(/withdrawn by Notified Body on .*: reads 4 %/)
       .waitFor()
     await page.getByRole('link', { name: approval }).click()
     await page.getByText('Installed instruments stay valid').waitFor()
@@ -117,6 +117,9 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     expect(await page.getByText('has had no closing').count()).toBe(0)
     await page.clock.setFixedTime(Date.now() + 3 * DAY_MS)
     await page.reload()
-    await page.getByRole('alert').getByText('Archive 2 of utility has had no closing since').waitFor()
+    await page
+      .getByRole('alert')
+      .getByText('Archive 2 of Utility and Market Surveillance has had no closing since')
+      .waitFor()
   })
 })

@@ -16,7 +16,11 @@ test.skipIf(!isInstalled)(
     await page.getByText('4 of 4 replicas are voting').waitFor()
     await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
     expect(await page.getByText('voting', { exact: true }).count()).toBe(4)
-    await page.getByText('Held by nmi, notified, maker, utility (self-reported).').waitFor()
+    await page
+      .getByText(
+        'Held by National Metrology Institute, Notified Body, Meter Manufacturer, Utility and Market Surveillance (self-reported).',
+      )
+      .waitFor()
     expect(await violations(page)).toEqual([])
 
     await page.goto(`${observer.url}/#/governance`)
@@ -24,7 +28,9 @@ test.skipIf(!isInstalled)(
     await page.getByText('Add an observer, which receives the whole ledger').waitFor()
 
     await page.goto(`${observer.voters[1]}/#/overview`)
-    await page.getByRole('row', { name: `nmi ${observer.node.context.self} connected` }).waitFor()
+    await page
+      .getByRole('row', { name: `National Metrology Institute ${observer.node.context.self} connected` })
+      .waitFor()
     expect(await page.getByText('This is an observer').count()).toBe(0)
   },
 )

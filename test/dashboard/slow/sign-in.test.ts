@@ -49,7 +49,7 @@ async function open(address: string): Promise<Page> {
 
 /** Expects that a new block appears by itself, and that the browser verifies its receipt. */
 async function expectToRead(page: Page): Promise<void> {
-  await page.getByText('As reported by the nmi replica').waitFor()
+  await page.getByText('As reported by the replica of National Metrology Institute').waitFor()
   const { height, transaction } = await append()
   await page.getByRole('link', { name: String(height), exact: true }).click()
   await page.locator(`a[href$="${transaction}"]`).click()

@@ -41,7 +41,9 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
   test("shows the ranking first, and shows each organization's survey result for a station", async () => {
     const page = await open('#/fuel')
     const first = cardOf(page, 'Station sp/short')
-    expect(await shownIn(first)).toMatch(/suspect.* nmi .*-10\.00 ± 1\.00 %.* utility .*-9\.00 ± 1\.80 %/)
+    expect(await shownIn(first)).toMatch(
+      /suspect.* National Metrology Institute .*-10\.00 ± 1\.00 %.* Utility and Market Surveillance .*-9\.00 ± 1\.80 %/,
+    )
     expect(await first.locator('svg.interval').count()).toBe(2)
     expect(await page.getByRole('heading', { level: 2 }).first().textContent()).toBe('Which stations to inspect first')
     const rows = rankingOf(page).locator('tbody tr')
@@ -54,8 +56,10 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     expect((await rows.allInnerTexts()).map(oneLine)).toEqual([
       expect.stringMatching(/^1 Posto short Avenida Brasil 1, Santos, SP suspect diesel -9\.00 .* 2 organizations, /),
       expect.stringMatching(/^2 Posto hilly .* lead /),
-      expect.stringMatching(/^3 .* lead Only nmi reports a shortage/),
-      expect.stringMatching(/^4 Posto visited .* inconclusive Earlier: suspect.*admin \(utility\), passed/),
+      expect.stringMatching(/^3 .* lead Only National Metrology Institute reports a shortage/),
+      expect.stringMatching(
+        /^4 Posto visited .* inconclusive Earlier: suspect.*admin \(Utility and Market Surveillance\), passed/,
+      ),
       expect.stringMatching(/^5 Posto fair .* inconclusive .* 1 : \d/),
     ])
     await page.getByText('6 of 7 stations').waitFor()
@@ -87,13 +91,13 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     await page.getByText('3 stations need attention in this ranking.').waitFor()
     expect((await rankingOf(page).locator('tbody tr').allInnerTexts()).map(oneLine)).toEqual([
       expect.stringMatching(
-        /^1 Posto mixed Betim Pump 3: suspect -11\.00 .* Pump 12: lead .* Only nmi .* Whole station: inconclusive/,
+        /^1 Posto mixed Betim Pump 3: suspect -11\.00 .* Pump 12: lead .* Only National Metrology Institute .* Whole station: inconclusive/,
       ),
       expect.stringMatching(/^2 Posto sealed .* Pump 2: failed on .* Before an inspection: suspect/),
       expect.stringMatching(/^3 Posto framed Betim Pump 1: lead /),
     ])
     expect(await shownIn(cardOf(page, 'Station mg/mixed'))).toMatch(
-      / Pumps .* 3 suspect diesel .* 12 lead diesel .* 1 inconclusive diesel .* easier to frame.* 3 nmi .*-12\.00 ± 1\.50 %/,
+      / Pumps .* 3 suspect diesel .* 12 lead diesel .* 1 inconclusive diesel .* easier to frame.* 3 National Metrology Institute .*-12\.00 ± 1\.50 %/,
     )
     expect(await violations(page)).toEqual([])
     const download = page.waitForEvent('download')

@@ -1,0 +1,99 @@
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
+import { Nodes } from '../../support/processes.js'
+import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
+
+const [NMI, NOTIFIED, MAKER] = [0, 1, 2]
+
+describe.skipIf(!isInstalled)("the dashboard's first page", () => {
+  let network: Nodes
+  let browser: Browser
+  let page: Page
+
+  const topic = (name: string) => page.getByRole('region', { name })
+  const itemsOf = (name: string) => topic(name).getByRole('listitem').getByRole('link')
+  const open = async (address = '') => {
+    await page.goto('about:blank')
+    await page.goto(`${network.url(0)}/#/${address}`)
+  }
+
+  beforeAll(async () => {
+    ;[network, browser] = await Promise.all([Nodes.start(1, { organizations: 4 }), launchBrowser()])
+    const submit = async (organization: number, method: string, args: object) => {
+      const client = network.client(0, organization)
+      const { code, height } = await client.submit('pki', method, args as never)
+      expect(code).toBe('')
+      await client.state('pki/approvals/T-1', { minHeight: height })
+    }
+    await surveyStations(network)
+    await surveyPumps(network)
+    const type = { type: 'heat meter', manufacturer: 'maker', documentHash: 'a'.repeat(64) }
+    for (const approval of ['T-1', 'T-2']) await submit(NOTIFIED, 'approveType', { ...type, approval })
+    await submit(NMI, 'withdrawType', { approval: 'T-2', reason: 'reads high' })
+    for (const instrument of ['working', 'stopped']) {
+      await submit(MAKER, 'propose', proposal('maker', makeMeter(instrument)))
+      await submit(NOTIFIED, 'endorse', { instrument })
+    }
+    await submit(NMI, 'suspend', { instrument: 'stopped', reason: 'field test' })
+    page = await browser.newPage()
+    page.setDefaultTimeout(120_000)
+  })
+
+  afterAll(async () => {
+    await browser?.close()
+    await network?.close(false)
+  })
+
+  test('lists only what needs attention, and links each item to its page', async () => {
+    for (const [name, labels, target] of [
+      ['Suspect stations and pumps', ['Posto short', 'Posto mixed, Pump 3'], 'Station sp/short'],
+      ['Withdrawn types', ['T-2, heat meter'], 'withdrawn by National Metrology Institute'],
+      ['Suspended instruments', ['stopped'], 'stopped may not sign readings'],
+    ] as const) {
+      await open()
+      await itemsOf(name).first().waitFor()
+      expect(await itemsOf(name).allTextContents()).toEqual(labels)
+      await itemsOf(name).first().click()
+      await page.getByRole('heading', { name: target }).waitFor()
+    }
+  })
+
+  test('shows the votes that await its organization, and the health in one line', async () => {
+    await page.route('**/v1/status', async (route) => {
+      const response = await route.fetch()
+      const awaitingVote = [{ proposal: 7, expiresMs: Date.UTC(2030, 0, 2) }]
+      await route.fulfill({ response, json: { ...(await response.json()), awaitingVote } })
+    })
+    await open()
+    await topic('Awaiting your vote').getByText('Vote by Jan 2, 2030').waitFor()
+    await page.getByRole('heading', { name: 'National Metrology Institute: what needs attention' }).waitFor()
+    expect(await page.locator('main').textContent()).not.toMatch(/Regency|Voting key/)
+    expect(await violations(page)).toEqual([])
+    await page.getByRole('status').getByRole('link', { name: 'Network' }).click()
+    await page.locator('.figures').getByText('National Metrology Institute').waitFor()
+    await page.unrouteAll({ behavior: 'ignoreErrors' })
+  })
+
+  test('searches a bounded number of instruments, says so, and still finds a recent suspension', async () => {
+    await page.route('**/v1/query/pki/instruments', (route) => {
+      const first = Number(route.request().postDataJSON().after ?? 0) + 1
+      const value = Array.from({ length: 100 }, (_, i) => ({ instrument: `${first + i}`, status: 'active' }))
+      return route.fulfill({ json: { height: 1, value } })
+    })
+    await open()
+    await topic('Suspended instruments').getByText('Only the first 1,000 were searched.').waitFor()
+    await itemsOf('Suspended instruments').getByText('stopped').waitFor()
+    await page.unrouteAll({ behavior: 'ignoreErrors' })
+  })
+
+  test('leaves old links to the overview working, and has the bill check in its menu', async () => {
+    await open('overview')
+    await page.getByText('Voting key age').waitFor()
+    await page.getByRole('button', { name: 'Menu' }).click()
+    await page.getByRole('link', { name: 'Check a bill' }).click()
+    await page.locator('input[type=file]').first().waitFor({ state: 'attached' })
+    expect(page.url()).toBe(`${network.url(0)}/verify.html`)
+  })
+})
