@@ -18,10 +18,7 @@ import type { Found, Item } from './topic.js'
 /** Finds what needs attention. Every search has a limit, and says so when it reaches it. */
 
 const PAGE = 100
-/**
- * Maximum number of type approvals, and of instruments, that the dashboard's first page searches.
- * @limit records. Beyond the limit: The page says so, and adds the instruments that recent blocks suspended.
- */
+/** Maximum number of type approvals, and of instruments, to search. */
 const SEARCHED_MAX = 1_000
 const REGIONS_MAX = 8
 const STATIONS_MAX = 10

@@ -56,7 +56,9 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     expect((await rows.allInnerTexts()).map(oneLine)).toEqual([
       expect.stringMatching(/^1 Posto short Avenida Brasil 1, Santos, SP suspect diesel -9\.00 .* 2 organizations, /),
       expect.stringMatching(/^2 Posto hilly .* lead /),
-      expect.stringMatching(/^3 .* lead Only National Metrology Institute reports a shortage/),
+      expect.stringMatching(
+        /^3 .* lead Without the credit for saturated sensors: -10\.00 %\. Only National Metrology Institute reports a shortage/,
+      ),
       expect.stringMatching(
         /^4 Posto visited .* inconclusive Earlier: suspect.*admin \(Utility and Market Surveillance\), passed/,
       ),
