@@ -9,7 +9,7 @@ import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
 import { startFeed } from '../../../bench/feed/process.js'
 import { ETALON, end, etalon } from '../../../bench/gateway/processes.js'
 import { type Chain, Feed } from '../../../src/apps/export/feed/feed.js'
-import { TABLE_NAMES, TABLES } from '../../../src/apps/export/tables/schema.js'
+import { TABLE_NAMES, TABLES, tablesAfter } from '../../../src/apps/export/tables/schema.js'
 import { EtalonError } from '../../../src/base/errors.js'
 import { freePorts } from '../../../src/node/local-ports.js'
 import type { ProvenBlockDocument } from '../../../src/protocol/codec/proven-block.js'
@@ -88,9 +88,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(feed.child.exitCode).toBe(0)
 
     // Release 0.8.0 stores the events on pumps, but has no tables for them. The next run must add and backfill those.
-    await postgres.query(
-      'DROP TABLE pump_results, pump_inspections, pump_verdicts, station_credits, instrument_suspensions',
-    )
+    await postgres.query(`DROP TABLE ${tablesAfter(7).join()}`)
     await postgres.query('UPDATE etalon_feed SET schema_version = 7')
     const ended = (await etalon('feed', postgres.url(), ...source, '--once', '--json')).trim().split('\n').at(-1)
     const { height } = JSON.parse(ended ?? '')

@@ -64,17 +64,22 @@ describe.each(['parquet', 'csv'] as const)('a %s export with incomplete tables',
     expect(contents()).toEqual(before)
   })
 
-  it('is backfilled even if seven runs in a row are killed after writing one file', async () => {
+  it('is backfilled even if every run is killed after writing one file', async () => {
     const out = copy('upgrades/tables')(format)
     const { write } = Parts.prototype
     const spy = vi.spyOn(Parts.prototype, 'write')
     onTestFinished(() => spy.mockRestore())
+    const written = new Set<string>()
     spy.mockImplementation(function (this: Parts, table, from, rows) {
       write.call(this, table, from, rows)
-      if (rows.length > 0 && from < NEWEST) throw new Error('killed')
+      if (rows.length === 0 || from >= NEWEST) return
+      expect(written).not.toContain(`${table} ${from}`)
+      written.add(`${table} ${from}`)
+      throw new Error('killed')
     })
-    for (let kills = 0; kills < 7; kills++) await expect(run(out)).rejects.toThrow('killed')
-    await run(out)
+    const isKilled = (error: Error) => error.message === 'killed' || Promise.reject(error)
+    while (await run(out).then(() => false, isKilled));
+    expect(written.size).toBeGreaterThanOrEqual(7)
     await expectWhole(out)
   })
 
