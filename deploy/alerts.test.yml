@@ -390,6 +390,31 @@ tests:
           - exp_labels: { severity: warning, instance: nmi }
             exp_annotations:
               summary: "The replica at nmi cannot run deployed code, and will halt at the first call."
+  - name: the certificates of two wss addresses run out, and one is renewed
+    interval: 1m
+    input_series:
+      - { series: 'etalon_wss_certificate_expiry_seconds{organization="nmi",address="/dns4/a/tcp/443/wss",own="true"}', values: "1209600 864060 7776000x2" }
+      - { series: 'etalon_wss_certificate_expiry_seconds{organization="bev",address="/dns4/b/tcp/443/wss",own="false"}', values: "864000 864000 345720 0" }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: EtalonWssCertificateExpires, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: EtalonWssCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, organization: nmi, address: /dns4/a/tcp/443/wss, own: "true" }
+            exp_annotations:
+              summary: "The certificate of nmi at /dns4/a/tcp/443/wss expires in 10d 0h 0m 0s. Peers cannot connect there without a valid one."
+      - eval_time: 2m
+        alertname: EtalonWssCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, organization: bev, address: /dns4/b/tcp/443/wss, own: "false" }
+            exp_annotations:
+              summary: "The certificate of bev at /dns4/b/tcp/443/wss expires in 4d 0h 0m 0s. Peers cannot connect there without a valid one."
+      - eval_time: 3m
+        alertname: EtalonWssCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, organization: bev, address: /dns4/b/tcp/443/wss, own: "false" }
+            exp_annotations:
+              summary: "The certificate of bev at /dns4/b/tcp/443/wss has expired. Peers cannot connect there without a valid one."
   - name: an organization nears its daily budget, and the day ends
     interval: 1m
     input_series:

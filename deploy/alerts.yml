@@ -146,6 +146,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+      # The member itself is warned first. The others follow, in case it cannot reach its own public address.
+      - alert: EtalonWssCertificateExpires
+        expr: |
+          etalon_wss_certificate_expiry_seconds{own="true"} - time() < 14 * 86400
+          or etalon_wss_certificate_expiry_seconds - time() < 5 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.organization }} at {{ $labels.address }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}. Peers cannot connect there without a valid one."
       - alert: EtalonPeerRejected
         expr: sum by (instance) (increase(etalon_rejected_total[10m])) > 10
         labels: { severity: warning }

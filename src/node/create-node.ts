@@ -59,6 +59,7 @@ import { contractReports } from './monitoring/contract-reports.js'
 import { ContractWatchdog } from './monitoring/contract-watchdog.js'
 import { CounterMap } from './monitoring/counters.js'
 import { LedgerGrowth } from './monitoring/ledger-growth.js'
+import { LinkCertificates } from './monitoring/link-certificates.js'
 import { shieldLogger } from './monitoring/logger.js'
 import { droppedLines } from './monitoring/standard-streams.js'
 import { createTracing } from './monitoring/tracing.js'
@@ -262,7 +263,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) })
     await replica.start()
     search.start(replica)
-    opened.push({ close: () => search.stop() })
+    const certificates = new LinkCertificates(info.id, searching)
+    certificates.start()
+    opened.push({ close: () => search.stop() }, { close: async () => certificates.stop() })
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
     const attester = new AttestationService(attestationOptions(config.attestation), context, {
       counters,
@@ -280,6 +283,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         authenticate: (token) => live.authenticate(token),
         quotaOf: (client) => live.quotaOf(client),
         whereabouts,
+        linkCertificates: () => certificates.list(),
         keyFileChangedMs: () => keyRing.changedMs,
         onWritten: (listener) => blocks.onWritten(listener),
       },
@@ -290,6 +294,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const close = async (): Promise<void> => {
       queryTurns.close()
       attester.close()
+      certificates.stop()
       await Promise.all([search.stop(), api.close()]).finally(() => replica.stop().finally(() => watchdog.close()))
       forwarder.close()
       await growth.saved()

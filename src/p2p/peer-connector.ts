@@ -29,6 +29,8 @@ type Outcome = 'unreachable' | 'other-network' | 'refused' | 'lost'
 
 interface Session {
   readonly route: Route
+  /** The hinted address that was dialled, if any. */
+  readonly hint: string | undefined
   readonly connection: Connection
   readonly streams: PerClass<Stream>
 }
@@ -172,15 +174,21 @@ export class PeerConnector {
     return 'lost'
   }
 
-  /** Opens a session on the first of these routes that works. */
-  async #connect(routes: readonly Route[], cut: AbortSignal): Promise<Session | Outcome> {
+  /**
+   * Opens a session on the first of these routes that works. Only one hint is tried per attempt, so that hints which
+   * stall do not delay the next dial of the peer's own addresses.
+   * @param among the hints to choose from; all by default
+   */
+  async #connect(routes: readonly Route[], cut: AbortSignal, among?: readonly string[]): Promise<Session | Outcome> {
     let outcome: Outcome = 'unreachable'
     for (const route of routes) {
       if (cut.aborted) return 'lost'
-      const connection = route === 'inbound' ? this.#modules.inbound(this.#peer) : await this.#dial(route, cut)
+      const hint = route === 'hint' ? this.#hints.next(among ?? this.#peer.hints) : undefined
+      if (route === 'hint' && hint === undefined) continue
+      const connection = route === 'inbound' ? this.#modules.inbound(this.#peer) : await this.#dial(hint, cut)
       if (connection === undefined) continue
       const streams = cut.aborted ? 'lost' : await this.#openStreams(connection, cut)
-      if (typeof streams === 'object' && !cut.aborted) return { route, connection, streams }
+      if (typeof streams === 'object' && !cut.aborted) return { route, hint, connection, streams }
       if (route !== 'inbound') cutConnection(connection, 'streams could not be opened')
       outcome = typeof streams === 'object' ? 'lost' : streams
       // The peer itself has refused, and would do the same over any other route.
@@ -189,14 +197,9 @@ export class PeerConnector {
     return outcome
   }
 
-  /**
-   * Dials the peer's own addresses or one hinted address. Only one hint is tried per attempt, so that hints which stall
-   * do not delay the next dial of the peer's own addresses.
-   */
-  async #dial(route: 'own' | 'hint', cut: AbortSignal): Promise<Connection | undefined> {
+  /** Dials a hinted address, or else the peer's own addresses. */
+  async #dial(hint: string | undefined, cut: AbortSignal): Promise<Connection | undefined> {
     const { dial, counters, logger } = this.#modules
-    const hint = route === 'hint' ? this.#hints.next(this.#peer.hints) : undefined
-    if (route === 'hint' && hint === undefined) return undefined
     counters.add('dials')
     this.#dialError = undefined
     try {
@@ -206,7 +209,7 @@ export class PeerConnector {
     } catch (error) {
       if (cut.aborted) return undefined
       // While the link is open, a failed attempt at a better route does not mark the peer's address as wrong.
-      if (!this.link.isOpen) this.#isMistaken = isFailedHandshake(error) || (route === 'hint' && this.#isMistaken)
+      if (!this.link.isOpen) this.#isMistaken = isFailedHandshake(error) || (hint !== undefined && this.#isMistaken)
       counters.add('dialFailures')
       this.#dialError =
         error instanceof AggregateError && error.errors.length > 0 ? error.errors.join('; ') : String(error)
@@ -225,11 +228,13 @@ export class PeerConnector {
     while (this.link.isOpen) {
       await this.#wait.start(backoffMs(limits, Number.POSITIVE_INFINITY, Math.random()))
       if (!this.link.isOpen) break
-      const { addresses } = this.#peer
+      const { addresses, announced = [] } = this.#peer
       // While catching up, this replica may learn that the hinted address is in fact the peer's registered one.
       if (this.#route === 'hint' && addresses.includes(dialledAddress(session.connection))) this.#route = 'own'
       const routes = routesBetterThan(this.#route ?? 'own').filter((it) => it !== 'own' || addresses.length > 0)
-      const better = await this.#connect(routes, cut)
+      // A third party's hint may lead through its relay, so leave it for an address that the peer announced itself.
+      const isSecondHand = this.#route === 'hint' && !announced.some((address) => address === session.hint)
+      const better = await this.#connect(isSecondHand ? [...routes, 'hint'] : routes, cut, announced)
       if (typeof better !== 'object') continue
       end()
       return better

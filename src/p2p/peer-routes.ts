@@ -13,8 +13,10 @@ export const routesBetterThan = (route: Route): readonly Route[] => ROUTES.slice
 
 /** A peer whose `addresses` come from the view or the config. */
 export interface HintedPeer extends ReplicaInfo {
-  /** Addresses that other parties have reported. */
+  /** Further addresses, which the peer or a third party has reported. */
   readonly hints?: readonly string[]
+  /** The hints that the peer reported itself. A link over any other hint moves to one of these. */
+  readonly announced?: readonly string[]
 }
 
 /**

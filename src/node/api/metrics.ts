@@ -32,6 +32,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   uplinkGauges(registry, modules)
   forwardingGauge(registry, modules)
   certificateGauge(registry, tls)
+  linkCertificateGauge(registry, modules)
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)
   allCounters(registry, modules)
   return { registry, submissions }
@@ -80,6 +81,20 @@ function certificateGauge(registry: Registry, tls: TlsCertificate | undefined): 
     registers: [registry],
     collect() {
       if (tls !== undefined) this.set({ certificate: 'api' }, tls.expirySeconds)
+    },
+  })
+}
+
+function linkCertificateGauge(registry: Registry, modules: ApiModules): void {
+  new Gauge({
+    name: 'etalon_wss_certificate_expiry_seconds',
+    help: "Unix time when the certificate at a member's `wss` address expires, read every ten minutes; `own` is `true` for this replica's",
+    labelNames: ['organization', 'address', 'own'],
+    registers: [registry],
+    collect() {
+      this.reset()
+      for (const { organization, address, isOwn, expiryMs } of modules.linkCertificates?.() ?? [])
+        this.set({ organization, address, own: String(isOwn) }, expiryMs / 1_000)
     },
   })
 }

@@ -52,8 +52,18 @@ export interface ApiModules {
   /** Calls back with a block's phase times once it is written. Backfilled blocks and snapshots are not reported. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
   readonly whereabouts?: () => Whereabouts
+  readonly linkCertificates?: () => readonly LinkCertificate[]
   /** Returns when the key file was last written, in ms since 1970. */
   readonly keyFileChangedMs?: () => number
+}
+
+/** The TLS certificate at a member's `wss` address. */
+export interface LinkCertificate {
+  readonly organization: string
+  readonly address: string
+  /** Whether the address is this replica's. */
+  readonly isOwn: boolean
+  readonly expiryMs: number
 }
 
 /** Unverified address hints for a replica that is looking for the voters. */

@@ -1,12 +1,17 @@
+import { timeText } from '../../base/time-text.js'
 import { inForeground } from '../../net/names.js'
 import { webSocketAddress } from '../../net/peer-address.js'
 import { provenKeyAt } from '../../p2p/key-owner.js'
+import { DEFAULT_LIMITS } from '../../p2p/limits.js'
+import { certificateExpiryMs } from '../../p2p/websocket/dial.js'
 import { DialError, type DialStep } from '../../p2p/websocket/dial-error.js'
 import { isProxyEnabled, proxyVariable } from '../../p2p/websocket/proxy-settings.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { ReplicaInfo } from '../../protocol/types/index.js'
 import type { NodeConfig } from '../config/config.js'
 import { DEFAULTS } from '../config/config-defaults.js'
+import { storedHints } from '../joining/address-book.js'
+import { isAnnounced } from '../joining/hint-file.js'
 import type { Finding } from './finding.js'
 
 export const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} }
@@ -25,32 +30,81 @@ const REMEDIES: Readonly<Record<DialStep, string>> = {
     'Check that the address and the reverse proxy lead to this replica, and that both sides share a `security` setting.',
 }
 
+/** How long before a certificate expires `etalon doctor` warns, in ms. The alert rules use the same period. */
+const EXPIRY_NOTICE_MS = 14 * 86_400_000
+
 export interface LinkChecks {
   /** The addresses at which the right peer answered. */
   readonly working: readonly string[]
+  /** The replicas that answered at a discovered address, each with that address. */
+  readonly moved: readonly ReplicaInfo[]
   readonly findings: readonly Finding[]
 }
 
+interface Link {
+  readonly peer: ReplicaInfo
+  readonly address: string
+  /** Whether the replica discovered the address. Otherwise it comes from `peers` or the view. */
+  readonly isHint: boolean
+}
+
+interface CheckedLink extends Link {
+  readonly error: DialError | undefined
+  /** When the certificate expires, for a `wss` address that works. */
+  readonly expiryMs: number | undefined
+}
+
+type LinkConfig = Pick<NodeConfig, 'peers' | 'security'> & Partial<Pick<NodeConfig, 'data'>>
+
 /**
- * Dials the replicas' WebSocket addresses, and reports the step at which each attempt fails. It does not use this
- * replica's key, so running processes are not disturbed.
+ * Dials the replicas' WebSocket addresses and discovered addresses, and reports the step at which each WebSocket
+ * attempt fails, and certificates that expire soon. It does not use this replica's key, so running processes are not
+ * disturbed.
  */
-export async function checkLinks(
-  config: Pick<NodeConfig, 'peers' | 'security'>,
-  replicas: readonly ReplicaInfo[],
-): Promise<LinkChecks> {
-  const links = replicas.flatMap((peer) =>
-    (config.peers?.[peer.id] ?? peer.addresses).filter(webSocketAddress).map((address) => ({ peer, address })),
+export async function checkLinks(config: LinkConfig, replicas: readonly ReplicaInfo[]): Promise<LinkChecks> {
+  const checked = await inForeground(Promise.all(linksOf(config, replicas).map((link) => checkLink(config, link))))
+  const working = checked.filter(({ error }) => error === undefined)
+  // A peer that has moved leaves dead addresses behind, which nobody has to fix.
+  const isReplaced = ({ peer, isHint, error }: CheckedLink): boolean =>
+    error !== undefined && working.some((it) => it.peer === peer && (it.isHint || isHint))
+  const shown = checked.filter((link) => webSocketAddress(link.address) !== undefined && !isReplaced(link))
+  const good = shown.filter(({ error }) => error === undefined).length
+  const text = `${good} of ${shown.length} WebSocket addresses prove the right key`
+  const warnings = shown.flatMap((link) =>
+    link.error === undefined ? expiryWarning(link) : warning(link.peer, link.address, link.error),
   )
-  const checked = await inForeground(
-    Promise.all(links.map(async (link) => ({ ...link, error: await failureOf(config, link.peer, link.address) }))),
-  )
-  const working = checked.filter(({ error }) => error === undefined).map(({ address }) => address)
-  const warnings = checked.flatMap(({ peer, address, error }) =>
-    error === undefined ? [] : warning(peer, address, error),
-  )
-  const text = `${working.length} of ${links.length} WebSocket addresses prove the right key`
-  return { working, findings: [...(working.length === 0 ? [] : [{ what: 'links', isGood: true, text }]), ...warnings] }
+  return {
+    working: working.map(({ address }) => address),
+    moved: working.filter(({ isHint }) => isHint).map(({ peer, address }) => ({ ...peer, addresses: [address] })),
+    findings: [...(good === 0 ? [] : [{ what: 'links', isGood: true, text }]), ...warnings],
+  }
+}
+
+function linksOf({ data, peers }: LinkConfig, replicas: readonly ReplicaInfo[]): readonly Link[] {
+  const found = data === undefined ? [] : storedHints(data, Date.now())
+  return replicas.flatMap((peer) => {
+    const regular = peers?.[peer.id] ?? peer.addresses
+    const ofPeer = found.filter(({ peerId, address }) => peerId === peer.peerId && !regular.includes(address))
+    const hints = new Set([...ofPeer.filter(isAnnounced), ...ofPeer].map(({ address }) => address))
+    return [
+      ...regular.filter(webSocketAddress).map((address) => ({ peer, address, isHint: false })),
+      ...[...hints].slice(0, DEFAULT_LIMITS.dialAddressesMax).map((address) => ({ peer, address, isHint: true })),
+    ]
+  })
+}
+
+async function checkLink(config: LinkConfig, link: Link): Promise<CheckedLink> {
+  const error = await failureOf(config, link.peer, link.address)
+  const parsed = webSocketAddress(link.address)
+  const expiryMs = error === undefined && parsed?.scheme === 'wss' ? await certificateExpiryMs(parsed) : undefined
+  return { ...link, error, expiryMs }
+}
+
+function expiryWarning({ peer, address, expiryMs }: CheckedLink): readonly Finding[] {
+  if (expiryMs === undefined || expiryMs - Date.now() >= EXPIRY_NOTICE_MS) return []
+  const text = `the certificate of ${peer.organization} at ${address} expires at ${timeText(expiryMs)}`
+  const remedy = 'Its operator must renew it and reload the reverse proxy, or peers can no longer connect there.'
+  return [{ what: 'links', isGood: true, isWarning: true, text, remedy }]
 }
 
 async function failureOf(

@@ -12,7 +12,7 @@ import { networkOf } from '../config/network-id.js'
 import { readReplicaKeys } from '../keys/keystore.js'
 import { currentKeyFile } from '../keys/writable-keys.js'
 import type { Finding } from './finding.js'
-import { checkLinks, SILENT } from './link-checkup.js'
+import { checkLinks, type LinkChecks, SILENT } from './link-checkup.js'
 
 /** How long `etalon doctor` waits for a TCP connection to a peer, in ms. */
 const CONNECT_MS_MAX = 3_000
@@ -22,22 +22,22 @@ const CONNECT_MS_MAX = 3_000
  * replica is stopped.
  */
 export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promise<readonly Finding[]> {
-  const { findings, working } = await checkLinks(
+  const links = await checkLinks(
     config,
     views.current.view.replicas.filter(({ id }) => id !== config.replica),
   )
-  return [await countPeers(config, views, working), ...findings]
+  return [await countPeers(config, views, links), ...links.findings]
 }
 
-/**
- * Checks that enough voters are reachable, and that they belong to this network.
- * @param working the WebSocket addresses that `checkLinks` reached
- */
-async function countPeers(config: NodeConfig, views: ViewSchedule, working: readonly string[]): Promise<Finding> {
+/** Checks that enough voters are reachable, and that they belong to this network. */
+async function countPeers(config: NodeConfig, views: ViewSchedule, { moved, working }: LinkChecks): Promise<Finding> {
   const { replicas } = views.current.view
   const others = replicas
     .filter(({ id }) => id !== config.replica)
-    .map((info) => ({ ...info, addresses: config.peers?.[info.id] ?? info.addresses }))
+    .map(
+      (info) =>
+        moved.find(({ id }) => id === info.id) ?? { ...info, addresses: config.peers?.[info.id] ?? info.addresses },
+    )
   const reached = await Promise.all(others.map((peer) => isReached(peer, working)))
   const strangers = await strangersAmong(
     config,
@@ -98,7 +98,7 @@ async function strangersAmong(config: NodeConfig, peers: readonly ReplicaInfo[])
 }
 
 async function isReached({ addresses }: ReplicaInfo, working: readonly string[]): Promise<boolean> {
-  const results = addresses.map((it) => (webSocketAddress(it) === undefined ? isReachable(it) : working.includes(it)))
+  const results = addresses.map((it) => working.includes(it) || (webSocketAddress(it) === undefined && isReachable(it)))
   return (await Promise.all(results)).includes(true)
 }
 

@@ -74,7 +74,10 @@ export interface NodeConfigFile {
   }
   /** Multiaddrs on which to listen for peers. A replica that only dials out needs none. */
   readonly listen: readonly string[]
-  /** Peer addresses by replica id. They override the addresses in the genesis or in a later view. */
+  /**
+   * Peer addresses by replica id. They replace those in the view, and discovered addresses are the fallback. This
+   * replica announces its own entry to the others.
+   */
   readonly peers?: Readonly<Record<string, readonly string[]>>
   /** Encryption protocol for peer connections. Default: `both`. */
   readonly security?: 'tls' | 'noise' | 'both'

@@ -1,16 +1,21 @@
-import { join } from 'node:path'
+import { webSocketAddress } from '../../net/peer-address.js'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
 import type { HintedPeer } from '../../p2p/peer-routes.js'
 import type { Clock, Transport } from '../../protocol/ports.js'
 import type { ReplicaInfo, TimeMs } from '../../protocol/types/index.js'
 import type { NodeConfig } from '../config/config.js'
-import { type Hint, readHints, writeHints } from './hint-file.js'
+import { type Hint, isAnnounced, readHints, writeHints } from './hint-file.js'
 
 /**
  * Maximum number of addresses remembered per transport key and source. The limit is per source, so that a lying source
  * can only evict its own hints.
  */
 const FOUND_PER_KEY_MAX = 2
+/**
+ * Maximum number of addresses remembered for one peer that announced them itself.
+ * @limit addresses. Beyond the limit: The oldest is dropped.
+ */
+export const ANNOUNCED_MAX = 8
 /**
  * Maximum number of discovered peer addresses that a replica remembers.
  * @limit addresses. Beyond the limit: The oldest address from the source that has reported the most is dropped.
@@ -23,10 +28,15 @@ export const FOUND_MAX = 200
 export const HINT_AGE_MS_MAX = 7 * 86_400_000
 /** How long a successful handshake stays valid before the address is checked again, in ms. */
 const RECENT_MS = 300_000
+/**
+ * Time for which a discovered peer address is passed on to other replicas after it last worked.
+ * @limit ms. Beyond the limit: It is not passed on until it works again.
+ */
+export const SHARED_MS_MAX = 900_000
 
 /**
- * Tells the transport where to dial each peer. An entry in the config's `peers` takes precedence. Otherwise it uses the
- * addresses in the view, with discovered addresses (hints) as a fallback.
+ * Tells the transport where to dial each peer. A peer's regular addresses are its entry in the config's `peers`, or else
+ * those in the view. Discovered addresses (hints) are the fallback for either.
  */
 export class AddressBook {
   /**
@@ -36,7 +46,7 @@ export class AddressBook {
   readonly transport: Transport
   readonly #inner: Libp2pTransport
   readonly #clock: Pick<Clock, 'nowMs'>
-  readonly #path: string
+  readonly #data: string
   #configured: NodeConfig['peers']
   #admitted: readonly ReplicaInfo[] = []
   /** The discovered addresses, newest first. */
@@ -49,12 +59,12 @@ export class AddressBook {
   ) {
     this.#clock = clock
     this.#inner = inner
-    this.#path = join(data, 'addresses')
+    this.#data = data
     this.#configured = peers
-    this.#found = readHints(this.#path, FOUND_MAX, clock.nowMs()).filter((hint) => !this.#isExpired(hint))
+    this.#found = storedHints(data, clock.nowMs())
     // Hints written by release 0.7.0 have no timestamp. Save the one that `readHints` assigned, or every restart would
     // renew them and they would never expire.
-    if (this.#found.length > 0) writeHints(this.#path, this.#found)
+    if (this.#found.length > 0) writeHints(data, this.#found)
     this.transport = {
       start: (handler) => inner.start(handler),
       setPeers: (peers) => this.#update(peers),
@@ -72,10 +82,9 @@ export class AddressBook {
   /** The admitted peers, with the addresses at which they are dialled. */
   get peers(): readonly Required<HintedPeer>[] {
     return this.#admitted.map((info) => {
-      const configured = this.#configured?.[info.id]
-      if (configured !== undefined) return { ...info, addresses: configured, hints: [] }
-      const found = this.#found.filter(({ peerId }) => peerId === info.peerId).map(({ address }) => address)
-      return { ...info, hints: [...new Set(found)].filter((address) => !info.addresses.includes(address)) }
+      const addresses = this.#configured?.[info.id] ?? info.addresses
+      const found = this.#found.filter(({ peerId, address }) => peerId === info.peerId && !addresses.includes(address))
+      return { ...info, addresses, hints: addressesOf(found), announced: addressesOf(found.filter(isAnnounced)) }
     })
   }
 
@@ -86,12 +95,14 @@ export class AddressBook {
 
   /**
    * Returns the addresses of a peer that come from the peer itself, the view or this replica's config. Only these are
-   * shared with others.
+   * shared with others. Verified ones come first, because the config or the view may be outdated.
    */
   firstHand({ id, peerId }: ReplicaInfo): readonly string[] {
+    const nowMs = this.#clock.nowMs()
     const found = this.#found.filter((it) => it.peerId === peerId && [peerId, it.address].includes(it.source))
+    const verified = found.filter(({ provenMs }) => nowMs - provenMs < SHARED_MS_MAX)
     const inView = this.#admitted.find((it) => it.id === id)?.addresses ?? []
-    return this.#configured?.[id] ?? [...found.map(({ address }) => address), ...inView]
+    return [...addressesOf(verified), ...(this.#configured?.[id] ?? inView)]
   }
 
   recentAt(address: string): Hint | undefined {
@@ -111,9 +122,13 @@ export class AddressBook {
   note({ peerId, address, source }: Omit<Hint, 'provenMs'>, provenMs: TimeMs = this.#clock.nowMs()): boolean {
     const hint = { peerId, address, source, provenMs }
     const known = this.#found.filter((it) => it.peerId === peerId && it.address === address)
-    if (this.#isNeedless(hint) || known.some((it) => it.source === source && this.#isRecent(it))) return false
-    const rest = this.#found.filter((it) => it.address !== address || (it.peerId === peerId && it.source !== source))
-    const surplus = rest.filter((it) => it.peerId === peerId && it.source === source).slice(FOUND_PER_KEY_MAX - 1)
+    // The peer's own report replaces those of third parties. Otherwise each move would add one hint per voter.
+    const covers = (one: Hint, other: Hint): boolean =>
+      one.source === other.source || (isAnnounced(one) && other.source !== address)
+    if (this.#isNeedless(hint) || known.some((it) => covers(it, hint) && this.#isRecent(it))) return false
+    const rest = this.#found.filter((it) => it.address !== address || (it.peerId === peerId && !covers(hint, it)))
+    const countMax = isAnnounced(hint) ? ANNOUNCED_MAX : FOUND_PER_KEY_MAX
+    const surplus = rest.filter((it) => it.peerId === peerId && it.source === source).slice(countMax - 1)
     this.#keep(withinLimit([hint, ...rest.filter((it) => !surplus.includes(it))]))
     return known.length === 0
   }
@@ -125,15 +140,18 @@ export class AddressBook {
     const isDue = (hint: Hint): boolean => !this.#isRecent(hint) && inUse.has(`${hint.peerId} ${hint.address}`)
     const kept = this.#found
       .map((hint) => (isDue(hint) ? { ...hint, provenMs: this.#clock.nowMs() } : hint))
-      .filter((hint) => !this.#isExpired(hint) && !this.#isNeedless(hint))
+      .filter((hint) => !isExpired(hint, this.#clock.nowMs()) && !this.#isNeedless(hint))
     if (this.#found.some((hint, i) => hint !== kept[i])) this.#keep(kept)
   }
 
   /**
    * Returns whether a hint can be dropped because the peer is reachable at its regular address. A hint that equals that
-   * address is kept, because it helps to find the peer after the ledger is lost.
+   * address is kept, because it helps to find the peer after the ledger is lost. So is a WebSocket address that the
+   * peer announced, because a firewall may block everything else, for another member or after a switch.
    */
-  #isNeedless({ peerId, address }: Hint): boolean {
+  #isNeedless(hint: Hint): boolean {
+    const { peerId, address } = hint
+    if (isAnnounced(hint) && webSocketAddress(address) !== undefined) return false
     const peer = this.#admitted.find((it) => it.peerId === peerId)
     if (peer === undefined || this.#inner.routeTo(peer.id) !== 'own') return false
     return !(this.#configured?.[peer.id] ?? peer.addresses).includes(address)
@@ -143,14 +161,10 @@ export class AddressBook {
     return this.#clock.nowMs() - provenMs < RECENT_MS
   }
 
-  #isExpired({ provenMs }: Hint): boolean {
-    return this.#clock.nowMs() - provenMs > HINT_AGE_MS_MAX
-  }
-
   #keep(found: readonly Hint[]): void {
     this.#found = found
     this.#update()
-    writeHints(this.#path, found)
+    writeHints(this.#data, found)
   }
 
   #update(admitted = this.#admitted): void {
@@ -159,11 +173,20 @@ export class AddressBook {
   }
 }
 
+/** Returns the unexpired hints in a data folder, newest first. */
+export const storedHints = (data: string, nowMs: TimeMs): readonly Hint[] =>
+  readHints(data, FOUND_MAX, nowMs).filter((hint) => !isExpired(hint, nowMs))
+
+const isExpired = ({ provenMs }: Hint, nowMs: TimeMs): boolean => nowMs - provenMs > HINT_AGE_MS_MAX
+
+const addressesOf = (hints: readonly Hint[]): readonly string[] => [...new Set(hints.map(({ address }) => address))]
+
 function withinLimit(hints: readonly Hint[]): readonly Hint[] {
   if (hints.length <= FOUND_MAX) return hints
   const counts = new Map<string, number>()
   for (const { source } of hints) counts.set(source, (counts.get(source) ?? 0) + 1)
   const most = Math.max(...counts.values())
-  const evicted = hints.findLast(({ source }) => counts.get(source) === most)
+  const candidates = hints.filter(({ source }) => counts.get(source) === most)
+  const evicted = candidates.findLast((hint) => !isAnnounced(hint)) ?? candidates.at(-1)
   return hints.filter((hint) => hint !== evicted)
 }

@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
@@ -15,15 +16,20 @@ export interface Hint {
   readonly source: string
 }
 
+/** Returns whether the peer reported this address itself. */
+export const isAnnounced = ({ peerId, source }: Hint): boolean => source === peerId
+
+const pathIn = (data: string): string => join(data, 'addresses')
+
 /**
- * Reads the hints file. It is only a cache, so unreadable content is skipped. A missing or future timestamp is replaced
- * with the current time.
+ * Reads the hints in a data folder. The file is only a cache, so unreadable content is skipped. A missing or
+ * future timestamp is replaced with the current time.
  */
-export function readHints(path: string, countMax: number, nowMs: TimeMs): readonly Hint[] {
+export function readHints(data: string, countMax: number, nowMs: TimeMs): readonly Hint[] {
   try {
-    const lines = readBounded(path, SETUP_FILE_BYTES_MAX).toString().split('\n', countMax)
+    const lines = readBounded(pathIn(data), SETUP_FILE_BYTES_MAX).toString().split('\n', countMax)
     return lines.flatMap((line): Hint[] => {
-      const [peerId = '', address, time, source = 'unknown'] = line.split(' ')
+      const [peerId = '', address, time, source = 'unknown'] = line.trim().split(' ')
       const provenMs = Number(time) < nowMs ? Number(time) : nowMs
       return isPeerAddress(address) ? [{ peerId, address, provenMs, source }] : []
     })
@@ -32,11 +38,11 @@ export function readHints(path: string, countMax: number, nowMs: TimeMs): readon
   }
 }
 
-export function writeHints(path: string, hints: readonly Hint[]): void {
+export function writeHints(data: string, hints: readonly Hint[]): void {
   const lines = hints.map(({ peerId, address, provenMs, source }) => `${peerId} ${address} ${provenMs} ${source}\n`)
   try {
     // Do not sync the file. That would block the event loop, and losing this cache only means searching again.
-    writeFileSync(path, lines.join(''), { mode: OWNER_ONLY })
+    writeFileSync(pathIn(data), lines.join(''), { mode: OWNER_ONLY })
   } catch {
     // Ignore the failure, which may be due to a full disk. The replica just repeats the search after its next start.
   }

@@ -156,7 +156,7 @@ export class VoterSearch {
   async #search(parts: Parts): Promise<void> {
     const { book, counters, live, transport } = this.#modules
     counters.add('search.started')
-    if (this.#missing().length > 0 || this.#seemsOutdated(parts)) this.#askPeers(parts)
+    this.#askPeers(parts)
     const mistaken = book.peers.filter(({ id }) => transport.mistaken().includes(id))
     // Find out who is listening at these addresses now. A new voter often takes over the address of the one that it
     // replaces.
@@ -198,7 +198,7 @@ export class VoterSearch {
 
   /** Reads from a source, unless its last answer is still pending, and then checks its hints. */
   async #ask(parts: Parts, name: string, read: () => Promise<readonly string[] | undefined>): Promise<void> {
-    const { book, counters, logger } = this.#modules
+    const { counters, logger } = this.#modules
     if (this.#asked.has(name)) return
     this.#asked.add(name)
     const hints = await read().catch((error: unknown): undefined => {
@@ -206,10 +206,23 @@ export class VoterSearch {
       logger.debug({ source: name, problem: String(error) }, 'a request for view links failed')
     })
     this.#asked.delete(name)
-    if (hints === undefined || this.#missing().length === 0) return
-    const own = new Set(book.peers.flatMap(({ addresses }) => addresses))
-    const others = hints.filter((address) => !own.has(address))
-    this.#inBackground(parts.hints.check(name, others))
+    const wanted = this.#worthChecking(hints ?? [])
+    if (wanted.length > 0) this.#inBackground(parts.hints.check(name, wanted))
+  }
+
+  /**
+   * Selects the hints that may tell this replica something new. While all voters answer at their regular addresses,
+   * these are only WebSocket addresses, which a member announces before its firewall closes.
+   */
+  #worthChecking(hints: readonly string[]): readonly string[] {
+    const { book, transport } = this.#modules
+    const missing = this.#missing()
+    const isAnyLost = missing.some(({ id }) => transport.routeTo(id) === undefined)
+    // A voter that cannot be found may have taken over the address that another one has left.
+    const moved = isAnyLost ? missing.filter(({ id }) => transport.routeTo(id) !== undefined) : []
+    const settled = book.peers.filter(({ id }) => !moved.some((it) => it.id === id))
+    const regular = new Set(settled.flatMap(({ addresses }) => addresses))
+    return hints.filter((it) => !regular.has(it) && (missing.length > 0 || webSocketAddress(it) !== undefined))
   }
 
   async #readConfigured({ accounts, hints, reader }: Parts, name: string): Promise<readonly string[] | undefined> {

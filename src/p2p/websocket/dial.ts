@@ -1,12 +1,13 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import { connect, isIP, isIPv6, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
+import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls'
 import WebSocket from 'ws'
 import { USER_AGENT_HEADER } from '../../base/release.js'
 import { hostAndPort } from '../../net/host-and-port.js'
-import { type Names, unresolved } from '../../net/names.js'
+import { type Names, names as processNames, unresolved } from '../../net/names.js'
 import type { PeerAddress } from '../../net/peer-address.js'
+import { DEFAULT_LIMITS } from '../limits.js'
 import { DialError, dialStep } from './dial-error.js'
 import { type ForwardProxy, proxyFor } from './proxy-settings.js'
 import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
@@ -31,10 +32,52 @@ const authorityOf = ({ host, port }: Pick<PeerAddress, 'host' | 'port'>): string
 const ignoreError = (): void => undefined
 
 /** Opens a WebSocket, through the forward proxy if one applies. @throws DialError */
-export async function dialWebSocket(
+export function dialWebSocket(address: PeerAddress, options: DialOptions): Promise<WebSocketStream> {
+  const { headers, signal } = options
+  const target = authorityOf(address)
+  return withSocket(address, options, async (plain) => {
+    const isSecure = address.scheme === 'wss'
+    const socket = isSecure ? await dialStep('certificate', target, secure(plain, address.host, signal)) : plain
+    const webSocket = new WebSocket(`${address.scheme}://${target}${address.path}`, {
+      ...WEB_SOCKET_OPTIONS,
+      headers: { ...USER_AGENT_HEADER, ...headers },
+      createConnection: () => socket,
+    })
+    const stream = new WebSocketStream(webSocket)
+    await dialStep('upgrade', target, once(webSocket, 'open', { signal }))
+    return stream
+  })
+}
+
+/**
+ * Returns when the certificate at a `wss` address expires, in ms since 1970, or `undefined` if there is no answer. The
+ * certificate is not verified, so that an expired one can be read too. This is safe because nothing is sent.
+ */
+export async function certificateExpiryMs(address: PeerAddress, stopped?: AbortSignal): Promise<number | undefined> {
+  const late = new AbortController()
+  const timer = setTimeout(() => late.abort(), DEFAULT_LIMITS.dialMsMax)
+  const signal = stopped === undefined ? late.signal : AbortSignal.any([late.signal, stopped])
+  try {
+    const expiryMs = await withSocket(address, { names: processNames, family: 0, signal }, async (plain) => {
+      const socket = await secure(plain, address.host, signal, { rejectUnauthorized: false })
+      const { valid_to: validTo } = socket.getPeerCertificate()
+      socket.destroy()
+      return Date.parse(validTo)
+    })
+    return Number.isFinite(expiryMs) ? expiryMs : undefined
+  } catch {
+    return undefined
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+/** Connects to an address, through the forward proxy if one applies, and closes the socket if `use` fails. */
+async function withSocket<T>(
   address: PeerAddress,
-  { names, family, headers, signal }: DialOptions,
-): Promise<WebSocketStream> {
+  { names, family, signal }: Omit<DialOptions, 'headers'>,
+  use: (socket: Socket) => Promise<T>,
+): Promise<T> {
   // Validate the host, because it comes from other members and ends up in a URL and an HTTP request line.
   if (!isIPv6(address.host) && !/^[\w.-]+$/.test(address.host))
     throw new DialError('DNS', 'the host is not a valid name')
@@ -54,16 +97,9 @@ export async function dialWebSocket(
   try {
     if (proxy === undefined) await dialStep('connection', target, once(tcp, 'connect', { signal }))
     else socket = await dialStep('proxy', authorityOf(proxy), tunnel(tcp, proxy, target, signal))
-    if (address.scheme === 'wss') socket = await dialStep('certificate', target, secure(socket, address.host, signal))
-    const webSocket = new WebSocket(`${address.scheme}://${target}${address.path}`, {
-      ...WEB_SOCKET_OPTIONS,
-      headers: { ...USER_AGENT_HEADER, ...headers },
-      createConnection: () => socket,
-    })
-    const stream = new WebSocketStream(webSocket)
-    await dialStep('upgrade', target, once(webSocket, 'open', { signal }))
-    return stream
+    return await use(socket)
   } catch (error) {
+    // This also closes any TLS socket that `use` has put on top.
     socket.destroy()
     tcp.destroy()
     throw error
@@ -71,9 +107,14 @@ export async function dialWebSocket(
 }
 
 /** Starts TLS on a socket. The server is verified against Node's trusted roots, which include `NODE_EXTRA_CA_CERTS`. */
-async function secure(socket: Socket, host: string, signal: AbortSignal): Promise<Socket> {
-  const secured = connectTls({ socket, host, ...(isIP(host) === 0 && { servername: host }) }).on('error', ignoreError)
-  await once(secured, 'secureConnect', { signal })
+async function secure(
+  socket: Socket,
+  host: string,
+  signal: AbortSignal,
+  options: Pick<ConnectionOptions, 'rejectUnauthorized'> = {},
+): Promise<TLSSocket> {
+  const secured = connectTls({ ...options, socket, host, ...(isIP(host) === 0 && { servername: host }) })
+  await once(secured.on('error', ignoreError), 'secureConnect', { signal })
   return secured
 }
 

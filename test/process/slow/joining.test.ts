@@ -93,14 +93,14 @@ describe('V5: after the founders have left and a recovery has changed a transpor
     await network.settle([observer])
   })
 
-  it('an address in the `peers` option overrides a discovered address', async () => {
+  it('a discovered address is used when the address in the `peers` option fails', async () => {
     const unused = network.sites[0]?.address ?? ''
     await observer.configure({ peers: { ...via(first).peers, [moved.id]: [unused] } }).start()
     const isFound = (line: string) => line.startsWith('found a peer') && line.includes(moved.address)
     await eventually(() => observer.log.some(isFound), 'the address is found')
     const { height } = await network.append()
     await observer.until(({ finalized }) => finalized >= height, 'catches up')
-    expect((await observer.status()).connected).toEqual([first.id])
+    await observer.until(({ connected }) => connected.includes(moved.id), 'connects to the voter that moved')
   })
 })
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { MIB } from '../../../../src/base/units.js'
 import { viewsAnswer } from '../../../../src/node/api/views.js'
-import { FOUND_MAX, HINT_AGE_MS_MAX } from '../../../../src/node/joining/address-book.js'
+import { ANNOUNCED_MAX, FOUND_MAX, HINT_AGE_MS_MAX, SHARED_MS_MAX } from '../../../../src/node/joining/address-book.js'
 import { ANSWER_MS_MAX, ANSWER_PRICES_MS } from '../../../../src/node/joining/link-reader.js'
 import { PAUSE_MS_MAX, PEER_CHANGES_MAX } from '../../../../src/node/joining/search-pace.js'
 import { HINT_DIALS_MAX } from '../../../../src/node/joining/source-accounts.js'
@@ -12,7 +12,7 @@ import { VIEWS_ANSWER_BYTES_MAX } from '../../../../src/p2p/view-stream.js'
 import { LINK_VALUES_MAX } from '../../../../src/protocol/codec/view-links-density.js'
 import { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from '../../../../src/replica/index.js'
 import { foundAlone, growToFour } from '../../../support/grown-network.js'
-import type { InProcessNetwork } from '../../../support/in-process.js'
+import { type InProcessNetwork, testReplica } from '../../../support/in-process.js'
 import { shortOrLong } from '../../../support/search.js'
 import { emptyObjects } from '../faulty-founder.js'
 import { type Answer, keyOf, simulatedSearch } from '../simulated-search.js'
@@ -138,6 +138,52 @@ describe('V5: an address hint', () => {
     sim.routes.set(2, 'inbound')
     await sim.pass(1_000)
     expect(sim.search.whereabouts().addresses).toContain(at(2))
+  })
+
+  it('is a fallback for an entry in `peers`, and is passed on before it, but only while it works', () => {
+    sim.book.configure({ 2: [at(1)] })
+    sim.book.note({ peerId: keyOf(2), address: at(2), source: keyOf(2) })
+    const peer = { id: 2, ...testReplica(2) }
+    expect(sim.book.peers.at(-1)).toMatchObject({ addresses: [at(1)], hints: [at(2)], announced: [at(2)] })
+    expect(sim.book.firstHand(peer)).toEqual([at(2), at(1)])
+    sim.scheduler.nowMs += SHARED_MS_MAX
+    expect([sim.book.firstHand(peer), sim.hintsOf(2)]).toEqual([[at(1)], [at(2)]])
+  })
+
+  it('is kept while all regular addresses work only if it is a WebSocket address that the voter announced', async () => {
+    const [announced, relay] = [`${at(2)}/wss`, `${at(666)}/wss`]
+    for (const address of [announced, relay, at(3)]) sim.owners.set(address, 2)
+    sim.connect(0, hinting([relay]))
+    sim.connect(1, truth)
+    sim.connect(2, hinting([announced, at(3)]))
+    await sim.pass(PAUSE_MS_MAX)
+    expect(sim.dialled).not.toContain(at(3))
+    expect(sim.hintsOf(2)).toEqual([announced])
+    expect(sim.search.whereabouts().addresses).toContain(announced)
+  })
+
+  it('leads to a voter that has taken over the former address of another', async () => {
+    sim.book.configure({ 1: [at(1)] })
+    vi.spyOn(sim.book, 'configure').mockReturnValue()
+    sim.owners.set(at(1), 2)
+    sim.connect(1, hinting([at(1)]))
+    sim.routes.set(1, 'inbound')
+    await sim.pass(1_000)
+    expect(sim.hintsOf(2)).toEqual([at(1)])
+  })
+
+  it('is kept for each of 28 voters that have all moved, although each reports all the others', () => {
+    const keys = Array.from({ length: 28 }, (_, i) => `key${i}`)
+    for (const source of keys)
+      for (const [i, peerId] of keys.entries()) sim.book.note({ peerId, address: at(i), source })
+    expect(sim.openBook().found.map(({ peerId, source }) => [peerId, source])).toEqual(
+      keys.map((key) => [key, key]).reverse(),
+    )
+  })
+
+  it('is one of a limited number that a voter can announce for itself', () => {
+    for (const address of many(20)) sim.book.note({ peerId: keyOf(2), address, source: keyOf(2) })
+    expect(sim.hintsOf(2)).toEqual(many(20).reverse().slice(0, ANNOUNCED_MAX))
   })
 
   it('that two peers reported survives a flood of false hints from the first of them', () => {

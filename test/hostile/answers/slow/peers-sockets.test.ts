@@ -78,6 +78,21 @@ describe('V5: a connection to a peer', () => {
     },
   )
 
+  it("leaves a third party's hint for the address that the peer announced, and stays there", async () => {
+    const { a, b, relay, dead } = await pair()
+    const peer = { ...b.info, addresses: [dead] }
+    a.transport.setPeers([{ ...peer, hints: [relay.address] }])
+    await until('it uses the relay', () => a.transport.routeTo(1) === 'hint')
+    a.transport.setPeers([{ ...peer, hints: [relay.address, b.address], announced: [b.address] }])
+    await until('it has moved', () => a.node.count('routes.improved') > 0)
+    const failures = a.node.count('dialFailures')
+    await until('it has retried the dead address', () => a.node.count('dialFailures') > failures + 2)
+    expect([a.transport.connections().map(({ dialled }) => dialled), a.node.count('routes.improved')]).toEqual([
+      [b.address],
+      1,
+    ])
+  })
+
   it('tries a good address hint on its second attempt, even if a lying peer keeps supplying new hints', () => {
     const queue = new HintQueue()
     expect([1, 2].map((i) => queue.next([`relay ${i}`, `other relay ${i}`, 'good']))).toEqual(['relay 1', 'good'])
