@@ -189,6 +189,8 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       listen: config.listen,
       peers: [],
       views,
+      // Drop hints as soon as the regular address works, or they could bypass a link that `isolate` cuts right after.
+      onRoute: (): void => book.review(),
       clientOf: (request) => proxies.clientOf(request),
     })
     const book = new AddressBook(transport, config, new GuardedClock(systemClock, () => ledger.tip().header.timeMs))

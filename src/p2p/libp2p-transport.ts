@@ -61,6 +61,8 @@ export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
   readonly limits?: Partial<TransportLimits>
   /** Answers a peer's request for the view links after a view, with one line of text (rule V5). */
   readonly views?: (after: ViewId) => string
+  /** Called when a link has opened, or has moved to another route. */
+  readonly onRoute?: () => void
 }
 
 /** The transport, with the extra methods that voter discovery needs. */
@@ -412,6 +414,7 @@ class HostTransport implements Libp2pTransport {
     const modules: ConnectorModules = {
       dial: (peer, signal) => this.#dial(peer, signal),
       inbound: (peer) => this.#inbound(peer),
+      onRoute: this.#options.onRoute,
       protocols: this.#protocols,
       limits: this.#limits,
       counters: this.#counters,

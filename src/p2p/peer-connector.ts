@@ -17,6 +17,8 @@ export interface ConnectorModules {
   readonly dial: (peer: ReplicaInfo, signal: AbortSignal) => Promise<Connection>
   /** Returns an open connection that the peer dialled and has opened a traffic stream on, if any. */
   readonly inbound: (peer: ReplicaInfo) => Connection | undefined
+  /** Called when the link has opened, or has moved to another route. */
+  readonly onRoute?: (() => void) | undefined
   readonly protocols: ProtocolIds
   readonly limits: TransportLimits
   readonly counters: TransportCounters
@@ -225,6 +227,7 @@ export class PeerConnector {
   async #serveUntilBetter(session: Session, cut: AbortSignal): Promise<Session | undefined> {
     const { limits } = this.#modules
     const end = this.#serve(session, cut, () => this.#wait.end())
+    this.#modules.onRoute?.()
     while (this.link.isOpen) {
       await this.#wait.start(backoffMs(limits, Number.POSITIVE_INFINITY, Math.random()))
       if (!this.link.isOpen) break

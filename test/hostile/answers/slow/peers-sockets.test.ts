@@ -93,6 +93,15 @@ describe('V5: a connection to a peer', () => {
     ])
   })
 
+  it('is reported as soon as its route is known, so that needless hints can be dropped', async () => {
+    const routes: unknown[] = []
+    const [a, b] = await Promise.all([open(0, { onRoute: (): void => void routes.push(a.transport.routeTo(1)) }), open(1)])
+    b.transport.setPeers([{ ...a.info, addresses: [] }])
+    a.transport.setPeers([b.info])
+    await until('it is connected', () => a.transport.routeTo(1) !== undefined)
+    expect(routes).toEqual(['own'])
+  })
+
   it('tries a good address hint on its second attempt, even if a lying peer keeps supplying new hints', () => {
     const queue = new HintQueue()
     expect([1, 2].map((i) => queue.next([`relay ${i}`, `other relay ${i}`, 'good']))).toEqual(['relay 1', 'good'])
