@@ -393,8 +393,14 @@ tests:
   - name: the certificates of two wss addresses run out, and one is renewed
     interval: 1m
     input_series:
-      - { series: 'etalon_wss_certificate_expiry_seconds{organization="nmi",address="/dns4/a/tcp/443/wss",own="true"}', values: "1209600 864060 7776000x2" }
-      - { series: 'etalon_wss_certificate_expiry_seconds{organization="bev",address="/dns4/b/tcp/443/wss",own="false"}', values: "864000 864000 345720 0" }
+      - {
+          series: 'etalon_wss_certificate_expiry_seconds{organization="nmi",address="/dns4/a/tcp/443/wss",own="true"}',
+          values: "1209600 864060 7776000x2",
+        }
+      - {
+          series: 'etalon_wss_certificate_expiry_seconds{organization="bev",address="/dns4/b/tcp/443/wss",own="false"}',
+          values: "864000 864000 345720 0",
+        }
     alert_rule_test:
       - { eval_time: 0m, alertname: EtalonWssCertificateExpires, exp_alerts: [] }
       - eval_time: 1m

@@ -95,7 +95,10 @@ describe('V5: a connection to a peer', () => {
 
   it('is reported as soon as its route is known, so that needless hints can be dropped', async () => {
     const routes: unknown[] = []
-    const [a, b] = await Promise.all([open(0, { onRoute: (): void => void routes.push(a.transport.routeTo(1)) }), open(1)])
+    const [a, b] = await Promise.all([
+      open(0, { onRoute: (): void => void routes.push(a.transport.routeTo(1)) }),
+      open(1),
+    ])
     b.transport.setPeers([{ ...a.info, addresses: [] }])
     a.transport.setPeers([b.info])
     await until('it is connected', () => a.transport.routeTo(1) !== undefined)
