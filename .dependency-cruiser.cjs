@@ -14,6 +14,7 @@ const LAYERS = [
   [
     'apps/verify',
     'apps/code',
+    'apps/proposals',
     'apps/demo',
     'apps/gateway',
     'apps/export/tables',

@@ -436,6 +436,26 @@ tests:
             exp_annotations:
               summary: "utility has used 85% of its daily budget. From 100%, its transactions are rejected until midnight UTC."
       - { eval_time: 2m, alertname: EtalonBudgetNearlyUsed, exp_alerts: [] }
+  - name: a proposal awaits a vote, as a voter and its observer report, until the vote is cast
+    interval: 1m
+    input_series:
+      - {
+          series: 'etalon_awaited_proposal_expiry_seconds{instance="nmi",organization="nmi",proposal="7"}',
+          values: "_ 1800000000x1 stale",
+        }
+      - {
+          series: 'etalon_awaited_proposal_expiry_seconds{instance="copy",organization="nmi",proposal="7"}',
+          values: "_ 1800000000x1 stale",
+        }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: EtalonVoteAwaited, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: EtalonVoteAwaited
+        exp_alerts:
+          - exp_labels: { severity: warning, organization: nmi, proposal: "7" }
+            exp_annotations:
+              summary: "Proposal 7 awaits the vote of nmi until 2027-01-15 08:00:00 +0000 UTC. Read it with `etalon org proposals --open`."
+      - { eval_time: 3m, alertname: EtalonVoteAwaited, exp_alerts: [] }
   - name: an organization is about to get a new admin
     interval: 30s
     input_series:

@@ -35,6 +35,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A vote has given {{ $labels.organization }} a new admin. `etalon status` shows when all its keys are retired."
+      - alert: EtalonVoteAwaited
+        expr: max by (organization, proposal) (etalon_awaited_proposal_expiry_seconds)
+        labels: { severity: warning }
+        annotations:
+          summary: "Proposal {{ $labels.proposal }} awaits the vote of {{ $labels.organization }} until {{ $value | humanizeTimestamp }}. Read it with `etalon org proposals --open`."
       - alert: EtalonSandboxUnavailable
         expr: etalon_sandbox_available == 0
         labels: { severity: warning }

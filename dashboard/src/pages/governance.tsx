@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
+import { escaped } from '../../../src/base/visible-text.js'
 import type { AuditEntry } from '../../../src/contracts/engine/audit.js'
 import {
-  type Change,
   governanceKeys,
   type ParametersRecord,
   type ProposalRecord,
@@ -10,7 +10,6 @@ import {
   type VersionsRecord,
   type ViewRecord,
 } from '../../../src/contracts/governance/records.js'
-import { observerChangeOf } from '../../../src/contracts/governance/v2-5/records.js'
 import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
 import type { Genesis } from '../../../src/protocol/types/genesis.js'
 import { quorumOf } from '../../../src/protocol/types/quorum.js'
@@ -19,12 +18,12 @@ import { short } from '../format.js'
 import { type Live, useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time } from '../parts/cells.js'
-import { ContractCode } from '../parts/contract-code.js'
 import { Choice } from '../parts/filters.js'
 import { Moment, StateProof } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { PendingChanges } from '../parts/pending-changes.js'
+import { OpenProposals, ProvenProposal } from '../parts/proposal.js'
 import { type Column, Table } from '../parts/table.js'
 import { Value } from '../parts/value.js'
 import { allValues, entries, get, query } from '../replica.js'
@@ -43,6 +42,7 @@ const STATUS_TEXTS = {
 export const GovernancePage = ({ live }: { readonly live: Live }) => (
   <>
     <PendingChanges status={live.status} />
+    <OpenProposals status={live.status} />
     <Members />
     <Proposals networkMs={live.status?.timeMs} />
     <Parameters />
@@ -153,37 +153,16 @@ const PROPOSALS: readonly Column<Voted>[] = [
   stateColumn(({ proposal }) => governanceKeys.proposal(proposal.id)),
 ]
 
-function Proposal({ title, organization, changes }: ProposalRecord) {
-  // Code files are large, so they are loaded only when the proposal is expanded.
+function Proposal({ id, title, organization }: ProposalRecord) {
+  // Proofs take time to check, and code files are large, so they are loaded only when the proposal is expanded.
   const [isOpen, setOpen] = useState(false)
   return (
     <details class="plain" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        {title} ({organization})
+        {organization}: <q>{escaped(title)}</q>
       </summary>
-      {changes.map((change, at) => (
-        <div key={at}>
-          <ChangeValue of={change} />
-          {isOpen && change.kind === 'code' ? <ContractCode hash={change.code} /> : null}
-        </div>
-      ))}
+      {isOpen ? <ProvenProposal id={id} /> : null}
     </details>
-  )
-}
-
-/**
- * Shows one proposed change. A vote on an observer is encoded as a settings change but alters no setting, so it is
- * displayed differently.
- */
-function ChangeValue({ of }: { readonly of: Change }) {
-  const vote = observerChangeOf(of)
-  if (vote === undefined) return <Value value={of} />
-  const isAdded = 'addObserver' in vote
-  return (
-    <>
-      <p>{t(isAdded ? 'addObserver' : 'removeObserver')}</p>
-      <Value value={isAdded ? vote.addObserver : vote.removeObserver} />
-    </>
   )
 }
 

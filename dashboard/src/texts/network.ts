@@ -96,12 +96,6 @@ export const NETWORK = {
   isBackfilling: ['It is fetching them.', 'Sie lädt sie nach.', 'Ela os está buscando.'],
   connected: ['connected', 'verbunden', 'conectado'],
   notConnected: ['not connected', 'nicht verbunden', 'desconectado'],
-  addObserver: [
-    'Add an observer, which receives the whole ledger:',
-    'Einen Beobachter aufnehmen, der das ganze Register erhält:',
-    'Admitir um observador, que recebe todo o registro:',
-  ],
-  removeObserver: ['Remove an observer:', 'Einen Beobachter entfernen:', 'Remover um observador:'],
   lastBlock: ['Last block', 'Letzter Block', 'Último bloco'],
   rateNote: ['average over the last minute', 'Mittel der letzten Minute', 'média do último minuto'],
   leader: ['Leader', 'Leiter', 'Líder'],

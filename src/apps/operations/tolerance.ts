@@ -2,51 +2,74 @@ import type { EtalonClient } from '../../client/index.js'
 import type { Change, ReplicaRecord } from '../../contracts/governance/records.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import type { Say } from '../progress.js'
+import { fewerFaults } from '../proposals/describe.js'
+import { phraseText } from '../proposals/phrases.js'
 import type { ProposedChange } from './founding/admission.js'
 import type { ReplicaState } from './replica-states.js'
 import { reportedReleases } from './versions.js'
 
-const faults = (count: number): string => (count === 1 ? '1 faulty replica' : `${count} faulty replicas`)
+type Changes = readonly (Change | ProposedChange)[]
+
+const idsOf = (changes: Changes, kind: 'remove' | 'rotate'): readonly number[] =>
+  changes.flatMap((it) => (it.kind === kind ? [it.replica] : []))
+
+const changesReplicas = (changes: Changes): boolean => changes.some(({ kind }) => kind === 'add' || kind === 'remove')
+
+function outcomeOf(replicas: readonly ReplicaRecord[], changes: Changes) {
+  const staying = replicas.filter(({ id }) => !idsOf(changes, 'remove').includes(id))
+  return { staying, count: staying.length + changes.filter(({ kind }) => kind === 'add').length }
+}
 
 /**
- * Returns warnings if a proposal would make the network tolerate fewer faults, or leave too few voting replicas for a
- * quorum. A replica that is added or gets a new key counts as voting, because the proposal waits for it (rule V4).
+ * Returns a warning if a proposal would leave too few voting replicas for a quorum. A replica that is added or gets a
+ * new key counts as voting, because the proposal waits for it (rule V4).
  * @param states a member counts as not voting if any of these replicas reports it so
  */
-export function toleranceWarnings(
+function stallWarnings(
   replicas: readonly ReplicaRecord[],
-  changes: readonly (Change | ProposedChange)[],
+  changes: Changes,
   states: readonly ReplicaState[],
 ): readonly string[] {
-  const idsOf = (kind: 'remove' | 'rotate') => changes.flatMap((it) => (it.kind === kind ? [it.replica] : []))
-  const staying = replicas.filter(({ id }) => !idsOf('remove').includes(id))
-  const count = staying.length + changes.filter(({ kind }) => kind === 'add').length
+  const { staying, count } = outcomeOf(replicas, changes)
   // Do not warn about a view without replicas, because the contract refuses it anyway.
   if (count === 0) return []
-  const [before, after] = [quorumOf(replicas.length), quorumOf(count)]
-  const warnings: string[] = []
-  if (after.f < before.f)
-    warnings.push(
-      `warning: the network would tolerate ${faults(after.f)} of ${count}, instead of ${before.f} of ${before.n}`,
-    )
+  const { votes } = quorumOf(count)
   const isSilent = (id: number): boolean => states.some((it) => it.silentMembers.some(({ replica }) => replica === id))
-  const silent = staying.filter(({ id }) => isSilent(id) && !idsOf('rotate').includes(id))
-  if (count - silent.length < after.votes) {
-    const names = silent.map(({ organization }) => organization).join(', ')
-    warnings.push(
-      `warning: the network would stop, because it would need ${after.votes} of ${count} replicas, and these are not voting: ${names}`,
-    )
-  }
-  return warnings
+  const silent = staying.filter(({ id }) => isSilent(id) && !idsOf(changes, 'rotate').includes(id))
+  if (count - silent.length >= votes) return []
+  const names = silent.map(({ organization }) => organization).join(', ')
+  return [
+    `warning: the network would stop, because it would need ${votes} of ${count} replicas, and these are not voting: ${names}`,
+  ]
+}
+
+/** Returns warnings if a proposal would make the network tolerate fewer faults, or stop it. */
+export function toleranceWarnings(
+  replicas: readonly ReplicaRecord[],
+  changes: Changes,
+  states: readonly ReplicaState[],
+): readonly string[] {
+  const { count } = outcomeOf(replicas, changes)
+  const fewer = count === 0 ? [] : fewerFaults(replicas.length, count)
+  return [...fewer.map((it) => `warning: ${phraseText(it)}`), ...stallWarnings(replicas, changes, states)]
+}
+
+/** Asks the replicas whether a proposal would stop the network. No description says so, because it cannot be proven. */
+export async function reportedStalls(
+  replicas: readonly ReplicaRecord[],
+  changes: Changes,
+  urls: readonly string[],
+): Promise<readonly string[]> {
+  return changesReplicas(changes) ? stallWarnings(replicas, changes, await reportedReleases(urls)) : []
 }
 
 export async function sayTolerance(
   client: EtalonClient,
-  changes: readonly (Change | ProposedChange)[],
+  changes: Changes,
   urls: readonly string[],
   say: Say,
 ): Promise<void> {
-  if (!changes.some(({ kind }) => kind === 'add' || kind === 'remove')) return
+  if (!changesReplicas(changes)) return
   const states = await reportedReleases(urls)
   const { replicas } = await client.query('governance', 'view', {})
   for (const warning of toleranceWarnings(replicas, changes, states)) say(warning)

@@ -26,6 +26,7 @@ import { linkSentences } from '../status/link-text.js'
 import { checkSafeToStop } from '../status/safe-to-stop.js'
 import { scrubLines } from '../status/scrub-text.js'
 import { uplinkSentences } from '../status/uplink-text.js'
+import { voteSentences } from '../status/vote-text.js'
 import { takeoverText } from '../submit/org-change.js'
 import { columns } from '../table.js'
 import { boundsText } from '../text/bounds-text.js'
@@ -84,6 +85,7 @@ export const status = reading('status')
     ]
     if (missing.length > 0) lines.push(MISSING_REMEDY)
     lines.push(...sandboxWarnings(statesIn(rows)))
+    lines.push(...voteSentences(statesIn(rows)))
     const { archives, lines: archiveLines = [], note } = await archivesOf(rows, options)
     printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines].join('\n'))
     if (note !== undefined) say(note)

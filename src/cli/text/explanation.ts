@@ -6,6 +6,7 @@ import type { AbstainingMember } from '../../replica/status/status-types.js'
 import { blockTimeSentences } from '../status/block-time-sentences.js'
 import { linkSentences } from '../status/link-text.js'
 import { uplinkSentences } from '../status/uplink-text.js'
+import { voteSentences } from '../status/vote-text.js'
 
 /** Maps each reason why a member is not voting to an explanation and to what resolves it. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
@@ -63,7 +64,9 @@ export function explain(rows: readonly Row[]): Explanation {
   const troubles = [...problems, ...silentUrls, ...reports].concat(advice)
   const links = [...relaySentences(best), ...linkSentences(states)]
   const blockTime = blockTimeSentences(states)
-  if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...links, ...blockTime, ...troubles] }
+  const votes = voteSentences(states)
+  if (cannotTell(seen))
+    return { isWell: false, sentences: [uncertainty(seen), ...links, ...blockTime, ...troubles, ...votes] }
   const told = areAway(unanswered.length, best, states) ? silentUrls : []
   const silentMembers = best.silentMembers.filter(
     (member) => !explainsItself(member, states) && !isOnlyUnlinked(member, best),
@@ -78,6 +81,7 @@ export function explain(rows: readonly Row[]): Explanation {
     leadership(best),
     ...uplinkSentences(states),
     ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),
+    ...votes,
   ]
   return { isWell, sentences }
 }

@@ -27,6 +27,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   peerGauges(registry, modules)
   linkGauge(registry, modules)
   organizationGauges(registry, modules)
+  voteGauge(registry, modules)
   historyGauges(registry, modules)
   scrubGauges(registry, modules)
   uplinkGauges(registry, modules)
@@ -278,6 +279,20 @@ function organizationGauges(registry: Registry, { added, replica }: ApiModules):
   gauge('takeover_due_seconds', "Unix time when a new admin replaces all of the organization's keys", () =>
     replica.releases().takeovers.map(({ organization, dueMs }) => [organization, dueMs / 1_000]),
   )
+}
+
+function voteGauge(registry: Registry, { context: { organization }, replica }: ApiModules): void {
+  new Gauge({
+    name: 'etalon_awaited_proposal_expiry_seconds',
+    help: "Unix time when a proposal that awaits the vote of this replica's organization expires",
+    labelNames: ['organization', 'proposal'],
+    registers: [registry],
+    collect() {
+      this.reset()
+      for (const { proposal, expiresMs } of replica.awaitingVote())
+        this.set({ organization, proposal }, expiresMs / 1_000)
+    },
+  })
 }
 
 function counter(registry: Registry, { counters }: ApiModules, family: string, help: string): void {

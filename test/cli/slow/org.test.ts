@@ -243,7 +243,7 @@ describe('a governance proposal', () => {
     expect((await by('maker', 'propose', ...named)).stderr).toContain('this release does not include the version')
     expectRefused(await by('maker', 'propose', ...named.slice(0, -1), 'x'), 2, 'invalid --code "x"')
     const { stdout } = await org('proposals', '--open')
-    expect(stdout).toContain(`run privacy ${version} from height 100000, code ${code}`)
+    expect(stdout).toMatch(new RegExp(`run privacy ${version} from height 100000\\n.*\\n +code: ${code}\\n`))
     expect((await inProcess('contracts', 'privacy')).stdout).toContain(`code ${code}`)
     const { proposals } = lastJson(await org('proposals', '--open', '--json')) as { proposals: { id: number }[] }
     for (const { id } of proposals) await done('maker', 'withdraw', String(id))
@@ -283,12 +283,11 @@ describe('etalon org', () => {
         await proposed('maker', 'roles', 'maker', 'manufacturer'),
         await proposed('maker', 'bounds', '--bytes-max', '2097152'),
       ]
-      const { query } = ConfirmingClient.prototype
-      const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
-      const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
-        const answer = await query.apply(this, args)
-        if (args[1] === 'proposals') return answer.map(ofLaterVersion)
-        return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
+      const { state } = ConfirmingClient.prototype
+      const spy = vi.spyOn(ConfirmingClient.prototype, 'state').mockImplementation(async function (...args) {
+        const { height, value } = await state.apply(this, args)
+        if (!args[0].startsWith('governance/proposals/')) return { height, value }
+        return { height, value: { ...value, changes: [...value.changes, change] } }
       })
       onTestFinished(() => spy.mockRestore())
       const shown = `unknown to this release: ${JSON.stringify(change)}`
@@ -334,7 +333,9 @@ describe('etalon org', () => {
     expectRefused(await propose('utility', at('new.json'), '--delay', '9s'), 2, 'invalid --delay "9s"')
     const id = await proposed('notified', 'replace-admin', 'utility', at('new.json'))
     const vote = await by('nmi', 'vote', id, '--approve')
-    expect(vote.stderr).toContain(`3d after the approval; its admin is admin with ed25519 key ${publicKey}`)
+    expect(vote.stderr).toMatch(
+      new RegExp(`admin with ed25519 key ${publicKey}\\n +takes effect 3 d after the approval`),
+    )
     const shown = async () => {
       const metrics = await (await fetch(`${process.env.ETALON_URL}/metrics`)).text()
       return [

@@ -25,7 +25,8 @@ test.skipIf(!isInstalled)(
 
     await page.goto(`${observer.url}/#/governance`)
     await page.locator('details.plain summary').click()
-    await page.getByText('Add an observer, which receives the whole ledger').waitFor()
+    await page.getByText('add an observer of nmi', { exact: true }).first().waitFor()
+    await page.getByText('it receives the whole ledger').waitFor()
 
     await page.goto(`${observer.voters[1]}/#/overview`)
     await page

@@ -36,7 +36,7 @@ import { urlsOf } from '../../network.js'
 import { readArguments } from '../../options/arguments.js'
 import { readRoles } from '../../options/names.js'
 import { readDuration, readInteger, say, usage } from '../../output.js'
-import { changeText } from '../../submit/org-change.js'
+import { titleOf } from '../../submit/org-change.js'
 import { type OwnFields, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 
 /** A command that proposes a change. */
@@ -51,7 +51,7 @@ const TITLE_LENGTH_MAX = 200
 type ProposalOptions = OptionsOf<ReturnType<typeof proposing>> & OwnFields
 
 async function submitProposal(changes: readonly ProposedChange[], options: ProposalOptions): Promise<void> {
-  const title = options.title ?? changes.map(changeText).join('; ').slice(0, TITLE_LENGTH_MAX).toWellFormed()
+  const title = options.title ?? changes.map(titleOf).join('; ').slice(0, TITLE_LENGTH_MAX).toWellFormed()
   const periodMs = readDuration(options.expires)
   const reader = readerOf(options)
   const expiresMs = (await contractTimeMs(reader)) + periodMs

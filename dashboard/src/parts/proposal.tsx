@@ -1,0 +1,122 @@
+import { useState } from 'preact/hooks'
+import { describeProposal, type ProposalDescription } from '../../../src/apps/proposals/describe.js'
+import { PHRASES, type Phrase, phraseText } from '../../../src/apps/proposals/phrases.js'
+import { ProvenProposals } from '../../../src/apps/proposals/proven-proposals.js'
+import { LANGUAGES } from '../../../src/apps/verify/bill/languages.js'
+import { escaped } from '../../../src/base/visible-text.js'
+import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../../src/contracts/governance/records.js'
+import type { NodeStatus } from '../../../src/node/api/responses.js'
+import { formatTime } from '../format.js'
+import { useCurrent, useData } from '../live.js'
+import { verifyingClient } from '../proofs.js'
+import { TRANSLATED_PHRASES } from '../proposal-phrases.js'
+import { entries } from '../replica.js'
+import { currentLanguage, t } from '../texts.js'
+import { Card } from './card.js'
+import { ContractCode } from './contract-code.js'
+import { Loaded } from './loaded.js'
+import { Mark } from './mark.js'
+
+interface Described {
+  readonly record: ProposalRecord
+  readonly description: ProposalDescription
+}
+
+const column = LANGUAGES.indexOf(currentLanguage()) - 1
+const text = (phrase: Phrase): string => phraseText(phrase, (key) => TRANSLATED_PHRASES[key][column] ?? PHRASES[key])
+
+const proposals = async (): Promise<ProvenProposals> => ProvenProposals.open(await verifyingClient())
+
+async function described(proven: ProvenProposals, record: ProposalRecord, nowMs: number): Promise<Described> {
+  const isOpen = record.status === 'open' && record.expiresMs >= nowMs
+  return { record, description: describeProposal(record, isOpen ? await proven.facts(record.changes) : undefined) }
+}
+
+/** Shows what one proposal does, from proofs that the browser checks. */
+export function ProvenProposal({ id }: { readonly id: number }) {
+  const loaded = useData(async () => {
+    const proven = await proposals()
+    const record = await proven.proposal(id)
+    if (record === undefined) throw new Error(t('unknownProposal', { id }))
+    return described(proven, record, Date.now())
+  }, id)
+  return <Loaded of={loaded}>{(it) => <Description {...it} />}</Loaded>
+}
+
+/** Shows what each open proposal does, or nothing if there is none. */
+export function OpenProposals({ status }: { readonly status: NodeStatus | undefined }) {
+  const nowMs = Math.max(Date.now(), status?.timeMs ?? 0)
+  // The unproven register only says when to check the proofs again.
+  const register = useCurrent(() => entries<RegisterRecord>(governanceKeys.register, 1), '').data?.[0]?.value
+  const ids = (register?.open ?? []).filter(({ expiresMs }) => expiresMs >= nowMs).map(({ id }) => id)
+  const loaded = useData(async () => {
+    if (ids.length === 0) return []
+    const proven = await proposals()
+    const all: Described[] = []
+    for (const record of await proven.list('open')) {
+      if (record.expiresMs >= nowMs) all.push(await described(proven, record, nowMs))
+    }
+    return all
+  }, `${ids} ${register?.proposals} ${register?.view}`)
+  if (ids.length === 0) return null
+  return (
+    <Card title={t('openProposals')} note={t('openProposalsNote')}>
+      <Loaded of={loaded}>
+        {(all) =>
+          all.map(({ record, description }) => (
+            <article key={record.id} class="proposal">
+              <h3>{t('proposalBy', { ...record, time: formatTime(record.expiresMs) })}</h3>
+              {status?.awaitingVote?.some(({ proposal }) => proposal === record.id) ? (
+                <p>
+                  <Mark>{t('proposalAwaits', { organization: status.organization })}</Mark>
+                </p>
+              ) : null}
+              <Description record={record} description={description} />
+            </article>
+          ))
+        }
+      </Loaded>
+    </Card>
+  )
+}
+
+function Description({ record, description: { changes, quorum, warnings } }: Described) {
+  return (
+    <div class="proposed">
+      {changes.map(({ summary, details }, at) => {
+        const change = record.changes[at]
+        return (
+          <div key={at}>
+            <strong>{text(summary)}</strong>
+            <ul>
+              {details.map((detail, line) => (
+                <li key={line}>{text(detail)}</li>
+              ))}
+            </ul>
+            {change?.kind === 'code' ? <Code hash={change.code} /> : null}
+          </div>
+        )
+      })}
+      {quorum === undefined ? null : <p>{t('proposalQuorum', { effect: text(quorum) })}</p>}
+      {warnings.map((warning, at) => (
+        <p key={at}>
+          <Mark isWarning>{t('proposalWarning', { warning: text(warning) })}</Mark>
+        </p>
+      ))}
+      <p class="note">
+        {t('proposalTitle')} <q>{escaped(record.title)}</q>
+      </p>
+    </div>
+  )
+}
+
+/** Code files are large, so one is loaded only on request. */
+function Code({ hash }: { readonly hash: string }) {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{t('proposalCode')}</summary>
+      {isOpen ? <ContractCode hash={hash} /> : null}
+    </details>
+  )
+}

@@ -1,0 +1,144 @@
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { EtalonClient } from '../../../src/client/index.js'
+import { governanceKeys } from '../../../src/contracts/governance/records.js'
+import { type Network, startNetwork } from '../../../src/node/embedded/start-network.js'
+import { BUILT, inProcess, lastJson } from '../support.js'
+
+/** How a voter learns of a proposal and reads it. The network has the voters nmi and notified, and needs both. */
+
+const realFetch = fetch
+const hasScript = spawnSync('script', ['--version']).status === 0
+if (!hasScript) console.warn('skipped: the tests at a terminal need `script` of util-linux')
+
+let network: Network
+let urls: string[]
+let client: EtalonClient
+
+beforeAll(async () => {
+  network = await startNetwork({ replicas: 2 })
+  urls = network.nodes.map(({ url }) => url ?? '')
+  client = new EtalonClient({ genesis: network.genesis, urls })
+  vi.stubEnv('ETALON_URL', urls.join())
+  vi.stubEnv('ETALON_GENESIS', join(network.folder, 'genesis.json'))
+})
+afterEach(() => vi.unstubAllGlobals())
+afterAll(async () => {
+  vi.unstubAllEnvs()
+  await network?.stop()
+})
+
+const keyOf = (organization: string): string => join(network.folder, organization, 'admin.key.json')
+const by = (organization, ...args) => inProcess('org', ...args, '--key', keyOf(organization))
+const propose = async (organization, ...args) =>
+  String(lastJson(await by(organization, 'propose', ...args, '--json')).result.proposal)
+const approvalsOf = async (id) =>
+  (await client.state(governanceKeys.proposal(Number(id)), { fresh: true })).value.approvals
+
+it('status, why and the metrics name a proposal until the organization has voted, and stay healthy', async () => {
+  const id = await propose('nmi', 'expel', 'notified', '--title', 'secret')
+  const own = ['--url', urls[1]]
+  const notice = new RegExp(`Proposal ${id} awaits the vote of notified until 2`)
+  const shown = async () => {
+    const [status, why] = [await inProcess('status', ...own, '--wait', '30s'), await inProcess('why', ...own)]
+    expect([status.exit, why.exit]).toEqual([0, 0])
+    const metrics = await (await fetch(`${urls[1]}/metrics`)).text()
+    const metric = `etalon_awaited_proposal_expiry_seconds{organization="notified",proposal="${id}"} 1`
+    return [notice.test(status.stdout), notice.test(why.stdout), metrics.includes(metric)]
+  }
+  await expect.poll(shown, { timeout: 30_000 }).toEqual([true, true, true])
+  const { awaitingVote } = await (await fetch(`${urls[1]}/v1/status`)).json()
+  expect(awaitingVote).toEqual([{ proposal: Number(id), expiresMs: expect.any(Number) }])
+  await by('notified', 'vote', id, '--approve')
+  await expect.poll(shown, { timeout: 30_000 }).toEqual([false, false, false])
+  await by('nmi', 'withdraw', id)
+})
+
+it('the vote prints what the listing shows, with the title as a quotation, and keeps it out of the JSON', async () => {
+  const id = await propose('nmi', 'expel', 'notified', '--title', 'housekeeping"\n  change  none\u001b[2J')
+  const listed = (await by('nmi', 'proposals', '--open')).stdout
+  expect(listed).toContain(`proposal ${id}: expel notified; remove replica 1\n`)
+  expect(listed).toContain(String.raw`"housekeeping\"\n  change  none\u001b[2J" (the proposer's own words)`)
+  expect(listed).toMatch(/quorum +2 of 2 → 1 of 1 replicas/)
+  const vote = await by('notified', 'vote', id, '--reject', '--json')
+  expect(vote.stderr).toBe(listed.replace('  warning: this expels', 'warning: this expels'))
+  expect(JSON.parse(vote.stdout).result.status).toBe('rejected')
+})
+
+it('a lying replica can neither change a description nor roll back its old values', async () => {
+  const stateUrl = (key) => `${urls[0]}/v1/state/${encodeURIComponent(key)}`
+  const settings = stateUrl('governance/parameters/privacy')
+  const outdated = await (await fetch(settings)).text()
+  const set = (min) => propose('nmi', 'parameters', 'privacy', `{"cohortSizeMin":${min},"checksPerBlockMax":2}`)
+  const first = await set(8)
+  for (const voter of ['nmi', 'notified']) await by(voter, 'vote', first, '--approve')
+  const id = await set(9)
+  const other = await (await fetch(stateUrl(governanceKeys.proposal(Number(first))))).text()
+  const lies = { [settings]: outdated, [stateUrl(governanceKeys.proposal(Number(id)))]: other }
+  for (const [asked, text] of Object.entries(lies)) {
+    const lie = vi.fn(() => new Response(text))
+    vi.stubGlobal('fetch', async (url, init) => (String(url).split('?')[0] === asked ? lie() : realFetch(url, init)))
+    expect((await by('nmi', 'proposals', '--open')).stdout).toContain('cohortSizeMin: 8 → 9\n')
+    expect(lie).toHaveBeenCalled()
+  }
+  await by('nmi', 'withdraw', id)
+})
+
+describe.skipIf(!hasScript).concurrent('at a terminal', () => {
+  const PROMPT = 'press Ctrl-C to cancel'
+
+  /** Approves a proposal for nmi, and types `keys` once the command waits. */
+  async function voting(id, keys, shell = (vote) => vote) {
+    const vote = `'${process.execPath}' '${BUILT}' org vote ${id} --approve --key '${keyOf('nmi')}'`
+    const options = { env: { ...process.env, SHELL: '/bin/bash' } }
+    const terminal = spawn('script', ['--quiet', '--return', '--command', shell(vote), '/dev/null'], options)
+    let [shown, promptMs] = ['', 0]
+    terminal.stdout.on('data', (chunk) => {
+      shown += chunk
+      if (promptMs > 0 || !shown.includes(PROMPT)) return
+      promptMs = performance.now()
+      terminal.stdin.write(keys)
+    })
+    const [exit] = await once(terminal, 'close')
+    const waitedMs = promptMs === 0 ? undefined : performance.now() - promptMs
+    return { exit, shown, waitedMs, approvals: await approvalsOf(id) }
+  }
+
+  const EXPULSION = [
+    { kind: 'expel', organization: 'notified' },
+    { kind: 'remove', replica: 1 },
+  ]
+
+  /** Proposes with the client, because only one command at a time can run in this process. */
+  async function proposal(proposer, changes) {
+    const admin = new EtalonClient({ genesis: network.genesis, urls, identity: network.adminKey(proposer) })
+    const args = { title: 'housekeeping', changes, expiresMs: Date.now() + 3_600_000 }
+    return (await admin.submit('governance', 'propose', args)).result.proposal
+  }
+
+  it('votes after ten seconds, which other input does not shorten', async () => {
+    const { exit, waitedMs, approvals } = await voting(await proposal('nmi', EXPULSION), 'no\r')
+    expect([exit, approvals]).toEqual([0, ['nmi']])
+    expect(waitedMs).toBeGreaterThan(9_000)
+  })
+
+  it('casts no vote after Ctrl-C, which also ends a loop of the shell; and Enter ends the wait', async () => {
+    const id = await proposal('nmi', EXPULSION)
+    const cancelled = await voting(id, '\u0003', (vote) => `for i in 1 2; do ${vote}; done; echo went on`)
+    expect(cancelled).toMatchObject({ exit: 130, approvals: [], shown: expect.stringMatching(/no vote was cast\s*$/) })
+    const entered = await voting(id, '\r')
+    expect([entered.exit, entered.approvals]).toEqual([0, ['nmi']])
+    expect(entered.waitedMs).toBeLessThan(10_000)
+  })
+
+  it.each([
+    ['with --yes', EXPULSION, (vote) => `${vote} --yes`],
+    ['in the background', EXPULSION, (vote) => `set -m; ${vote} & wait $!`],
+    ['without a warning', [{ kind: 'bounds', costMax: 3_000 }], undefined],
+  ])('does not wait %s', async (_, changes, shell) => {
+    const id = await proposal('notified', changes)
+    expect(await voting(id, '', shell)).toMatchObject({ exit: 0, waitedMs: undefined, approvals: ['nmi'] })
+  })
+})
