@@ -281,7 +281,7 @@ function organizationGauges(registry: Registry, { added, replica }: ApiModules):
   )
 }
 
-function voteGauge(registry: Registry, { context: { organization }, replica }: ApiModules): void {
+function voteGauge(registry: Registry, { context, replica }: ApiModules): void {
   new Gauge({
     name: 'etalon_awaited_proposal_expiry_seconds',
     help: "Unix time when a proposal that awaits the vote of this replica's organization expires",
@@ -290,7 +290,7 @@ function voteGauge(registry: Registry, { context: { organization }, replica }: A
     collect() {
       this.reset()
       for (const { proposal, expiresMs } of replica.awaitingVote())
-        this.set({ organization, proposal }, expiresMs / 1_000)
+        this.set({ organization: context.organization, proposal }, expiresMs / 1_000)
     },
   })
 }
