@@ -16,6 +16,7 @@ import { quorumOf } from '../../../src/protocol/types/quorum.js'
 import { useAddress } from '../address.js'
 import { short } from '../format.js'
 import { type Live, useCurrent, useData } from '../live.js'
+import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time } from '../parts/cells.js'
 import { Choice } from '../parts/filters.js'
@@ -159,7 +160,7 @@ function Proposal({ id, title, organization }: ProposalRecord) {
   return (
     <details class="plain" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        {organization}: <q>{escaped(title)}</q>
+        {nameOf(organization)}: <q>{escaped(title)}</q>
       </summary>
       {isOpen ? <ProvenProposal id={id} /> : null}
     </details>
@@ -177,7 +178,7 @@ function neededText({ proposal: { approvals, rejections, expiresMs }, voters, ne
   const given = voters.filter((voter) => approvals.includes(voter)).length
   if (given >= needed) return t('proposalWaits')
   const others = voters.filter((voter) => !approvals.includes(voter) && !rejections.includes(voter))
-  return t('approvalsNeeded', { given, needed, others: others.join(', ') || '–' })
+  return t('approvalsNeeded', { given, needed, others: others.map(nameOf).join(', ') || '–' })
 }
 
 function Votes({ of, votes }: { readonly of: readonly string[]; readonly votes: Voted['votes'] }) {
@@ -187,7 +188,7 @@ function Votes({ of, votes }: { readonly of: readonly string[]; readonly votes: 
     const address = transaction === undefined ? undefined : `#/transaction/${transaction}`
     return (
       <a key={organization} class="transaction" href={address}>
-        {organization}
+        {nameOf(organization)}
       </a>
     )
   })
@@ -231,14 +232,14 @@ function Parameters() {
   const genesis = useData(() => get<Genesis>('genesis'), '')
   const settings = useCurrent(() => entries<ParametersRecord>('governance/parameters/'), '')
   const versions = useCurrent(() => entries<VersionsRecord>('governance/contracts/'), '')
-  const nameOf = (key: string): string => key.split('/').at(-1) ?? ''
+  const contractOf = (key: string): string => key.split('/').at(-1) ?? ''
   return (
     <Card title={t('parameters')} note={t('parametersNote')}>
       <Loaded of={settings}>
         {(found) =>
           found.map(({ key, value: { values, proposal, set } }) => (
             <details key={key}>
-              <summary>{t('settingsOf', { contract: nameOf(key), proposal })}</summary>
+              <summary>{t('settingsOf', { contract: contractOf(key), proposal })}</summary>
               <p>
                 <Moment at={set} /> <StateProof of={key} />
               </p>
@@ -251,7 +252,7 @@ function Parameters() {
         {(found) =>
           found.map(({ key, value }) => (
             <details key={key}>
-              <summary>{t('versionsOf', { contract: nameOf(key) })}</summary>
+              <summary>{t('versionsOf', { contract: contractOf(key) })}</summary>
               <p>
                 <StateProof of={key} />
               </p>

@@ -8,6 +8,7 @@ import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatTime } from '../format.js'
 import { useCurrent, useData } from '../live.js'
+import { nameOf } from '../names.js'
 import { verifyingClient } from '../proofs.js'
 import { TRANSLATED_PHRASES } from '../proposal-phrases.js'
 import { entries } from '../replica.js'
@@ -68,7 +69,7 @@ export function OpenProposals({ status }: { readonly status: NodeStatus | undefi
               <h3>{t('proposalBy', { ...record, time: formatTime(record.expiresMs) })}</h3>
               {status?.awaitingVote?.some(({ proposal }) => proposal === record.id) ? (
                 <p>
-                  <Mark>{t('proposalAwaits', { organization: status.organization })}</Mark>
+                  <Mark>{t('proposalAwaits', { organization: nameOf(status.organization) })}</Mark>
                 </p>
               ) : null}
               <Description record={record} description={description} />

@@ -537,10 +537,13 @@ test.skipIf(!isInstalled)('a reader bookmarks a page with its filters, and opens
 
 test.skipIf(!isInstalled)('the governance page shows missing votes, and links to those already cast', async () => {
   const page = await open('governance')
-  await page.getByText('Approvals: 0 of 1 needed. Yet to vote: nmi.').waitFor()
+  await page.getByText('Approvals: 0 of 1 needed. Yet to vote: National Metrology Institute.').waitFor()
+  const description = page.getByRole('article').filter({ hasText: 'Awaits the vote of National Metrology Institute' })
+  await description.getByText("Title, in the proposer's own words:").waitFor()
+  expect(await description.locator('strong').count()).toBeGreaterThan(0)
   expect(await page.getByText('Approvals: ').count()).toBe(1)
   const proposal = page.getByRole('row').filter({ hasText: 'Every organization may enroll vehicles' })
-  await proposal.getByRole('link', { name: 'nmi' }).click()
+  await proposal.getByRole('link', { name: 'National Metrology Institute' }).click()
   await page.getByText('Event governance/voted').waitFor()
   await close(page)
 })
