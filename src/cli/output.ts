@@ -147,12 +147,6 @@ export function readDuration(text: string): number {
   return Math.round(Number(match[1]) * unit)
 }
 
-/** Formats a duration as `readDuration` reads it, in the largest unit that divides it. */
-export function durationText(ms: number): string {
-  const [name, unit] = Object.entries(UNITS).findLast(([, length]) => ms % length === 0) ?? ['ms', 1]
-  return `${ms / unit}${name}`
-}
-
 /** Reads a whole number within bounds. @throws EtalonError `cli/usage` */
 export function readInteger(option: string, text: string, min: number, max: number): number {
   const value = /^[0-9]{1,16}$/.test(text) ? Number(text) : Number.NaN
