@@ -1,5 +1,6 @@
 import type { VerifiedReceipt } from '../../src/client/calls/verified-receipt.js'
 import type { ResultVerdicts } from '../../src/client/measuring/result-verdict.js'
+import type { Finding } from '../../src/contracts/measuring/evaluation.js'
 import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'
 import type { Calibration } from '../../src/contracts/measuring/v1-3/records.js'
@@ -14,14 +15,16 @@ export interface Attestable extends Partial<Origin> {
   readonly calibration?: Calibration | null
 }
 
+type Measurement = Attestable & { readonly finding: Finding }
+
 const attestersText = ({ attesters }: Attestation): string => attesters.map((it) => t('attester', it)).join(', ')
 
 export const computationText = ({ attestation }: Attestable): string =>
   attestation ? t('attestedBy', { attesters: attestersText(attestation) }) : t('computedByAll')
 
 /** Returns the result of a measurement, or `undefined` for any other receipt. */
-export const measurementOf = ({ events, result }: VerifiedReceipt): Attestable | undefined =>
-  result !== null && events.some(({ name }) => name === 'measuring/measured') ? (result as Attestable) : undefined
+export const measurementOf = ({ events, result }: VerifiedReceipt): Measurement | undefined =>
+  result !== null && events.some(({ name }) => name === 'measuring/measured') ? (result as Measurement) : undefined
 
 /**
  * Describes whether an independent voter signed. Empty for results from before `measuring` 1.3.0, which do not record

@@ -94,7 +94,13 @@ const NO_BREAK = '\u00a0'
 /** Formats odds of any magnitude, for example "66.8M : 1". */
 export const formatOdds = (value: number): string => [compact.format(value), ':', '1'].join(NO_BREAK)
 
-/** Formats ppm as a percentage with two decimals, for example "-0.52 %", or "-0.52 ± 0.10 %" with an uncertainty. */
+/** Adds the coverage factor of fuel figures, which is always 1, to a figure with an uncertainty or to its heading. */
+export const withFuelCoverage = (text: string): string => `${text} ${['(k', '=', '1)'].join(NO_BREAK)}`
+
+/**
+ * Formats ppm as a percentage with two decimals, for example "-0.52 %", or "-0.52 ± 0.10 %" with an uncertainty. The
+ * caller then states the coverage factor with `withFuelCoverage`.
+ */
 export function formatPpm(ppm: number, uncertaintyPpm?: number): string {
   const uncertainty = uncertaintyPpm === undefined ? [] : ['±', percents.format(uncertaintyPpm / 10_000)]
   return [percents.format(ppm / 10_000), ...uncertainty, '%'].join(NO_BREAK)

@@ -10,8 +10,12 @@ export function stored(key: string): string | null {
   }
 }
 
-/** Stores a preference and reloads the page. */
+/** Stores a preference, if storage is available, and reloads the page. */
 export function store(key: string, value: string): void {
-  localStorage.setItem(key, value)
+  try {
+    localStorage.setItem(key, value)
+  } catch {
+    // The preference then lasts only if the address holds it too.
+  }
   location.reload()
 }

@@ -32,15 +32,20 @@ const STORED = 'etalon-language'
 
 const isLanguage = (text: string | null | undefined): text is Language => LANGUAGES.includes(text as Language)
 
-/** Returns the user's chosen language, falling back to the browser's language and then to English. */
-export function currentLanguage(): Language {
-  const chosen = stored(STORED)
-  if (isLanguage(chosen)) return chosen
-  const own = navigator.language.slice(0, 2)
-  return isLanguage(own) ? own : 'en'
-}
+/** The language in an address such as `verify.html#lang=de`. Outside a browser, there is no address. */
+const named = /^#lang=(\w+)$/.exec(globalThis.location?.hash ?? '')?.[1]
+
+/** Returns the language that the address names or the user chose, falling back to the browser's and then to English. */
+export const currentLanguage = (): Language =>
+  [named, stored(STORED), navigator.language.slice(0, 2)].find(isLanguage) ?? 'en'
 
 export const chooseLanguage = (language: Language): void => store(STORED, language)
+
+/** Also puts the choice into the address, so that it works without storage. Only for pages that have no routes. */
+export function chooseLanguageInAddress(language: Language): void {
+  location.replace(`#lang=${language}`)
+  chooseLanguage(language)
+}
 
 const column = LANGUAGES.indexOf(currentLanguage())
 

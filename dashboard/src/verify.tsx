@@ -19,6 +19,7 @@ import { BillForm, type BillQuestion, type SessionChoice } from './parts/bill-fo
 import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
 import { type Sentence, Verdict } from './parts/verdict.js'
+import { VerifyHeader } from './parts/verify-header.js'
 import { type Scanned, scanPicture } from './scan.js'
 import './plain-text.js'
 import './style.css'
@@ -26,9 +27,9 @@ import { currentLanguage } from './texts.js'
 import { t } from './verify-texts.js'
 
 /**
- * The verification page: one file that checks receipts and series without a network. `etalon verify --page` and `etalon
- * meter check-record --page` write a copy that contains the genesis document and the proof, and `etalon genesis --page`
- * one that contains only the genesis document.
+ * The verification page, "Check a bill": one file that checks receipts and series without a network. `etalon verify
+ * --page` and `etalon meter check-record --page` write a copy that contains the genesis document and the proof, and
+ * `etalon genesis --page` one that contains only the genesis document.
  */
 
 /** The chosen files, by kind. For a `problem` file, `text` explains why it was not accepted. */
@@ -262,7 +263,14 @@ function embedded(id: string, kind: keyof Files): readonly ReadFile[] {
 }
 
 document.documentElement.lang = LOCALES[currentLanguage()]
+document.title = `etalon: ${t('pageName')}`
 const initial = [...embedded('genesis', 'genesis'), ...embedded('proof', 'evidence'), ...embedded('state', 'state')]
 /** Whether the page embeds only a genesis document. Whoever publishes such a page vouches for that network. */
 const isPublished = initial.length === 1
-render(<VerifyPage initial={initial} />, document.getElementById('app') as HTMLElement)
+render(
+  <>
+    <VerifyHeader />
+    <VerifyPage initial={initial} />
+  </>,
+  document.getElementById('app') as HTMLElement,
+)

@@ -1,4 +1,4 @@
-import { formatPpm } from '../format.js'
+import { formatPpm, withFuelCoverage } from '../format.js'
 import { percentField, stateColumn, Time } from '../parts/cells.js'
 import { Moment } from '../parts/links.js'
 import { Mark } from '../parts/mark.js'
@@ -16,6 +16,7 @@ const COLUMNS: readonly Column<Dispenser>[] = [
   { title: t('by'), cell: ({ inspection }) => (inspection ? <Organization id={inspection.organization} /> : '–') },
   {
     title: t('errorFound'),
+    heading: withFuelCoverage(t('errorFound')),
     cell: errorText,
     csv: ({ inspection }) => ({
       ...percentField(t('errorFound'), inspection?.errorPpm),

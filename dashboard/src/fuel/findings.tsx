@@ -6,7 +6,7 @@ import type {
   StationVerdict,
   SurveyResult,
 } from '../../../src/contracts/fuel/v1-1/records.js'
-import { formatDate, formatNumber, formatPpm } from '../format.js'
+import { formatDate, formatNumber, formatPpm, withFuelCoverage } from '../format.js'
 import { nameOf } from '../names.js'
 import { Mark } from '../parts/mark.js'
 import { Organization } from '../parts/organization.js'
@@ -63,7 +63,11 @@ export const resultColumns = (rangePpm: number): readonly Column<ShownResult>[] 
   { title: t('organization'), cell: ({ organization }) => <Organization id={organization} /> },
   { title: t('product'), cell: ({ product, method }) => `${t(product)}, ${t(`by-${method}`)}` },
   { title: t('period'), cell: ({ from, to }) => `${from} – ${to}` },
-  { title: t('deviation'), cell: (result) => <Deviation of={result} rangePpm={rangePpm} /> },
+  {
+    title: t('deviation'),
+    heading: withFuelCoverage(t('deviation')),
+    cell: (result) => <Deviation of={result} rangePpm={rangePpm} />,
+  },
   { title: t('shortageOdds'), cell: (it) => oddsText(it.copyMilli ?? it.evidenceMilli) },
   { title: t('coverage'), cell: (result) => t('resultCoverage', result) },
   { title: t('status'), cell: ({ status }) => t(`result-${status}`) },

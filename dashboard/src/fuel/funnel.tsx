@@ -1,5 +1,5 @@
 import type { DispenserFinding } from '../../../src/contracts/fuel/records.js'
-import { formatPpm } from '../format.js'
+import { formatPpm, withFuelCoverage } from '../format.js'
 import { Plot } from '../parts/plot.js'
 import { t } from '../texts.js'
 import type { RegionData } from './region.js'
@@ -46,7 +46,7 @@ export function Funnel({ region, findings, settings }: RegionData) {
           {points.map(({ dispenser, verdict, errorPpm, deviationPpm }) => (
             <g key={dispenser} class={`point ${verdict}`}>
               <Point x={x(deviationPpm)} y={y(errorPpm)} isSuspect={verdict === 'suspect'} />
-              <title>{`${dispenser}: ${formatPpm(errorPpm, deviationPpm)}`}</title>
+              <title>{`${dispenser}: ${withFuelCoverage(formatPpm(errorPpm, deviationPpm))}`}</title>
               {verdict === 'suspect' ? (
                 <text x={x(deviationPpm) + 10} y={y(errorPpm) + 4}>
                   {dispenser}

@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks'
 import { setFilters, useAddress } from '../address.js'
-import { formatNumber, formatPpm } from '../format.js'
+import { formatNumber, formatPpm, withFuelCoverage } from '../format.js'
 import { type Column, PlainTable } from '../parts/table.js'
 import { t } from '../texts.js'
 import { type AfterInspection, type AfterRefuels, MORE_REFUELS_MAX, outlookOf, verdictOf } from './outlook.js'
@@ -11,7 +11,11 @@ import type { RegionData } from './region.js'
 const COLUMNS: readonly Column<AfterRefuels>[] = [
   { title: t('newRefuels'), cell: ({ refuels }) => formatNumber(refuels) },
   { title: t('verdict'), cell: ({ finding }) => <Verdict verdict={verdictOf(finding)} finding={finding} /> },
-  { title: t('error'), cell: ({ finding }) => (finding === undefined ? '–' : errorText(finding)) },
+  {
+    title: t('error'),
+    heading: withFuelCoverage(t('error')),
+    cell: ({ finding }) => (finding === undefined ? '–' : errorText(finding)),
+  },
   {
     title: t('conformityHeading'),
     cell: ({ finding }) => (finding === undefined ? '–' : formatPpm(finding.conformingPpm)),

@@ -7,7 +7,7 @@ import {
 } from '../../../src/apps/verify/fuel/figures.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { JudgedPump } from '../../../src/contracts/fuel/v1-1/records.js'
-import { formatDate } from '../format.js'
+import { formatDate, withFuelCoverage } from '../format.js'
 import { Mark } from '../parts/mark.js'
 import { type Column, PlainTable } from '../parts/table.js'
 import { t } from '../texts.js'
@@ -35,7 +35,7 @@ function headlineOf({ pump, verdict, inspection }: JudgedPump): string {
 
 function remarksOn({ verdict, finding, earlier, former }: JudgedPump): string {
   const remarks = [
-    finding && verdict !== 'inconclusive' && `${deviationText(finding)}, ${t(finding.product)}.`,
+    finding && verdict !== 'inconclusive' && `${withFuelCoverage(deviationText(finding))}, ${t(finding.product)}.`,
     finding && uncreditedText(finding),
     finding && accuserText(finding),
     earlier && t('beforeInspection', { verdict: pastText(earlier) }),
@@ -81,7 +81,11 @@ export function Pumps({ judged, timeMs }: { readonly judged: StationWithResults;
     { title: t('verdict'), cell: ({ verdict }) => <VerdictMark of={verdict} /> },
     { title: t('product'), cell: ({ finding }) => (finding ? t(finding.product) : '–') },
     { title: t('period'), cell: ({ finding }) => (finding ? periodText(finding) : '–') },
-    { title: t('deviation'), cell: ({ finding }) => (finding ? <Deviation of={finding} rangePpm={rangePpm} /> : '–') },
+    {
+      title: t('deviation'),
+      heading: withFuelCoverage(t('deviation')),
+      cell: ({ finding }) => (finding ? <Deviation of={finding} rangePpm={rangePpm} /> : '–'),
+    },
     { title: t('shortageOdds'), cell: ({ finding }) => (finding ? oddsText(finding.evidenceMilli) : '–') },
     { title: t('coverage'), cell: ({ finding }) => (finding ? t('findingCoverage', finding) : '–') },
     {

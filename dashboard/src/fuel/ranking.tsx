@@ -1,6 +1,6 @@
 import { type DispenserFinding, type DispenserVerdict, findingGroups } from '../../../src/contracts/fuel/records.js'
 import { useAddress } from '../address.js'
-import { formatOdds, formatPpm } from '../format.js'
+import { formatOdds, formatPpm, withFuelCoverage } from '../format.js'
 import { percentField, stateColumn } from '../parts/cells.js'
 import { Choice, contains, TextFilter } from '../parts/filters.js'
 import { Mark } from '../parts/mark.js'
@@ -32,6 +32,7 @@ export function Ranking({ data }: { readonly data: RegionData }) {
     },
     {
       title: t('error'),
+      heading: withFuelCoverage(t('error')),
       cell: errorText,
       csv: (row) => ({
         ...percentField(t('error'), row.errorPpm),

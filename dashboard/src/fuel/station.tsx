@@ -9,7 +9,7 @@ import {
   worseLately,
 } from '../../../src/apps/verify/fuel/figures.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
-import { formatDate, formatPpm, formatTime } from '../format.js'
+import { formatDate, formatPpm, formatTime, withFuelCoverage } from '../format.js'
 import { Card } from '../parts/card.js'
 import { Fields } from '../parts/fields.js'
 import { Mark } from '../parts/mark.js'
@@ -81,7 +81,7 @@ export function Station({ judged: answer, timeMs }: { readonly judged: StationWi
     .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
     .map((it) => ({ ...it, status: statusOf(it, judged, timeMs) }))
   const figures = finding && [
-    [t('deviation'), `${deviationText(finding)}, ${t(finding.product)}`] as const,
+    [t('deviation'), `${withFuelCoverage(deviationText(finding))}, ${t(finding.product)}`] as const,
     [t('period'), periodText(finding)] as const,
     [t('shortageOdds'), oddsText(finding.evidenceMilli)] as const,
     [t('coverage'), t('findingCoverage', finding)] as const,

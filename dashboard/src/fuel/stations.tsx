@@ -5,6 +5,7 @@ import type { QueryResult } from '../../../src/client/calls/typed.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
 import { filtered, setFilters, useAddress } from '../address.js'
+import { withFuelCoverage } from '../format.js'
 import { useCurrent } from '../live.js'
 import { Card } from '../parts/card.js'
 import { percentField, stateColumn } from '../parts/cells.js'
@@ -86,6 +87,7 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
     { title: t('product'), cell: ({ finding }) => (finding === null ? '–' : t(finding.product)) },
     {
       title: t('deviation'),
+      heading: withFuelCoverage(t('deviation')),
       cell: ({ finding }) => (finding === null ? '–' : deviationText(finding)),
       csv: ({ finding }) => ({
         ...percentField(t('deviation'), finding && 1e6 * deviationOf(finding.deviationPpm)),

@@ -2,7 +2,6 @@ import type { QueryResult } from '../../../src/client/calls/typed.js'
 import { listLog } from '../../../src/client/logbook.js'
 import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/records.js'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
-import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { filtered, useAddress } from '../address.js'
 import type { CsvFields } from '../csv.js'
 import { short } from '../format.js'
@@ -17,6 +16,7 @@ import { Mark } from '../parts/mark.js'
 import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
 import { Pages } from '../parts/pages.js'
 import { type Column, Table } from '../parts/table.js'
+import { formatQuantity } from '../quantity.js'
 import { allEntries, type Entry } from '../replica.js'
 import { t } from '../texts.js'
 
@@ -122,7 +122,7 @@ const listOf = (data: Data): readonly Quantity[] => (data.quantities as readonly
 
 const quantitiesOf = (data: Data): string =>
   listOf(data)
-    .map((quantity) => `${quantity.name}: ${quantityText(quantity)}`)
+    .map((quantity) => `${quantity.name}: ${formatQuantity(quantity)}`)
     .join(', ')
 
 /** An entry may have several quantities, so their fields are numbered. */

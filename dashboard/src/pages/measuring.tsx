@@ -9,6 +9,7 @@ import {
   findingsText,
   independenceText,
   latenessText,
+  measurementOf,
   remarksText,
 } from '../attestation.js'
 import { short } from '../format.js'
@@ -17,6 +18,7 @@ import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
+import { MeasuredValues } from '../parts/computed.js'
 import { CurrentValues, UsedValues, valuesText } from '../parts/device-values.js'
 import { contains, TextFilter } from '../parts/filters.js'
 import { Moment } from '../parts/links.js'
@@ -211,6 +213,14 @@ function Results({ system }: { readonly system: string }) {
           { title: t('time'), cell: ({ receipt }) => <Time ms={receipt.timeMs} /> },
           { title: t('eventName'), cell: ({ name }) => name.replace('measuring/', '') },
           { title: t('versionName'), cell: ({ data }) => String(data.version ?? '–') },
+          {
+            title: t('measuredValues'),
+            csv: () => ({}),
+            cell: ({ receipt }) => {
+              const finding = measurementOf(receipt)?.finding
+              return finding === undefined ? '–' : <MeasuredValues of={finding} />
+            },
+          },
           { title: t('result'), cell: ({ data }) => <Outcome data={data} /> },
           transactionColumn(t('proof')),
           resultColumn(t('rawData'), ({ signed }) => originText(signed ?? null), latenessText),

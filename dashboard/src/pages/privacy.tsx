@@ -1,12 +1,12 @@
 import { fromDigits, verifyOpening } from '../../../src/base/crypto/paillier.js'
 import type { CohortRecord, PaillierKeyRecord } from '../../../src/contracts/privacy/records.js'
 import { privacyKeys } from '../../../src/contracts/privacy/records.js'
-import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
+import { unitSymbol } from '../../../src/metrology/formats/quantity-text.js'
 import { filtered, useAddress } from '../address.js'
 import { formatNumber, short } from '../format.js'
 import { useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
-import { stateColumn, unitSymbol } from '../parts/cells.js'
+import { stateColumn } from '../parts/cells.js'
 import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
@@ -15,6 +15,7 @@ import { Organization } from '../parts/organization.js'
 import { type Column, Table } from '../parts/table.js'
 import { Verdict } from '../parts/verdict.js'
 import { verifyingClient } from '../proofs.js'
+import { formatQuantity } from '../quantity.js'
 import { allValues, entries } from '../replica.js'
 import { t } from '../texts.js'
 
@@ -105,7 +106,7 @@ const KEYS: readonly Column<PaillierKeyRecord>[] = [
 ]
 
 const sumText = ({ opened, unit }: CohortRecord): string =>
-  opened === null ? '–' : quantityText({ value: opened.sum, unit })
+  opened === null ? '–' : formatQuantity({ value: opened.sum, unit })
 
 function statusOf({ closed, opened }: CohortRecord) {
   if (opened !== null) return <Mark isGood>{t('sumPublished')}</Mark>

@@ -3,9 +3,9 @@ import { readCorrectedRecord } from '../../../src/client/records/corrected-recor
 import type { FleetRecordVerdict } from '../../../src/client/records/fleet-record.js'
 import { signedTimeOfRecord } from '../../../src/client/records/signed-time.js'
 import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
-import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'
+import { formatQuantity } from '../quantity.js'
 import { t } from '../verify-texts.js'
 import { approvalFields } from './approval.js'
 import { Card } from './card.js'
@@ -98,5 +98,5 @@ function quantitiesOf({ record, instrument }: BatchRecordVerdict): readonly stri
   const values = readings.flatMap(({ value, unit }) =>
     value === undefined || unit === undefined ? [] : [{ value, unit }],
   )
-  return [...stated, ...values].map(quantityText)
+  return [...stated, ...values].map(formatQuantity)
 }

@@ -1,5 +1,5 @@
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
-import { parseUnit } from '../../../src/metrology/formats/frozen/units.js'
+import { unitSymbol } from '../../../src/metrology/formats/quantity-text.js'
 import { type CsvFields, isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { t } from '../texts.js'
@@ -27,11 +27,6 @@ export const transactionColumn = <T extends { readonly receipt: { readonly trans
   cell: ({ receipt }) => <a href={`#/transaction/${receipt.transaction}`}>{t('proof')}</a>,
   csv: ({ receipt }) => ({ [t('transaction')]: receipt.transaction }),
 })
-
-export function unitSymbol(unit: string): string {
-  const read = parseUnit(unit)
-  return 'problem' in read ? unit : read.symbol
-}
 
 /** Returns the value, the unit and the expanded uncertainty of a quantity. The value stays an exact decimal. */
 export function quantityFields(quantity: QuantityText | undefined, suffix = ''): CsvFields {

@@ -1,10 +1,10 @@
 import type { JudgedRecord } from '../../../src/client/records/anchored-key.js'
 import { isDated, signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
-import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { onChosenClock } from '../format.js'
+import { formatQuantity } from '../quantity.js'
 import { t } from '../texts.js'
-import { unitSymbol } from './cells.js'
+import { typesetUnit } from '../units.js'
 import { Chart } from './chart.js'
 
 interface Point {
@@ -20,7 +20,7 @@ export function ReadingCharts({ records }: { readonly records: readonly JudgedRe
     const quantity = quantityOf(record)
     if (quantity === undefined) continue
     const [axis, timeMs] = placeOf(record)
-    const name = `${quantity.obis ?? t('value')} (${unitSymbol(quantity.unit)}), ${t(axis)}`
+    const name = `${quantity.obis ?? t('value')} (${typesetUnit(quantity.unit) || 1}), ${t(axis)}`
     const points = series.get(name) ?? []
     points.push({ timeMs, quantity, isDoubtful: record.legal?.verdict !== 'entitled' })
     series.set(name, points)
@@ -81,4 +81,4 @@ export function quantityOf({ receipt }: Pick<JudgedRecord, 'receipt'>): Quantity
 }
 
 export const readingText = (quantity: QuantityText | undefined): string =>
-  quantity === undefined ? '–' : quantityText(quantity)
+  quantity === undefined ? '–' : formatQuantity(quantity)

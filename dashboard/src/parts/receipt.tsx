@@ -5,17 +5,19 @@ import type { ResultVerdicts } from '../../../src/client/measuring/result-verdic
 import type { CurrentVerdict } from '../../../src/client/records/anchored-key.js'
 import { instrumentStateKey } from '../../../src/client/records/pki.js'
 import { signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
-import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
+import type { Finding } from '../../../src/contracts/measuring/evaluation.js'
 import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
 import type { SoleSigners } from '../../../src/protocol/chain/index.js'
 import { measurementOf } from '../attestation.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'
+import { formatQuantity } from '../quantity.js'
 import { t } from '../texts.js'
 import { approvalFields } from './approval.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'
 import { ProofCode } from './codes.js'
+import { computedFields } from './computed.js'
 import { EntryText } from './entry-text.js'
 import { Fields } from './fields.js'
 import { Findings } from './findings.js'
@@ -51,10 +53,16 @@ export function Receipt(checked: CheckedReceipt) {
   const { height, timeMs, status, code, detail, events, result, file } = receipt
   // `etalon verify` accepts an instrument's state only with a receipt for a single record or a measuring result.
   const isReading = signer !== undefined || events.some(({ name }) => name === 'pki/anchored')
-  const isAttested = Boolean(measurementOf(receipt)?.attestation)
+  const measurement = measurementOf(receipt)
+  const isAttested = Boolean(measurement?.attestation)
   return (
     <>
       <Reading {...checked} />
+      {measurement === undefined ? null : (
+        <Card title={t('measuredValues')}>
+          <Measurement of={measurement.finding} />
+        </Card>
+      )}
       {signer === undefined ? null : (
         <Card title={t('instrument')}>
           <Fields of={[...instrumentFields(signer), ...approvalFields(checked.typeApproval)]} />
@@ -76,7 +84,12 @@ export function Receipt(checked: CheckedReceipt) {
         <p>
           {t(status)} {code} {refusalText(detail)}
         </p>
-        {result === null ? null : <Value value={result} />}
+        {result === null ? null : (
+          <details>
+            <summary>{t('resultFields')}</summary>
+            <Value value={result} />
+          </details>
+        )}
         {events.map(({ name, data }) => (
           <details key={name}>
             <summary>{t('event', { name })}</summary>
@@ -87,6 +100,11 @@ export function Receipt(checked: CheckedReceipt) {
     </>
   )
 }
+
+/** What a measurement found, and with which software. */
+const Measurement = ({ of }: { readonly of: Finding }) => (
+  <Fields of={[[t('software'), `${of.software} ${of.version}`], ...computedFields(of)]} />
+)
 
 /** How to read the text of a logbook entry, if the transaction made one. */
 function Entry({ receipt: { events, transaction } }: Pick<CheckedReceipt, 'receipt'>) {
@@ -118,7 +136,7 @@ function Reading({ receipt, current, typeApproval, isAlone = false }: CheckedRec
   const quantity = quantityOf({ receipt })
   return (
     <Card title={t('reading')}>
-      <p class="reading">{quantity === undefined ? t('noQuantity') : quantityText(quantity)}</p>
+      <p class="reading">{quantity === undefined ? t('noQuantity') : formatQuantity(quantity)}</p>
       <Fields
         of={[
           [

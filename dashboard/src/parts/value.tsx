@@ -1,4 +1,5 @@
 import { formatPpm, formatTime, short } from '../format.js'
+import { typesetUnit } from '../units.js'
 import { Scroll } from './scroll.js'
 import { PlainTable } from './table.js'
 
@@ -19,6 +20,7 @@ export function Value({ value, name = '' }: { readonly value: unknown; readonly 
   if (value === null || value === undefined || value === '') return <span class="note">–</span>
   if (typeof value === 'number' && IS_TIME.test(name) && value > 1e12) return <time>{formatTime(value)}</time>
   if (typeof value === 'number' && IS_PPM.test(name)) return <>{formatPpm(value)}</>
+  if (typeof value === 'string' && name === 'unit') return <span title={value}>{typesetUnit(value) || 1}</span>
   if (typeof value === 'string' && value.length > 48) return <code title={value}>{short(value)}</code>
   if (typeof value !== 'object') return <>{String(value)}</>
   if (!Array.isArray(value)) return <Fields record={value as Record<string, unknown>} />

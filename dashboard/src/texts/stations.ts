@@ -97,9 +97,9 @@ export const STATIONS = {
   ],
   judgedAt: ['As of', 'Stand', 'Situação em'],
   intervalNote: [
-    'Bars show ±2 standard uncertainties. The dashed line marks the billed volume.',
-    'Ein Balken reicht zwei Standardunsicherheiten nach jeder Seite. Die gestrichelte Linie ist die berechnete Menge.',
-    'Uma barra cobre duas incertezas padrão para cada lado. A linha tracejada é o volume faturado.',
+    'Bars show ±2 standard uncertainties (k = 2). The dashed line marks the billed volume.',
+    'Ein Balken reicht zwei Standardunsicherheiten nach jeder Seite (k = 2). Die gestrichelte Linie ist die berechnete Menge.',
+    'Uma barra cobre duas incertezas padrão para cada lado (k = 2). A linha tracejada é o volume faturado.',
   ],
   pump: ['Pump', 'Säule', 'Bomba'],
   pumps: ['Pumps', 'Zapfsäulen', 'Bombas'],

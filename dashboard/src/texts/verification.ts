@@ -125,6 +125,7 @@ export const VERIFICATION = {
     'Gültig: {good}. Nicht gültig: {bad}. Nicht entschieden: {open}.',
     'Válidos: {good}. Não válidos: {bad}. Não decididos: {open}.',
   ],
+  pageName: ['Check a bill', 'Rechnung prüfen', 'Verificar uma conta'],
   fileDetails: ['Details', 'Einzelheiten', 'Detalhes'],
   validState: [
     'Valid: this is a proof of {key} at height {height}.',

@@ -71,7 +71,7 @@ export function surveyPage(survey: Survey, period: Period, files: readonly State
   const tone = results.some(({ verdict }) => verdict === 'lead') ? 'bad' : 'open'
   const shown = (count: number): string =>
     results.length > count ? ` These are the first ${count} of ${results.length} results.` : ''
-  const legend = `<p class="note">Left of 0 %, a station delivered less than the fleet's other stations for the same bill. Each bar extends two standard deviations either way, and is cut off at the edge of the plot.${shown(PLOTTED_MAX)}</p>`
+  const legend = `<p class="note">Left of 0 %, a station delivered less than the fleet's other stations for the same bill. Each bar extends two standard deviations either way (k = 2), and is cut off at the edge of the plot.${shown(PLOTTED_MAX)}</p>`
   const numbers = `<p class="note">The strongest sign of a shortage comes first.${shown(PAGE_RESULTS_MAX)}</p>${table(resultRows(results.slice(0, PAGE_RESULTS_MAX)))}`
   return webPage('Fuel station survey', [
     `<section class="${tone}"><h1>${html(headline(survey))}</h1></section>`,

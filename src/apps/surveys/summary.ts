@@ -3,7 +3,7 @@ import { placeLabel } from '../readers/fuel/places.js'
 import type { StatementFile } from '../readers/fuel/refuel.js'
 import { droppedFields } from '../readers/table/dropped.js'
 import { deviationOf } from '../verify/fuel/figures.js'
-import { deviationText } from '../verify/fuel/phrases.js'
+import { DEVIATION_TITLE, deviationCell, deviationText } from '../verify/fuel/phrases.js'
 import { counted, oddsText, type Row } from '../verify/fuel/report.js'
 import type { Period } from './period.js'
 import type { BalanceCheck, StationResult } from './station-result.js'
@@ -117,10 +117,20 @@ export const placeText = ({ place, pump }: Pick<ListedResult, 'place' | 'pump'>)
 
 /** Returns the table of results, with a header row. */
 export const resultRows = (results: readonly ListedResult[]): string[][] => [
-  ['verdict', 'deviation', 'odds of a shortage', 'detectable', 'product', 'method', 'refuels', 'vehicles', 'station'],
+  [
+    'verdict',
+    DEVIATION_TITLE,
+    'odds of a shortage',
+    'detectable',
+    'product',
+    'method',
+    'refuels',
+    'vehicles',
+    'station',
+  ],
   ...results.map((it) => [
     it.verdict,
-    deviationText(it),
+    deviationCell(it),
     oddsText(it.evidenceMilli),
     percent(it.detectablePpm),
     it.product,

@@ -119,7 +119,10 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
   const [measuring = '', version = '', choose = '', file = '', field = '', compute = ''] = brakeTest
   await link(measuring).click()
   const result = page.getByRole('row').filter({ has: page.getByRole('cell', { name: version, exact: true }) })
+  // The link replaces the form, which would lose a file that is chosen too early.
+  const emptyForm = await page.getByLabel(field, { exact: true }).elementHandle()
   await result.getByRole('link', { name: choose, exact: true }).click()
+  await emptyForm?.waitForElementState('hidden')
   await page.getByLabel(field, { exact: true }).setInputFiles(inDemo(file))
   await page.getByRole('button', { name: compute, exact: true }).click()
   await page.getByText('Your browser computed the same result.').waitFor()
@@ -262,6 +265,15 @@ test.skipIf(!isInstalled)('the measuring page recomputes an old result from its 
   const page = await open('measuring')
   await page.getByText('superseded by 2.0.0').waitFor()
   const faulty = page.getByRole('row').filter({ hasText: '1.0.0' }).filter({ hasText: 'measured' })
+  const values = faulty.locator('[data-label="Measured values"]')
+  expect(await values.textContent()).toContain('total-efficiency 212.68 ± 4.76 % (k = 2)')
+  const receipt = await open(((await faulty.getByRole('link', { name: 'Proof' }).getAttribute('href')) ?? '').slice(2))
+  await receipt.getByText('212.68 ± 4.76 % (k = 2)').waitFor()
+  const rawField = receipt.locator('dt[title=findingHash]').first()
+  expect(await rawField.isVisible()).toBe(false)
+  await receipt.getByText('Raw fields of the result').click()
+  await rawField.waitFor()
+  await close(receipt)
   await faulty.getByRole('link', { name: 'Compute again' }).click()
   const compute = page.getByRole('button', { name: 'Compute again' })
   await page.getByLabel('Or paste JSON').fill('{"brake":{}}')
@@ -551,7 +563,7 @@ test.skipIf(!isInstalled)('the governance page shows missing votes, and links to
 test.skipIf(!isInstalled)('the privacy page lets the browser verify a sum', async () => {
   const page = await open('privacy')
   await page.getByRole('link', { name: 'Check the sum' }).click()
-  await page.getByText(/Your browser checked the sum of street-7: [0-9]+ W h from 6 meters/).waitFor()
+  await page.getByText(/Your browser checked the sum of street-7: [0-9]+ Wh from 6 meters/).waitFor()
   await close(page)
 })
 
@@ -595,7 +607,7 @@ test.skipIf(!isInstalled)(
   async () => {
     const page = await open('instruments')
     await page.getByRole('link', { name: /^meter-.*-4$/ }).click()
-    const chart = page.getByRole('img', { name: /^Readings of 1-0:1.8.0\*255 \(W h\)/ })
+    const chart = page.getByRole('img', { name: /^Readings of 1-0:1.8.0\*255 \(Wh\)/ })
     await chart.locator('circle').first().waitFor()
     const rows = page.getByRole('region', { name: 'Readings' }).locator('tbody tr')
     const values = await rows.locator('[data-label=Reading]').allTextContents()

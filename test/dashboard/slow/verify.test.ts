@@ -187,7 +187,7 @@ test.skipIf(!isInstalled)('the verification page verifies a single record from a
   const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
   await choose('genesis', 'record')
   await says(/^Valid: this is record 2 of 2 in a batch of meter-7/)
-  await page.getByText('13.5 kW h').waitFor()
+  await page.getByText('13.5 kWh').waitFor()
   await page.getByText('The key may have been revoked after height').waitFor()
   await choose('newer')
   await says(/^NOT VALID: the key was not entitled to sign record 2 of 2 .*revoked as of/)
@@ -497,5 +497,32 @@ test.skipIf(!isInstalled)(
       rows.slice(0, 15),
     ])
     await page.unrouteAll()
+  },
+)
+
+test.skipIf(!isInstalled).each([true, false])(
+  'the saved page names the product and offers the languages (storage available: %s)',
+  async (hasStorage) => {
+    const own = await browser.newPage()
+    if (!hasStorage) {
+      await own.addInitScript(() =>
+        Object.defineProperty(window, 'localStorage', {
+          get() {
+            throw new DOMException('access is denied', 'SecurityError')
+          },
+        }),
+      )
+    }
+    await own.goto(ALONE)
+    expect(await own.getByRole('banner').textContent()).toMatch(/^etalonCheck a bill/)
+    await own.getByLabel('Language').selectOption('Deutsch')
+    await own.getByRole('banner').getByText('Rechnung prüfen').waitFor()
+    expect([await own.title(), await own.locator('html').getAttribute('lang')]).toEqual([
+      'etalon: Rechnung prüfen',
+      'de',
+    ])
+    await own.getByLabel('Sprache').selectOption('Português')
+    await own.getByRole('banner').getByText('Verificar uma conta').waitFor()
+    await own.close()
   },
 )

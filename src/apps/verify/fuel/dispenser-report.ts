@@ -1,5 +1,5 @@
 import type { DispenserFinding } from '../../../contracts/fuel/records.js'
-import { counted, type FuelReport, oddsText } from './report.js'
+import { counted, type FuelReport, oddsText, withCoverage } from './report.js'
 
 /** Puts the findings of a dispenser analysis into words. */
 
@@ -10,14 +10,17 @@ export function verdictText({ verdict, bases, reasons }: DispenserFinding): stri
   return why === '' ? verdict : `${verdict} (${why})`
 }
 
-export const errorText = ({ errorPpm, deviationPpm }: DispenserFinding): string =>
+const errorCell = ({ errorPpm, deviationPpm }: DispenserFinding): string =>
   errorPpm === null ? 'unknown' : `${percent(errorPpm)} +/- ${percent(deviationPpm)}`
+
+export const errorText = (it: DispenserFinding): string =>
+  it.errorPpm === null ? errorCell(it) : withCoverage(errorCell(it))
 
 export const readingsText = (it: Pick<DispenserFinding, 'readings' | 'vehicles' | 'organizations'>): string =>
   `${it.readings} from ${it.vehicles} vehicles, ${it.organizations} organizations`
 
 const TONES = { suspect: 'bad', inconclusive: 'open', conforming: 'good' } as const
-const TITLES = ['dispenser', 'verdict', 'error', 'odds', 'conforms', 'readings']
+const TITLES = ['dispenser', 'verdict', withCoverage('error'), 'odds', 'conforms', 'readings']
 
 const NOT_PROVEN = [
   'That anyone is cheating. An analysis shows where to inspect; it does not prove fraud.',
@@ -33,7 +36,7 @@ function tableOf(title: string, findings: readonly DispenserFinding[]): FuelRepo
     .map((it) => [
       it.dispenser,
       it.verdict,
-      errorText(it),
+      errorCell(it),
       oddsText(it.eValueMilli),
       percent(it.conformingPpm),
       readingsText(it),

@@ -5,15 +5,22 @@ import type {
   SurveyResult,
 } from '../../../contracts/fuel/v1-1/records.js'
 import { deviationOf, type ResultStatus, worseLately } from './figures.js'
-import { counted, dayText, oddsText } from './report.js'
+import { counted, dayText, oddsText, withCoverage } from './report.js'
 
 /** Phrases for findings, inspections and results, which read the same for a station and for a pump. */
 
 const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)} %`
 
-/** @example deviationText({ deviationPpm: -105_361, uncertaintyPpm: 10_000 }) // '-10.0 % +/- 1.0 %' */
-export const deviationText = (it: Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>): string =>
+type Estimate = Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>
+
+export const DEVIATION_TITLE = withCoverage('deviation')
+
+/** Formats an estimate for a column whose heading states the coverage factor, as `DEVIATION_TITLE` does. */
+export const deviationCell = (it: Estimate): string =>
   `${percent(deviationOf(it.deviationPpm))} +/- ${percent(it.uncertaintyPpm / 1e6)}`
+
+/** @example deviationText({ deviationPpm: -105_361, uncertaintyPpm: 10_000 }) // '-10.0 % +/- 1.0 % (k = 1)' */
+export const deviationText = (it: Estimate): string => withCoverage(deviationCell(it))
 
 export const coverageText = ({ organizations, vehicles, refuels }: StationFinding): string =>
   `${counted(organizations, 'organization')}, ${vehicles} vehicles, ${refuels} refuels`
@@ -63,14 +70,14 @@ export function findingText(finding: StationFinding | null): string {
   return `is a LEAD: there is evidence that it delivered too little ${finding.product}${period}, but it is ${basis}.${remarks}`
 }
 
-export const FINDING_TITLES = ['verdict', 'product', 'deviation', 'odds of a shortage', 'coverage', 'period']
+export const FINDING_TITLES = ['verdict', 'product', DEVIATION_TITLE, 'odds of a shortage', 'coverage', 'period']
 
 export function findingCells(finding: StationFinding | null): readonly string[] {
   if (finding === null) return ['inconclusive', '-', '-', '-', 'no result counts', '-']
   return [
     finding.stationVerdict,
     finding.product,
-    deviationText(finding),
+    deviationCell(finding),
     oddsText(finding.evidenceMilli),
     coverageText(finding),
     periodText(finding),
@@ -90,7 +97,7 @@ export const RESULT_TITLES = [
   'product',
   'method',
   'period',
-  'deviation',
+  DEVIATION_TITLE,
   'odds',
   'vehicles',
   'refuels',
@@ -105,7 +112,7 @@ export const resultCells = (
   result.product,
   result.method,
   `${result.from} to ${result.to}`,
-  deviationText(result),
+  deviationCell(result),
   oddsText(result.copyMilli ?? result.evidenceMilli),
   String(result.vehicles),
   String(result.refuels),

@@ -40,3 +40,6 @@ export const dayText = (timeMs: number): string => timeText(timeMs).slice(0, 10)
 
 /** @example counted(1, 'vehicle') // '1 vehicle' */
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
+
+/** Adds the coverage factor of fuel figures, which is always 1, to a figure with an uncertainty or to its heading. */
+export const withCoverage = (text: string): string => `${text} (k = 1)`

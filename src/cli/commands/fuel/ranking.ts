@@ -8,7 +8,7 @@ import {
   uncreditedText,
 } from '../../../apps/verify/fuel/phrases.js'
 import { notesOnPump } from '../../../apps/verify/fuel/pump-report.js'
-import { counted } from '../../../apps/verify/fuel/report.js'
+import { counted, withCoverage } from '../../../apps/verify/fuel/report.js'
 import { earlierText, failedText, formerText, listingText } from '../../../apps/verify/fuel/station-report.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
@@ -120,7 +120,7 @@ function dispensersText(region: string, { analysis, dispensers }: QueryResult<'f
     percent(it.conformingPpm),
     readingsText(it),
   ])
-  const head = ['', 'dispenser', 'verdict', 'error', '+/-', 'conforms', 'readings']
+  const head = ['', 'dispenser', 'verdict', 'error', withCoverage('+/-'), 'conforms', 'readings']
   const title = `${region}: ${analysis.suspects} suspect of ${analysis.dispensers}, ${analysis.readings} readings, ${analysis.anchors} anchors`
   return `${title}\n${columns([head, ...rows])}`
 }

@@ -10,8 +10,8 @@ import {
 } from '../../../apps/surveys/report-file.js'
 import { filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
 import { deviationOf } from '../../../apps/verify/fuel/figures.js'
-import { deviationText } from '../../../apps/verify/fuel/phrases.js'
-import { counted } from '../../../apps/verify/fuel/report.js'
+import { DEVIATION_TITLE, deviationCell, deviationText } from '../../../apps/verify/fuel/phrases.js'
+import { counted, withCoverage } from '../../../apps/verify/fuel/report.js'
 import { listingText } from '../../../apps/verify/fuel/station-report.js'
 import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.js'
 import { reading, submittingAs } from '../../command.js'
@@ -110,7 +110,7 @@ const reportJson = (
 function figureCells(it: ReportedResult | ReportedPump, product: string): string[] {
   const uncredited =
     it.uncreditedPpm === undefined ? '' : ` (${(100 * deviationOf(it.uncreditedPpm)).toFixed(1)} % without credit)`
-  return [product, it.method, deviationText(it) + uncredited, String(it.refuels), String(it.vehicles)]
+  return [product, it.method, deviationCell(it) + uncredited, String(it.refuels), String(it.vehicles)]
 }
 
 function reportText({ organization, region, from, to }: ReportFile, { published, unmatched }: Computed): string {
@@ -118,11 +118,11 @@ function reportText({ organization, region, from, to }: ReportFile, { published,
     'station',
     'product',
     'method',
-    'deviation',
+    DEVIATION_TITLE,
     'refuels',
     'vehicles',
     'months',
-    'last 3 months',
+    withCoverage('last 3 months'),
     'listed as',
     'in the statement',
   ]
@@ -131,7 +131,7 @@ function reportText({ organization, region, from, to }: ReportFile, { published,
       result.station,
       ...figureCells(result, result.product),
       result.from === undefined ? 'all' : `${result.from} to ${result.to}`,
-      result.recent === undefined ? '-' : deviationText(result.recent),
+      result.recent === undefined ? '-' : deviationCell(result.recent),
       listing === undefined ? 'not listed' : listingText(listing),
       `${isCorrected ? 'matched by the fleet: ' : ''}${places.map((place) => placeText({ place })).join('; ')}`,
     ],
