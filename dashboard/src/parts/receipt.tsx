@@ -85,7 +85,7 @@ export function Receipt(checked: CheckedReceipt) {
           {t(status)} {code} {refusalText(detail)}
         </p>
         {result === null ? null : (
-          <details>
+          <details class="printed">
             <summary>{t('resultFields')}</summary>
             <Value value={result} />
           </details>

@@ -270,9 +270,9 @@ export const VERIFICATION = {
     'Este código não contém um recibo do etalon. Diz: {text}',
   ],
   noReceipt: [
-    'Choose or scan a receipt to verify it.',
-    'Wählen oder scannen Sie einen Beleg zum Prüfen.',
-    'Escolha ou leia um recibo para verificá-lo.',
+    'Choose the signed readings for your bill, or scan a receipt.',
+    'Wählen Sie die signierten Messwerte zu Ihrer Rechnung, oder scannen Sie einen Beleg.',
+    'Escolha as leituras assinadas da sua conta, ou leia um recibo.',
   ],
   noGenesis: [
     'The genesis document is missing. It lists the keys needed to verify the receipt.',

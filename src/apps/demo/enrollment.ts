@@ -1,5 +1,4 @@
 import { createHash, createPrivateKey } from 'node:crypto'
-import { DAY_MS } from '../../base/units.js'
 import type { MethodArgs } from '../../client/index.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
 import type { Stage } from './stage.js'
@@ -11,8 +10,6 @@ export interface ApprovedType {
   readonly type: string
 }
 
-/** The instruments were verified before the earliest reading that the demo backdates. */
-const VERIFIED_AGO_MS = 30 * DAY_MS
 const VERIFICATION_YEARS = 8
 
 const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex')
@@ -27,7 +24,7 @@ export async function approveType(stage: Stage, approval: string, type: string):
 /**
  * The manufacturer registers a sealed instrument, and the notified body endorses and verifies it. The seal's number,
  * and by default the serial number, are derived from the id.
- * @param sinceMs backdates the endorsement, which then also attests the key
+ * @param sinceMs backdates the verification and the endorsement, which then also attests the key
  */
 export async function enroll(
   stage: Stage,
@@ -40,10 +37,10 @@ export async function enroll(
   const attestation = sinceMs === undefined ? {} : ({ attested: 'register', sinceMs } as const)
   await stage.submit('notified', 'pki', 'endorse', { instrument, ...attestation })
   await stage.step('verification', async (submit) => {
-    const verified = new Date(Date.now() - VERIFIED_AGO_MS)
-    const untilMs = Date.UTC(verified.getUTCFullYear() + VERIFICATION_YEARS + 1, 0)
+    const since = sinceMs === undefined ? {} : { sinceMs }
+    const untilMs = Date.UTC(new Date(sinceMs ?? Date.now()).getUTCFullYear() + VERIFICATION_YEARS + 1, 0)
     try {
-      await submit('notified', 'pki', 'setVerification', { instrument, sinceMs: verified.getTime(), untilMs })
+      await submit('notified', 'pki', 'setVerification', { instrument, ...since, untilMs })
     } catch (error) {
       // A folder from an earlier release may run a version of pki that has no verification periods.
       if ((error as { readonly code?: string }).code !== 'runtime/unknown-method') throw error

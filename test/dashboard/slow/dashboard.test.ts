@@ -266,7 +266,7 @@ test.skipIf(!isInstalled)('the measuring page recomputes an old result from its 
   await page.getByText('superseded by 2.0.0').waitFor()
   const faulty = page.getByRole('row').filter({ hasText: '1.0.0' }).filter({ hasText: 'measured' })
   const values = faulty.locator('[data-label="Measured values"]')
-  expect(await values.textContent()).toContain('total-efficiency 212.68 ± 4.76 % (k = 2)')
+  expect(await values.textContent()).toMatch(/total-efficiency 212\.68 ± 4\.76 % \(k\s=\s2\)/)
   const receipt = await open(((await faulty.getByRole('link', { name: 'Proof' }).getAttribute('href')) ?? '').slice(2))
   await receipt.getByText('212.68 ± 4.76 % (k = 2)').waitFor()
   const rawField = receipt.locator('dt[title=findingHash]').first()
