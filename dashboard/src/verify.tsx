@@ -263,7 +263,7 @@ function embedded(id: string, kind: keyof Files): readonly ReadFile[] {
 }
 
 document.documentElement.lang = LOCALES[currentLanguage()]
-document.title = `etalon: ${t('pageName')}`
+document.title = `etalon: ${t('checkBill')}`
 const initial = [...embedded('genesis', 'genesis'), ...embedded('proof', 'evidence'), ...embedded('state', 'state')]
 /** Whether the page embeds only a genesis document. Whoever publishes such a page vouches for that network. */
 const isPublished = initial.length === 1

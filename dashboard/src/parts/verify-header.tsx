@@ -9,7 +9,7 @@ const NAMES: Readonly<Record<Language, string>> = { en: 'English', de: 'Deutsch'
 export const VerifyHeader = () => (
   <header>
     <b class="brand">etalon</b>
-    <span class="page-name">{t('pageName')}</span>
+    <span class="page-name">{t('checkBill')}</span>
     <select
       aria-label={t('language')}
       value={currentLanguage()}

@@ -125,7 +125,6 @@ export const VERIFICATION = {
     'Gültig: {good}. Nicht gültig: {bad}. Nicht entschieden: {open}.',
     'Válidos: {good}. Não válidos: {bad}. Não decididos: {open}.',
   ],
-  pageName: ['Check a bill', 'Rechnung prüfen', 'Verificar uma conta'],
   fileDetails: ['Details', 'Einzelheiten', 'Detalhes'],
   validState: [
     'Valid: this is a proof of {key} at height {height}.',
@@ -272,7 +271,7 @@ export const VERIFICATION = {
   noReceipt: [
     'Choose the signed readings for your bill, or scan a receipt.',
     'Wählen Sie die signierten Messwerte zu Ihrer Rechnung, oder scannen Sie einen Beleg.',
-    'Escolha as leituras assinadas da sua conta, ou leia um recibo.',
+    'Escolha as leituras assinadas da sua fatura, ou leia um recibo.',
   ],
   noGenesis: [
     'The genesis document is missing. It lists the keys needed to verify the receipt.',

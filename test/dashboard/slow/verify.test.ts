@@ -522,7 +522,7 @@ test.skipIf(!isInstalled).each([true, false])(
       'de',
     ])
     await own.getByLabel('Sprache').selectOption('Português')
-    await own.getByRole('banner').getByText('Verificar uma conta').waitFor()
+    await own.getByRole('banner').getByText('Conferir uma fatura').waitFor()
     await own.close()
   },
 )
