@@ -5,7 +5,7 @@ import type { StationFinding, StationRegister } from '../../../src/contracts/fue
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import { withFilters } from '../address.js'
-import { formatNumber, formatTime } from '../format.js'
+import { formatNumber, formatTime, withFuelCoverage } from '../format.js'
 import { deviationText } from '../fuel/findings.js'
 import { nameOf } from '../names.js'
 import { approvalText } from '../parts/approval.js'
@@ -35,7 +35,9 @@ export const awaitedVotes = ({ awaitingVote = [] }: NodeStatus): Found => ({
 function suspectsAt({ station, name, finding, pumps = [] }: JudgedStation, register: string): Item[] {
   const href = withFilters('#/fuel/stations', { register, station })
   const itemOf = (label: string, it: StationFinding | null): Item[] =>
-    it?.stationVerdict === 'suspect' ? [{ href, label, detail: `${t(it.product)}, ${deviationText(it)}` }] : []
+    it?.stationVerdict === 'suspect'
+      ? [{ href, label, detail: `${t(it.product)}, ${withFuelCoverage(deviationText(it))}` }]
+      : []
   return [
     ...itemOf(name || station, finding),
     ...pumps.flatMap((it) => itemOf(`${name || station}, ${t('pump')} ${it.pump}`, it.finding)),

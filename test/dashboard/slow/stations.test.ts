@@ -44,6 +44,7 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     expect(await shownIn(first)).toMatch(
       /suspect.* National Metrology Institute .*-10\.00 ± 1\.00 %.* Utility and Market Surveillance .*-9\.00 ± 1\.80 %/,
     )
+    expect(await shownIn(first)).toMatch(/Deviation -9\.00 ± 1\.80 % \(k = 1\), diesel.* Deviation \(k = 1\) /)
     expect(await first.locator('svg.interval').count()).toBe(2)
     expect(await page.getByRole('heading', { level: 2 }).first().textContent()).toBe('Which stations to inspect first')
     const rows = rankingOf(page).locator('tbody tr')
