@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { DemoWorld } from '../../../dist/src/apps/demo/world.js'
 import { surveyScene } from '../../../dist/src/apps/surveys/demo.js'
@@ -75,6 +75,18 @@ async function close(page: Page): Promise<void> {
   await page.close()
 }
 
+/** Follows a result's link and waits for its form. A file chosen earlier would be lost with the previous form. */
+async function chooseResult(link: Locator): Promise<void> {
+  const result = /result=(\w+)/.exec((await link.getAttribute('href')) ?? '')?.[1]
+  await link.click()
+  const values = () =>
+    link
+      .page()
+      .locator('input')
+      .evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value))
+  await expect.poll(values, { timeout: WAIT_MS }).toContain(result)
+}
+
 async function keys(prefix: string): Promise<readonly string[]> {
   const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
   return entries.map(({ key }: { readonly key: string }) => key.slice(prefix.length))
@@ -119,10 +131,7 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
   const [measuring = '', version = '', choose = '', file = '', field = '', compute = ''] = brakeTest
   await link(measuring).click()
   const result = page.getByRole('row').filter({ has: page.getByRole('cell', { name: version, exact: true }) })
-  // The link replaces the form, which would lose a file that is chosen too early.
-  const emptyForm = await page.getByLabel(field, { exact: true }).elementHandle()
-  await result.getByRole('link', { name: choose, exact: true }).click()
-  await emptyForm?.waitForElementState('hidden')
+  await chooseResult(result.getByRole('link', { name: choose, exact: true }))
   await page.getByLabel(field, { exact: true }).setInputFiles(inDemo(file))
   await page.getByRole('button', { name: compute, exact: true }).click()
   await page.getByText('Your browser computed the same result.').waitFor()
@@ -274,7 +283,7 @@ test.skipIf(!isInstalled)('the measuring page recomputes an old result from its 
   await receipt.getByText('Raw fields of the result').click()
   await rawField.waitFor()
   await close(receipt)
-  await faulty.getByRole('link', { name: 'Compute again' }).click()
+  await chooseResult(faulty.getByRole('link', { name: 'Compute again' }))
   const compute = page.getByRole('button', { name: 'Compute again' })
   await page.getByLabel('Or paste JSON').fill('{"brake":{}}')
   await compute.click()
@@ -317,11 +326,12 @@ test.skipIf(!isInstalled)('the measuring page runs deployed code in the sandbox'
   const page = await open('measuring?system=taxi-7')
   const row = page.getByRole('row').filter({ hasText: 'not signed by an instrument' })
   expect(await row.locator('[data-label=Computation]').textContent()).toBe('computed by all replicas')
-  await row.getByRole('link', { name: 'Compute again' }).click()
+  await chooseResult(row.getByRole('link', { name: 'Compute again' }))
   await page.getByLabel('Raw data file').setInputFiles('examples/taximeter/trip.json')
   await page.getByRole('button', { name: 'Compute again' }).click()
   await page.getByText('Your browser computed the same result.').waitFor()
-  await page.getByText('24.17 EUR').waitFor()
+  await page.getByRole('definition').getByText('24.17 EUR').waitFor()
+  await row.getByText('24.17 EUR').waitFor()
   expect(await page.getByLabel('Or type the salt').count()).toBe(0)
   // The files begin with the columns of release 0.4.0.
   for (const [title, header] of [
@@ -849,7 +859,7 @@ test.skipIf(!isInstalled)(
     const expired = /period of verification of the instrument had ended/
     expect(await late.locator('[data-label="Result"]').textContent()).toMatch(expired)
     await (await programs()).revokeScale()
-    await late.getByRole('link', { name: 'Compute again' }).click()
+    await chooseResult(late.getByRole('link', { name: 'Compute again' }))
     await page.getByLabel('Salt file').setInputFiles(join(folder, 'salt.txt'))
     await page.getByLabel('Raw data file').setInputFiles(join(folder, 'raw-data'))
     const again = await computeAgain(page)
