@@ -65,13 +65,19 @@ export function App() {
 }
 
 const NAMES_MS = 60_000
+/** A replica in trouble may still give its status, so the pages wait only this long for the names. */
+const NAMES_WAIT_MS = 10_000
 
 /** Loads the organizations' names. Returns whether the first attempt has ended. After a failure, pages show ids. */
 function useNames(status: NodeStatus | undefined): boolean {
   const mayRead = status !== undefined && !needsSignIn(status)
   const load = async (): Promise<boolean> => {
-    if (mayRead) setNames((await entries<OrganizationRecord>('identity/organizations/')).map(({ value }) => value))
-    return mayRead
+    if (!mayRead) return false
+    const loaded = entries<OrganizationRecord>('identity/organizations/').then((all) =>
+      setNames(all.map(({ value }) => value)),
+    )
+    await Promise.race([loaded, new Promise((resolve) => setTimeout(resolve, NAMES_WAIT_MS))])
+    return true
   }
   const { data, error } = useCurrent(load, mayRead, NAMES_MS)
   return data === true || error !== undefined

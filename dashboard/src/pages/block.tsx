@@ -3,7 +3,7 @@ import { formatTime, short } from '../format.js'
 import { loadBlocks, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
-import { SubjectLink, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
+import { SubjectLink, Submitter, subjectOf, type Transaction } from '../parts/parties.js'
 import { type Column, Table } from '../parts/table.js'
 import { get } from '../replica.js'
 import { t } from '../texts.js'
@@ -29,7 +29,7 @@ const COLUMNS: readonly Column<Transaction>[] = [
   { title: t('outcome'), cell: ({ status, code }) => `${t(status === 'done' ? 'done' : 'refused')} ${code}`.trim() },
   { title: t('events'), cell: ({ events }) => events.map(({ name }) => name).join(', ') || '–' },
   { title: t('instrument'), cell: (transaction) => <SubjectLink of={subjectOf(transaction)} /> },
-  { title: t('submitter'), cell: (transaction) => submitterOf(transaction) ?? '–' },
+  { title: t('submitter'), cell: (transaction) => <Submitter of={transaction} /> },
 ]
 
 function Content({ block }: { readonly block: BlockSummary }) {

@@ -3,11 +3,12 @@ import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import { type Filters, useAddress } from '../address.js'
 import { short } from '../format.js'
 import { type Live, loadBlocks, useData } from '../live.js'
+import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
 import { contains, TextFilter } from '../parts/filters.js'
 import { Loaded } from '../parts/loaded.js'
-import { SubjectLink, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
+import { SubjectLink, Submitter, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
 import { type Column, Table } from '../parts/table.js'
 import { get } from '../replica.js'
 import { t } from '../texts.js'
@@ -103,7 +104,7 @@ const COLUMNS: readonly Column<BlockEvent>[] = [
   },
   {
     title: t('submitter'),
-    cell: (block) => <Lines of={block} line={(transaction) => submitterOf(transaction) ?? '–'} />,
+    cell: (block) => <Lines of={block} line={(transaction) => <Submitter of={transaction} />} />,
     csv: ({ transactions }) => ({ [t('submitter')]: distinct(transactions.map(submitterOf)) }),
   },
 ]
@@ -114,7 +115,7 @@ function matching(blocks: readonly BlockEvent[], filters: Filters): readonly Blo
   const isMatch = (transaction: Transaction): boolean =>
     contains(filters.event, transaction.code, ...transaction.events.map(({ name }) => name)) &&
     contains(filters.instrument, subjectOf(transaction)?.name) &&
-    contains(filters.submitter, submitterOf(transaction))
+    contains(filters.submitter, submitterOf(transaction), nameOf(submitterOf(transaction) ?? ''))
   return blocks
     .map((block) => ({ ...block, transactions: block.transactions.filter(isMatch) }))
     .filter(({ transactions }) => transactions.length > 0)

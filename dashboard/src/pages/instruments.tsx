@@ -44,7 +44,14 @@ const APPROVAL_COLUMNS: readonly Column<ApprovalRecord>[] = [
   { title: t('approval'), cell: ({ approval }) => <ApprovalLink id={approval} /> },
   { title: t('type'), cell: ({ type }) => type },
   { title: t('manufacturer'), cell: ({ manufacturer }) => <Organization id={manufacturer} /> },
-  { title: t('status'), cell: (record) => <ApprovalMark of={approvalStatus(record)} /> },
+  {
+    title: t('status'),
+    cell: (record) => (
+      <span class="wraps">
+        <ApprovalMark of={approvalStatus(record)} />
+      </span>
+    ),
+  },
 ]
 
 const withdrawnMs = ({ withdrawn }: ApprovalRecord): number => withdrawn?.timeMs ?? 0

@@ -71,7 +71,9 @@ function Headline({ live, status }: { readonly live: Live; readonly status: Node
   return (
     <div class={`headline ${isGood ? 'good' : 'bad'}`} role="status">
       <h1>{text}</h1>
-      {observer === undefined ? null : <p>{t('isObserver', { ...status })}</p>}
+      {observer === undefined ? null : (
+        <p>{t('isObserver', { ...status, organization: nameOf(status.organization) })}</p>
+      )}
       {observer?.forwardingProblem === undefined ? null : (
         <p>{t('notForwarding', { problem: observer.forwardingProblem })}</p>
       )}

@@ -1,4 +1,5 @@
 import type { BlockEvent } from '../../../src/node/api/responses.js'
+import { Organization } from './organization.js'
 
 /** Derives a transaction's submitter and subject from its events. */
 
@@ -15,6 +16,11 @@ function fieldOf({ events }: Transaction, ...fields: readonly string[]): string 
 }
 
 export const submitterOf = (transaction: Transaction): string | undefined => fieldOf(transaction, 'organization')
+
+export function Submitter({ of }: { readonly of: Transaction }) {
+  const id = submitterOf(of)
+  return id === undefined ? <>–</> : <Organization id={id} />
+}
 
 export interface Subject {
   readonly name: string

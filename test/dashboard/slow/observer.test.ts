@@ -12,7 +12,7 @@ test.skipIf(!isInstalled)(
     const page = await browser.newPage()
     page.setDefaultTimeout(120_000)
     await page.goto(`${observer.url}/#/overview`)
-    await page.getByText('This is an observer run by nmi').waitFor()
+    await page.getByText('This is an observer run by National Metrology Institute').waitFor()
     await page.getByText('4 of 4 replicas are voting').waitFor()
     await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
     expect(await page.getByText('voting', { exact: true }).count()).toBe(4)
