@@ -52,14 +52,14 @@ export interface ClusterOptions {
   readonly logTo?: number
 }
 
-export type Place = Pick<ClusterObserver, 'id' | 'organization' | 'configPath'>
+export type ReplicaSlot = Pick<ClusterObserver, 'id' | 'organization' | 'configPath'>
 
 /** Where the replicas of a local cluster keep their files, and how they reach each other. */
 export interface ClusterLayout {
   readonly genesis: Genesis
   readonly observers: readonly ClusterObserver[]
   /** The organizations' replicas, followed by the observers. */
-  readonly places: readonly Place[]
+  readonly slots: readonly ReplicaSlot[]
   /** API addresses of the founding replicas. */
   readonly voterUrls: readonly string[]
   /** The relays between replicas, indexed as `relays[dialler][target]`. */
@@ -131,28 +131,28 @@ export async function prepareCluster(options: ClusterOptions): Promise<ClusterLa
     organization,
     configPath: join(options.folder, organization, 'config.json'),
   }))
-  const places = [...own, ...observers]
+  const slots = [...own, ...observers]
   const voterUrls = api.slice(0, count).map((port) => `http://127.0.0.1:${port}`)
   const { linkDelayMs: delayMs } = options
   const relays =
     delayMs === undefined
       ? []
-      : await Promise.all(places.map(() => Promise.all(p2p.map((port) => startLinkRelay(port, delayMs)))))
-  const layout = { genesis, observers, places, voterUrls, relays, lease }
+      : await Promise.all(slots.map(() => Promise.all(p2p.map((port) => startLinkRelay(port, delayMs)))))
+  const layout = { genesis, observers, slots, voterUrls, relays, lease }
   writeConfigs(options, layout, p2p, api)
   return layout
 }
 
 function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: readonly number[], api: readonly number[]) {
-  const { genesis, observers, places, voterUrls, relays } = layout
+  const { genesis, observers, slots, voterUrls, relays } = layout
   const contracts = options.modules?.map((path) => absolute(path))
   const changes = { ...(contracts === undefined ? {} : { contracts }), ...options.config }
-  const hasRun = ({ organization }: Place): boolean => existsSync(join(options.folder, organization, 'data'))
-  const listed = places
+  const hasRun = ({ organization }: ReplicaSlot): boolean => existsSync(join(options.folder, organization, 'data'))
+  const listed = slots
     .slice(0, genesis.organizations.length)
-    .filter((place) => !options.listsOnlyStarted || place.id < genesis.replicas.length || hasRun(place))
+    .filter((slot) => !options.listsOnlyStarted || slot.id < genesis.replicas.length || hasRun(slot))
   const address = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`
-  for (const [i, { id: self, configPath }] of places.entries()) {
+  for (const [i, { id: self, configPath }] of slots.entries()) {
     const reachedAt = relays[i]?.map(({ port }) => port) ?? p2p
     const peers = Object.fromEntries(listed.map(({ id }) => [String(id), [address(reachedAt[id])]]))
     const config = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
@@ -160,7 +160,7 @@ function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: reado
       ? { observer: { ...config.observer, ...changes.observer, forwardTo: voterUrls } }
       : { listen: [address(p2p[i])] }
     const changed = {
-      verifyWorkers: verifyWorkersDefault(places.length),
+      verifyWorkers: verifyWorkersDefault(slots.length),
       ...config,
       ...changes,
       ...role,

@@ -63,7 +63,7 @@ import { LinkCertificates } from './monitoring/link-certificates.js'
 import { shieldLogger } from './monitoring/logger.js'
 import { droppedLines } from './monitoring/standard-streams.js'
 import { createTracing } from './monitoring/tracing.js'
-import { QueryTurns } from './query-turns.js'
+import { QueryScheduler } from './query-scheduler.js'
 import { checkIdentity, loadViews } from './startup/identity.js'
 import { replicaInfo } from './startup/replica-info.js'
 import { beginRun } from './startup/run-note.js'
@@ -139,13 +139,13 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     )
   }
   const watchdog = new ContractWatchdog(info.id)
-  const queryTurns = new QueryTurns(counters)
+  const queryScheduler = new QueryScheduler(counters)
   const runtime = createRuntime({
     contracts,
     suite: nativeSuite,
     genesis,
     checkContracts: config.checkContracts ?? DEFAULTS.checkContracts,
-    queryTurns,
+    queryTurns: queryScheduler,
     watch: (contract, method) => watchdog.watch(contract, method),
     ...contractReports(options.logger, counters),
   })
@@ -294,7 +294,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     live.onReload(() => forwarder.use(live.forwardTo))
     forwarder.watch(() => replica.isObserver())
     const close = async (): Promise<void> => {
-      queryTurns.close()
+      queryScheduler.close()
       attester.close()
       certificates.stop()
       await Promise.all([search.stop(), api.close()]).finally(() => replica.stop().finally(() => watchdog.close()))

@@ -55,7 +55,7 @@ export class VoterForwarder implements Forwarder {
     const earlier: FailedAttempt[] = []
     counters.add('forwarded')
     while (isAwaited()) {
-      const last = await this.#askInTurn(send, isAwaited)
+      const last = await this.#tryVoters(send, isAwaited)
       if (last === undefined) break
       const needed = this.#needed
       // If enough voters are busy, retry instead of reporting a refusal. A faulty voter could claim to be busy and
@@ -72,7 +72,7 @@ export class VoterForwarder implements Forwarder {
    * Tries the voters in turn, each at most once, and stops early if enough of them confirm a refusal. Resolves to the
    * failed attempts, or to `undefined` if the transaction is final or no longer awaited.
    */
-  async #askInTurn(
+  async #tryVoters(
     send: (url: string) => Promise<Attempt>,
     isAwaited: () => boolean,
   ): Promise<readonly FailedAttempt[] | undefined> {

@@ -7,7 +7,7 @@ import { EtalonError } from '../base/errors.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { askToStop } from '../platform/processes.js'
 import type { Genesis, Height, ReplicaInfo } from '../protocol/types/index.js'
-import { type ClusterLayout, type ClusterOptions, type Place, prepareCluster } from './cluster-layout.js'
+import { type ClusterLayout, type ClusterOptions, prepareCluster, type ReplicaSlot } from './cluster-layout.js'
 import type { NodeConfigFile } from './config/config.js'
 import { forkReplica } from './fork-replica.js'
 import { readReplicaKeys } from './keys/keystore.js'
@@ -28,7 +28,7 @@ export interface ClusterReplica {
 const START_TIMEOUT_MS = 180_000
 const STOP_TIMEOUT_MS = 15_000
 
-interface Slot extends Place {
+interface ProcessSlot extends ReplicaSlot {
   child: ChildProcess | undefined
   started: ClusterReplica | undefined
 }
@@ -48,21 +48,18 @@ export class LocalCluster {
   readonly observers: readonly ClusterObserver[]
   /** Called when the process of a running replica ends, with its signal or exit status. @internal */
   onExit: ((replica: ClusterReplica, cause: string) => void) | undefined
-  readonly #slots: readonly Slot[]
+  readonly #slots: readonly ProcessSlot[]
   readonly #voterUrls: readonly string[]
   readonly #logTo: number | undefined
   readonly #program: NonNullable<ClusterOptions['program']>
   readonly #lease: ClusterLayout['lease']
   readonly #relays: ClusterLayout['relays']
 
-  private constructor(
-    options: ClusterOptions,
-    { genesis, observers, places, voterUrls, relays, lease }: ClusterLayout,
-  ) {
+  private constructor(options: ClusterOptions, { genesis, observers, slots, voterUrls, relays, lease }: ClusterLayout) {
     this.folder = options.folder
     this.genesis = genesis
     this.observers = observers
-    this.#slots = places.map((it) => ({ ...it, child: undefined, started: undefined }))
+    this.#slots = slots.map((it) => ({ ...it, child: undefined, started: undefined }))
     this.#voterUrls = voterUrls
     this.#logTo = options.logTo
     this.#program = options.program ?? (() => undefined)
@@ -237,7 +234,7 @@ export class LocalCluster {
     return this.observers.some((observer) => observer.id === id)
   }
 
-  #slot(id: number): Slot {
+  #slot(id: number): ProcessSlot {
     const slot = this.#slots.find((candidate) => candidate.id === id)
     if (slot === undefined) throw new EtalonError('cluster/no-replica', `no replica ${id}`)
     return slot

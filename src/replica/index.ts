@@ -9,7 +9,7 @@ export type { HistoryStatus } from './history/history-status.js'
 export { importBlocks } from './history/import-blocks.js'
 export { PRUNE_WAIT_MS } from './history/prune-wait.js'
 export { DayCount } from './intake/day-count.js'
-export type { OrderedCall, Place } from './intake/ordered-calls.js'
+export type { CallSlot, OrderedCall } from './intake/ordered-calls.js'
 export { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from './intake/peer-time.js'
 export type {
   Forwarder,

@@ -19,7 +19,7 @@ import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
 import { Diverged } from './execution/executor.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
-import type { OrderedCall, Place } from './intake/ordered-calls.js'
+import type { CallSlot, OrderedCall } from './intake/ordered-calls.js'
 import type { PeerTime } from './intake/peer-time.js'
 import { diskFull, halted } from './intake/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
@@ -127,7 +127,7 @@ export class Replica implements ReplicaInterface {
   }
 
   /** Reserves a queue slot for an embedding program's call, behind that caller's earlier calls (rule L8). */
-  enqueue(call: OrderedCall, onOutcome: OnOutcome): Place {
+  enqueue(call: OrderedCall, onOutcome: OnOutcome): CallSlot {
     return this.#parts.calls.enqueue(call, this.#shield('submit', onOutcome))
   }
 

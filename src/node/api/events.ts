@@ -9,7 +9,7 @@ import type { ApiModules, RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { isStillReader } from './readers.js'
 import type { BlockEvent } from './responses.js'
-import { StreamPlaces } from './stream-places.js'
+import { StreamSlots } from './stream-slots.js'
 
 /**
  * Maximum number of event streams per client address. The total across addresses is twice this.
@@ -37,7 +37,7 @@ export const PROTECTED_HEARTBEATS_MAX = 2
 /** Delay before retrying a block that is final but not yet in the ledger, in ms. */
 const RECHECK_MS = 10
 /** How long a replay reads blocks before it yields to the event loop, in ms. */
-const REPLAY_TURN_MS = 5
+const REPLAY_SLICE_MS = 5
 
 interface Filter {
   readonly contract?: string
@@ -52,7 +52,7 @@ interface Filter {
  * event.
  */
 export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
-  const places = new StreamPlaces(2 * EVENT_STREAMS_MAX)
+  const slots = new StreamSlots(2 * EVENT_STREAMS_MAX)
   const messages = new Messages(modules)
   app.get<{ Querystring: Filter }>(
     '/v1/events',
@@ -79,7 +79,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
       const { raw } = reply
       // The client may have disconnected during authentication. No `close` event would then fire to free its slot.
       if (request.socket.destroyed) return void reply.hijack()
-      const isAdmitted = places.take(raw, request.ip)
+      const isAdmitted = slots.take(raw, request.ip)
       if (!isAdmitted) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
       reply.hijack()
       // Copy the headers that hooks have set on the reply, such as the CORS headers.
@@ -100,7 +100,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
         const message = messages.at(height, contract, block)
         if (message === undefined) return false
         if (message.length > 0) raw.write(message)
-        if (raw.writableLength > EVENT_BACKLOG_BYTES_MAX) closeSlowest(places.streams())
+        if (raw.writableLength > EVENT_BACKLOG_BYTES_MAX) closeSlowest(slots.streams())
         return true
       })
       let stalled = false
@@ -113,7 +113,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
         if (reason !== undefined && !raw.destroyed) raw.write(eventOf('stale', { reason }))
         stalled = following.isPaused()
         heartbeats += 1
-        if (heartbeats === PROTECTED_HEARTBEATS_MAX) places.allowReplacing(raw)
+        if (heartbeats === PROTECTED_HEARTBEATS_MAX) slots.allowReplacing(raw)
       }, HEARTBEAT_MS)
       raw.on('close', () => {
         clearInterval(heartbeat)
@@ -232,7 +232,7 @@ function follow(
   const catchUp = (): void => {
     clearTimeout(recheck)
     skipGap()
-    const endMs = performance.now() + REPLAY_TURN_MS
+    const endMs = performance.now() + REPLAY_SLICE_MS
     while (next <= newest && !paused && !raw.destroyed && !isFull()) {
       const isWritten = write(next)
       if (isWritten) next += 1

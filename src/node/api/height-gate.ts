@@ -14,7 +14,7 @@ export const WAITING_READS_MAX = 4_096
  */
 const FINAL_WAIT_MS = 5_000
 /** Maximum number of reads answered per turn of the event loop, so that votes and blocks get their turn in between. */
-const RELEASED_PER_TURN_MAX = 32
+const RELEASE_BATCH_MAX = 32
 const RETRY_AFTER_MS = 1_000
 
 /** How often the ledger's height and the read index are polled, in ms. Neither emits an event when it changes. */
@@ -139,7 +139,7 @@ export class HeightGate {
     this.#scheduled = true
     setImmediate(() => {
       this.#scheduled = false
-      for (const release of this.#released.splice(0, RELEASED_PER_TURN_MAX)) release()
+      for (const release of this.#released.splice(0, RELEASE_BATCH_MAX)) release()
       if (this.#released.length > 0) this.#releaseSoon()
     })
   }

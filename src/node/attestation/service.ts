@@ -24,8 +24,8 @@ import type { Computed } from '../../sealed/contracts/measuring/algorithms/algor
 import type { AttestationRequest, Attester } from '../api/attester.js'
 import { ProblemError } from '../api/problems.js'
 import type { AttestationAnswer } from '../api/responses.js'
+import { ProcessPool } from './process-pool.js'
 import { canRunPrograms, type Program, type ProgramLimits } from './program-process.js'
-import { Turns } from './turns.js'
 
 export interface AttestationOptions extends ProgramLimits {
   readonly enabled: boolean
@@ -62,7 +62,7 @@ const finalState = (ledger: Modules['ledger'], contract: string): StateView => (
 export class AttestationService implements Attester {
   readonly #context: ReplicaContext
   readonly #modules: Modules
-  readonly #turns: Turns
+  readonly #pool: ProcessPool
   readonly #timeMsMax: number
   readonly #whyOff: string | undefined
   /** The `measuring` contract's state as of the newest block written to the ledger. */
@@ -72,7 +72,7 @@ export class AttestationService implements Attester {
     const { enabled, processes, ...limits } = options
     this.#context = context
     this.#modules = modules
-    this.#turns = new Turns(processes, limits)
+    this.#pool = new ProcessPool(processes, limits)
     this.#timeMsMax = limits.timeMsMax
     if (!enabled) this.#whyOff = 'its operator has turned attestation off'
     else if (!canRunPrograms()) this.#whyOff = 'it runs inside a bundled application, which cannot run programs'
@@ -80,13 +80,13 @@ export class AttestationService implements Attester {
   }
 
   status(): ReturnType<Attester['status']> {
-    return { enabled: this.#whyOff === undefined, waiting: this.#turns.waiting, timeMsMax: this.#timeMsMax }
+    return { enabled: this.#whyOff === undefined, waiting: this.#pool.waiting, timeMsMax: this.#timeMsMax }
   }
 
   admit(organization: string, bytes: number): () => void {
     this.#voter()
     try {
-      return this.#turns.admit(organization, bytes)
+      return this.#pool.admit(organization, bytes)
     } catch (error) {
       this.#modules.counters.add('attestations.busy')
       throw error
@@ -107,7 +107,7 @@ export class AttestationService implements Attester {
   }
 
   close(): void {
-    this.#turns.close()
+    this.#pool.close()
   }
 
   #voter(): { readonly view: ViewId; readonly signer: Signer } {
@@ -153,7 +153,7 @@ export class AttestationService implements Attester {
     const { organization, system, version, rawData, signal } = request
     const { counters, logger } = this.#modules
     const input = { rawData, parameters: encodeCanonical(parameters), surroundings: 'usual' } as const
-    const run = await this.#turns
+    const run = await this.#pool
       .run(organization, signal, (process) => process.run(this.#programOf(record), input))
       .catch((error: unknown) => {
         if (!(error instanceof EtalonError)) throw error

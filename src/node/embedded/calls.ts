@@ -8,7 +8,7 @@ import type { VerifiedReceipt } from '../../client/calls/verified-receipt.js'
 import { isBusy, retry, waitToRetry } from '../../client/transport/busy-retry.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
-import type { OrderedCall, Outcome, Place, Refusal } from '../../replica/index.js'
+import type { CallSlot, OrderedCall, Outcome, Refusal } from '../../replica/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
 import { receiptOf, settleRefused } from './outcomes.js'
 
@@ -63,7 +63,7 @@ class PendingCall {
   readonly #isLate: boolean
   /** The encoded transaction, or a promise of it while an asynchronous signer is working. */
   #transaction: EncodedTransaction | Promise<EncodedTransaction>
-  #place: Place | undefined
+  #slot: CallSlot | undefined
   #isAbandoned = false
 
   constructor(modules: CallModules, call: Call, options: CallOptions) {
@@ -112,15 +112,15 @@ class PendingCall {
   #submit(): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       if (this.#isAbandoned) return
-      const place = this.#modules.replica.enqueue(this.#call, resolve)
+      const slot = this.#modules.replica.enqueue(this.#call, resolve)
       const fill = (transaction: EncodedTransaction): void => {
         this.#transaction = transaction
-        place.fill(transaction.bytes)
+        slot.fill(transaction.bytes)
       }
-      this.#place = place
+      this.#slot = slot
       if (!(this.#transaction instanceof Promise)) return fill(this.#transaction)
       this.#transaction.then(fill).catch((error: unknown) => {
-        place.withdraw()
+        slot.withdraw()
         reject(error)
       })
     })
@@ -128,7 +128,7 @@ class PendingCall {
 
   /** Tries to remove the call from the queue. Returns the transaction if the replica has already sent it. */
   #withdraw(): EncodedTransaction | undefined {
-    const isWithdrawn = this.#place?.withdraw() ?? true
+    const isWithdrawn = this.#slot?.withdraw() ?? true
     return isWithdrawn || this.#transaction instanceof Promise ? undefined : this.#transaction
   }
 

@@ -14,22 +14,22 @@ const CHECKS = 10
 
 /**
  * Source of the watchdog thread, inlined as a string so that it survives bundling. `running[0]` is the number of the
- * current call, or 0 if there is none. `running[1]` is the index of its contract and method in `places`. The output has
+ * current call, or 0 if there is none. `running[1]` is the index of its contract and method in `callSites`. The output has
  * the same format as other log lines.
  */
 const PROGRAM = `
 const { parentPort, workerData: { running, replica } } = process.getBuiltinModule('node:worker_threads')
-const places = []
+const callSites = []
 let call = 0
 let checks = 0
-parentPort.on('message', (place) => places.push(place))
+parentPort.on('message', (callSite) => callSites.push(callSite))
 setInterval(() => {
   const now = Atomics.load(running, 0)
   checks = now === call ? checks + 1 : 0
   call = now
   if (call === 0 || checks !== ${CHECKS}) return
   const problem = 'it has not returned for ${RETURN_MS_MAX} ms, and the replica executes no block until it does'
-  const entry = { level: 50, time: Date.now(), replica, ...places[running[1]], problem, msg: 'a contract does not return' }
+  const entry = { level: 50, time: Date.now(), replica, ...callSites[running[1]], problem, msg: 'a contract does not return' }
   try {
     process.getBuiltinModule('node:fs').writeSync(2, JSON.stringify(entry) + '\\n')
   } catch {
@@ -45,8 +45,8 @@ setInterval(() => {
 export class ContractWatchdog {
   readonly #replica: number | undefined
   readonly #running = new Int32Array(new SharedArrayBuffer(8))
-  readonly #places = new Map<string, Map<string, number>>()
-  #placeCount = 0
+  readonly #callSites = new Map<string, Map<string, number>>()
+  #callSiteCount = 0
   #thread: Worker | undefined
   #calls = 0
   #isClosed = false
@@ -57,21 +57,21 @@ export class ContractWatchdog {
 
   /** Returns a callback through which a new call reports whether it is running. */
   watch(contract: string, method: string): Watcher {
-    const place = this.#numberOf(contract, method)
+    const callSite = this.#numberOf(contract, method)
     this.#calls = (this.#calls % 2 ** 30) + 1
     const call = this.#calls
     return (isRunning) => {
-      this.#running[1] = place
+      this.#running[1] = callSite
       Atomics.store(this.#running, 0, isRunning ? call : 0)
     }
   }
 
   #numberOf(contract: string, method: string): number {
-    const methods = this.#places.get(contract) ?? new Map<string, number>()
+    const methods = this.#callSites.get(contract) ?? new Map<string, number>()
     const known = methods.get(method)
     if (known !== undefined) return known
-    const number = this.#placeCount++
-    this.#places.set(contract, methods.set(method, number))
+    const number = this.#callSiteCount++
+    this.#callSites.set(contract, methods.set(method, number))
     if (!this.#isClosed) this.#thread ??= this.#start()
     this.#thread?.postMessage({ contract, method })
     return number

@@ -19,7 +19,7 @@ const WARN = 40
 export type WriteSome = (bytes: Uint8Array) => number
 
 interface Entry {
-  rest: Uint8Array
+  unwritten: Uint8Array
   /**
    * How many lines are lost if this entry is dropped. For a notice, it is the number of dropped lines that it reports.
    */
@@ -56,9 +56,9 @@ export class LineSink {
 
   write(text: string | Uint8Array): void {
     if (text.length === 0) return
-    const rest = Buffer.from(text)
-    this.#backlog.push({ rest, lines: Math.max(1, countLines(rest)), isNotice: false })
-    this.#backlogBytes += rest.length
+    const unwritten = Buffer.from(text)
+    this.#backlog.push({ unwritten, lines: Math.max(1, countLines(unwritten)), isNotice: false })
+    this.#backlogBytes += unwritten.length
     this.#drain()
     while (this.#backlogBytes > LOG_BACKLOG_BYTES_MAX) this.#drop(this.#shift())
   }
@@ -89,27 +89,31 @@ export class LineSink {
 
   #writeNext(): void {
     const entry = this.#begun ?? (this.#unreported > 0 ? this.#notice() : (this.#backlog[0] as Entry))
-    const written = this.#writeSome(entry.rest)
+    const written = this.#writeSome(entry.unwritten)
     if (written === 0) throw Object.assign(new Error('nothing was written'), { code: 'EAGAIN' })
     if (entry !== this.#begun) {
       if (entry.isNotice) this.#unreported = 0
       else this.#shift()
     }
-    this.#endsInLine = entry.rest[written - 1] !== LINE_FEED
-    entry.rest = entry.rest.subarray(written)
-    this.#begun = entry.rest.length > 0 ? entry : undefined
+    this.#endsInLine = entry.unwritten[written - 1] !== LINE_FEED
+    entry.unwritten = entry.unwritten.subarray(written)
+    this.#begun = entry.unwritten.length > 0 ? entry : undefined
   }
 
   #notice(): Entry {
     const lines = this.#unreported
     const notice = { level: WARN, time: Date.now(), lines, msg: 'dropped lines that could not be written to the log' }
     // Start a new line if the last one was only partly written, for example because the disk was full.
-    return { rest: Buffer.from(`${this.#endsInLine ? '\n' : ''}${JSON.stringify(notice)}\n`), lines, isNotice: true }
+    return {
+      unwritten: Buffer.from(`${this.#endsInLine ? '\n' : ''}${JSON.stringify(notice)}\n`),
+      lines,
+      isNotice: true,
+    }
   }
 
   #shift(): Entry | undefined {
     const entry = this.#backlog.shift()
-    this.#backlogBytes -= entry?.rest.length ?? 0
+    this.#backlogBytes -= entry?.unwritten.length ?? 0
     return entry
   }
 

@@ -39,7 +39,7 @@ export const sizeOf = ({ bytes }: Submission): number => (ArrayBuffer.isView(byt
  * How a submission leaves the backlog. If it is denied but the replica already knows the transaction, the client still
  * gets the real outcome.
  */
-export type Turn = 'granted' | 'denied'
+export type Decision = 'granted' | 'denied'
 
 interface BacklogModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
   readonly uplink: Pick<Uplink, 'capacityBytes'>
@@ -56,7 +56,7 @@ interface BacklogModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'lo
 export class Backlog {
   readonly #modules: BacklogModules
   readonly #admission: Pick<Admission, 'capacity'>
-  readonly #pass: (submissions: readonly Submission[], turn: Turn) => void
+  readonly #pass: (submissions: readonly Submission[], decision: Decision) => void
   readonly #queue = new FairQueue<Submission>(BACKLOG_BYTES_MAX)
   #granted = 0
   #grantedBytes = 0
@@ -67,7 +67,7 @@ export class Backlog {
   constructor(
     modules: BacklogModules,
     admission: Pick<Admission, 'capacity'>,
-    pass: (submissions: readonly Submission[], turn: Turn) => void,
+    pass: (submissions: readonly Submission[], decision: Decision) => void,
   ) {
     this.#modules = modules
     this.#admission = admission

@@ -1,7 +1,8 @@
 import { assert } from '../../base/assert.js'
-import type { Logger } from '../../protocol/ports.js'
 import type { Digest, Transaction } from '../../protocol/types/index.js'
-import type { Forwarder, Refusal } from '../interface.js'
+import type { ReplicaModules } from '../context.js'
+import type { Refusal } from '../interface.js'
+import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
 import { problemText } from '../status/problem-text.js'
 
 /**
@@ -9,6 +10,8 @@ import { problemText } from '../status/problem-text.js'
  * @limit bytes. Beyond the limit: `replica/busy`
  */
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
+
+type ForwardingModules = Pick<ReplicaModules, 'clock' | 'forwarder' | 'logger'>
 
 /**
  * Passes an observer's transactions on to the voters, and tracks them until they have an outcome. Only refusals come
@@ -19,33 +22,33 @@ export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
  * - A refusal that arrives after `end` is ignored, even if the transaction has been forwarded again since.
  */
 export class Forwarding {
-  readonly #logger: Logger
+  readonly #modules: ForwardingModules
   readonly #onRefusal: (id: Digest, refusal: Refusal) => void
   readonly #inFlight = new Map<Digest, { readonly bytes: number }>()
   #bytes = 0
 
-  constructor(logger: Logger, onRefusal: (id: Digest, refusal: Refusal) => void) {
-    this.#logger = logger
+  constructor(modules: ForwardingModules, onRefusal: (id: Digest, refusal: Refusal) => void) {
+    this.#modules = modules
     this.#onRefusal = onRefusal
   }
 
-  has(id: Digest): boolean {
-    return this.#inFlight.has(id)
-  }
-
-  hasRoomFor({ bytes }: Transaction): boolean {
-    return this.#bytes + bytes.length <= FORWARDED_BYTES_MAX
+  /** Whether a transaction was forwarded so recently that its block may not have reached this observer yet. */
+  isUnderWay(id: Digest, submittedMs: number): boolean {
+    return this.#inFlight.has(id) && submittedMs > this.#modules.clock.monotonicMs() - OBSERVER_LAG_MS_MAX
   }
 
   /**
    * Forwards a transaction, unless it is already in flight.
    * @param settles whether the client wants proof that its expired transaction was not executed
+   * @returns false if there is no room for it
    */
-  start(forwarder: Forwarder, transaction: Transaction, settles: boolean): void {
-    const { id } = transaction
-    if (this.#inFlight.has(id)) return
-    assert(this.hasRoomFor(transaction), 'the forwarded transactions stay within their limit')
-    const flight = { bytes: transaction.bytes.length }
+  start(transaction: Transaction, settles: boolean): boolean {
+    const { forwarder, logger } = this.#modules
+    assert(forwarder !== undefined, 'only a replica with a forwarder may forward')
+    const { id, bytes } = transaction
+    if (this.#bytes + bytes.length > FORWARDED_BYTES_MAX) return false
+    if (this.#inFlight.has(id)) return true
+    const flight = { bytes: bytes.length }
     this.#inFlight.set(id, flight)
     this.#bytes += flight.bytes
     const isAwaited = (): boolean => this.#inFlight.get(id) === flight
@@ -58,7 +61,8 @@ export class Forwarding {
         if (settles && refusal.code === 'transaction/expired') return
         this.#onRefusal(id, { ...refusal, forwarded: true })
       })
-      .catch((error: unknown) => this.#logger.error({ problem: problemText(error) }, 'forwarding failed'))
+      .catch((error: unknown) => logger.error({ problem: problemText(error) }, 'forwarding failed'))
+    return true
   }
 
   /** Stops tracking a transaction that has its outcome. Does nothing if it was not forwarded. */

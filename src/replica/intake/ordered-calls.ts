@@ -24,7 +24,7 @@ export interface OrderedCall {
  * A call's slot in its caller's queue. It is reserved before the call is signed, because signing can take arbitrarily
  * long.
  */
-export interface Place {
+export interface CallSlot {
   /** Supplies the encoded transaction. */
   fill(bytes: Uint8Array): void
   /**
@@ -88,7 +88,7 @@ export class OrderedCalls {
   }
 
   /** @param onOutcome is called once, unless the call is withdrawn */
-  enqueue({ caller, submitter, validUntilMs }: OrderedCall, onOutcome: OnOutcome): Place {
+  enqueue({ caller, submitter, validUntilMs }: OrderedCall, onOutcome: OnOutcome): CallSlot {
     const { clock, counters } = this.#modules
     const sinceMs = clock.monotonicMs()
     const entry: Entry = {
@@ -121,7 +121,7 @@ export class OrderedCalls {
       this.#isScheduled = false
       // A caller that was served moves to the end of the map, where this loop reaches it again.
       for (const [caller, queue] of this.#queues) {
-        if (queue.first !== undefined && !this.#takeTurn(queue)) continue
+        if (queue.first !== undefined && !this.#admitFirst(queue)) continue
         this.#queues.delete(caller)
         if (queue.first !== undefined) this.#queues.set(caller, queue)
       }
@@ -165,7 +165,7 @@ export class OrderedCalls {
     }
     const queue = this.#queues.get(entry.caller)
     // No other call is ahead of this one, so it need not wait for the next event-loop turn.
-    if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#takeTurn(queue)
+    if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#admitFirst(queue)
     else this.resume()
   }
 
@@ -188,9 +188,9 @@ export class OrderedCalls {
    * Tries to admit a caller's first call. If that call has to wait, so do the caller's later calls.
    * @returns whether the call has left the queue
    */
-  #takeTurn(queue: Queue): boolean {
+  #admitFirst(queue: Queue): boolean {
     const { first } = queue
-    assert(first !== undefined, 'only a queue with calls may take a turn')
+    assert(first !== undefined, 'only a queue with calls may be served')
     if (first.state === 'unverified') this.#verifyFrom(first)
     if (first.state === 'ready') this.#offer(first)
     if (first.state !== 'admitted' && first.state !== 'dropped') return false

@@ -1,4 +1,3 @@
-import { assert } from '../../base/assert.js'
 import { equalBytes } from '../../base/bytes.js'
 import { damageText, isDamage } from '../../base/damage.js'
 import { renewed } from '../../base/renewed.js'
@@ -14,10 +13,9 @@ import type { Uplink } from '../flow/uplink.js'
 import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import { Latencies, type Latency } from '../status/latencies.js'
-import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
 import { problemText } from '../status/problem-text.js'
 import { Admission, WAITING_MAX } from './admission.js'
-import { Backlog, type Submission, sizeOf, type Turn } from './backlog.js'
+import { Backlog, type Decision, type Submission, sizeOf } from './backlog.js'
 import { CodeQuota } from './code-quota.js'
 import type { DailyBudget } from './daily-budget.js'
 import { Forwarding } from './forwarding.js'
@@ -105,10 +103,12 @@ export class Submissions {
     this.#context = context
     this.#modules = modules
     this.#admission = new Admission(modules.clock)
-    this.#backlog = new Backlog(modules, this.#admission, (submissions, turn) => this.#takeAll(submissions, turn))
+    this.#backlog = new Backlog(modules, this.#admission, (submissions, decision) =>
+      this.#takeAll(submissions, decision),
+    )
     this.#checks = new SignatureChecks(modules, (incoming, isValid) => this.#onVerdict(incoming, isValid))
     this.#latencies = new Latencies(modules.clock)
-    this.#forwarding = new Forwarding(modules.logger, (id, refusal) => this.#relay(id, refusal))
+    this.#forwarding = new Forwarding(modules, (id, refusal) => this.#settle(id, refusal))
   }
 
   /**
@@ -159,18 +159,18 @@ export class Submissions {
     return this.#stopped
   }
 
-  #takeAll(submissions: readonly Submission[], turn?: Turn): void {
-    const queue = turn === 'granted' ? this.#backlog : this.#direct
+  #takeAll(submissions: readonly Submission[], decision?: Decision): void {
+    const queue = decision === 'granted' ? this.#backlog : this.#direct
     const encoded = submissions.map(({ bytes }) => bytes)
     let decoded: readonly Decoded[] | undefined
     submissions.forEach((submission, i) => {
       const { submitter, onOutcome, position, sinceMs } = submission
       const bytes = sizeOf(submission)
-      if (turn !== 'granted') this.#direct.add(bytes)
+      if (decision !== 'granted') this.#direct.add(bytes)
       const listener: Listener = { onOutcome, position, sinceMs, queue, bytes, isAnswered: false }
       try {
         decoded ??= decodeTransactions(this.#context, encoded)
-        this.#take(decoded[i] as Decoded, submitter, listener, turn)
+        this.#take(decoded[i] as Decoded, submitter, listener, decision)
       } catch (error) {
         this.#refuseFailed(listener, error)
       }
@@ -186,14 +186,14 @@ export class Submissions {
     )
   }
 
-  #take(transaction: Decoded, submitter: Submitter, listener: Listener, turn: Turn | undefined): void {
+  #take(transaction: Decoded, submitter: Submitter, listener: Listener, decision: Decision | undefined): void {
     if (isRefused(transaction)) {
       this.#refuse(listener, { code: transaction.refused, detail: transaction.detail })
       return
     }
     // Answer a repeated submission even when busy, because the original may have been accepted.
     if (this.#answerEarly(transaction, submitter, listener)) return
-    const retryAfterMs = this.#retryAfterMs(transaction, submitter, turn)
+    const retryAfterMs = this.#retryAfterMs(transaction, submitter, decision)
     if (retryAfterMs !== undefined) this.#refuse(listener, { ...busy(), retryAfterMs })
     else if (transaction.authentication.mode === 'signed')
       this.#checks.add({ transaction, listener, settles: submitter.settles === true })
@@ -242,11 +242,11 @@ export class Submissions {
    * Returns the retry delay if this replica is too busy for a transaction, or `undefined` to let it proceed. The
    * replica's own governance calls are exempt from this check, because the network depends on them.
    */
-  #retryAfterMs({ id, bytes }: Transaction, { client }: Submitter, turn: Turn | undefined): number | undefined {
+  #retryAfterMs({ id, bytes }: Transaction, { client }: Submitter, decision: Decision | undefined): number | undefined {
     if (client === REPLICA_CLIENT) return undefined
     const accepted = this.#waiting.size + this.#checks.size
-    if (turn === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
-    if (turn === 'granted') return undefined
+    if (decision === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
+    if (decision === 'granted') return undefined
     // Unqueued callers have their own capacity, so they and the queued ones cannot starve each other.
     const uplinkShare = (this.#direct.bytes - bytes.length) / this.#modules.uplink.burstBytes
     return this.#admission.refusal(id, accepted - this.#backlog.granted - this.#offered.count, uplinkShare)
@@ -269,12 +269,16 @@ export class Submissions {
 
   /** Replies with a transaction's receipt if it is final at this replica. Returns whether it did. */
   #answerFinal({ id }: Transaction, listener: Listener): boolean {
+    const outcome = this.#finalOutcome(id)
+    if (outcome !== undefined) answer(listener, outcome)
+    return outcome !== undefined
+  }
+
+  #finalOutcome(id: Digest): Outcome | undefined {
     const { chain } = this.#modules
     const location = chain.locate(id)
     const block = location && chain.finalBlock(location.height)
-    if (location === undefined || block === undefined) return false
-    answer(listener, { kind: 'final', block, index: location.index })
-    return true
+    return location && block && { kind: 'final', block, index: location.index }
   }
 
   #onVerdict({ transaction, listener, settles }: Incoming, isValid: boolean): void {
@@ -291,10 +295,9 @@ export class Submissions {
     const { forwarder, observing } = this.#modules
     if (forwarder !== undefined && observing.isObserver) {
       // An observer leaves admission to the voters, because its own ledger may lag.
-      if (!this.#forwarding.hasRoomFor(transaction)) return false
-      this.#wait(transaction, listener)
-      this.#forwarding.start(forwarder, transaction, settles)
-      return true
+      const isForwarded = this.#forwarding.start(transaction, settles)
+      if (isForwarded) this.#wait(transaction, listener)
+      return isForwarded
     }
     // Use the final state rather than the ledger. Receipts are sent before their block is written, and a client may
     // submit as soon as it has the receipt for its enrolment.
@@ -317,33 +320,30 @@ export class Submissions {
     return isAdded
   }
 
-  #remove(id: Digest): void {
+  /** Stops tracking a transaction, and returns the listeners that await its outcome. */
+  #remove(id: Digest): readonly Listener[] {
     const waiting = this.#waiting.get(id)
-    if (waiting === undefined) return
+    if (waiting === undefined) return []
     const { organization } = waiting.transaction
     this.#quota.add(organization, -waiting.codeCost)
     this.#modules.dailyBudget.addWaiting(organization, -waiting.budgetBytes)
     this.#forwarding.end(id)
     this.#waiting.delete(id)
+    return waiting.listeners
   }
 
-  #wait(transaction: Transaction, listener: Listener, codeCost = 0, budgetBytes = 0): Waiting {
-    let waiting = this.#waiting.get(transaction.id)
+  #wait(transaction: Transaction, listener: Listener, codeCost = 0, budgetBytes = 0): void {
+    const waiting = this.#waiting.get(transaction.id)
     if (waiting === undefined) {
-      waiting = { transaction, sinceMs: listener.sinceMs, codeCost, budgetBytes, listeners: [listener] }
-      this.#waiting.set(transaction.id, waiting)
+      const { sinceMs } = listener
+      this.#waiting.set(transaction.id, { transaction, sinceMs, codeCost, budgetBytes, listeners: [listener] })
       this.#quota.add(transaction.organization, codeCost)
       this.#modules.dailyBudget.addWaiting(transaction.organization, budgetBytes)
     } else waiting.listeners.push(listener)
-    return waiting
   }
 
-  /** Passes the voters' refusal of a forwarded transaction on to its clients. */
-  #relay(id: Digest, refusal: Refusal): void {
-    const waiting = this.#waiting.get(id)
-    assert(waiting !== undefined, 'a forwarded transaction is waiting')
-    this.#remove(id)
-    for (const listener of waiting.listeners) answer(listener, refusal)
+  #settle(id: Digest, outcome: Outcome): void {
+    for (const listener of this.#remove(id)) answer(listener, outcome)
   }
 
   #refuse(listener: Listener, refusal: OwnRefusal): void {
@@ -359,13 +359,9 @@ export class Submissions {
 
   /** Answers clients whose transactions were executed in the blocks of an adopted snapshot. */
   adopted(): void {
-    const chain = this.#modules.chain
-    for (const [id, { listeners }] of this.#waiting) {
-      const location = chain.locate(id)
-      const block = location && chain.finalBlock(location.height)
-      if (location === undefined || block === undefined) continue
-      this.#remove(id)
-      for (const listener of listeners) answer(listener, { kind: 'final', block, index: location.index })
+    for (const id of this.#waiting.keys()) {
+      const outcome = this.#finalOutcome(id)
+      if (outcome !== undefined) this.#settle(id, outcome)
     }
   }
 
@@ -377,9 +373,8 @@ export class Submissions {
     block.transactions.forEach((id, index) => {
       const waiting = this.#waiting.get(id)
       if (waiting === undefined) return
-      this.#remove(id)
       this.#latencies.add(nowMs - waiting.sinceMs, nowMs)
-      for (const listener of waiting.listeners) answer(listener, { kind: 'final', block, index })
+      this.#settle(id, { kind: 'final', block, index })
     })
     this.#waiting = renewed(this.#waiting)
     const voters = this.#context.views.current.view.replicas.length
@@ -412,13 +407,11 @@ export class Submissions {
     const { clockDriftMsMax } = this.#context.genesis.parameters
     const finalMs = this.#modules.ledger.tip().header.timeMs
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
-    const recentMs = this.#modules.clock.monotonicMs() - OBSERVER_LAG_MS_MAX
     for (const [id, { transaction, sinceMs }] of this.#waiting) {
       const { validUntilMs } = transaction
-      const isUnderWay = this.#forwarding.has(id) && sinceMs > recentMs
       if (validUntilMs < finalMs)
         this.#abandon(id, { code: 'transaction/expired', detail: 'it was not ordered before it expired' })
-      else if (validUntilMs < latest && !isUnderWay) {
+      else if (validUntilMs < latest && !this.#forwarding.isUnderWay(id, sinceMs)) {
         const detail = `it expired at ${timeText(validUntilMs)}, and no later block is final`
         this.#abandon(id, { code: 'transaction/outcome-unknown', detail })
       }
@@ -449,9 +442,6 @@ export class Submissions {
   }
 
   #abandon(id: Digest, refusal: OwnRefusal): void {
-    const waiting = this.#waiting.get(id)
-    if (waiting === undefined) return
-    this.#remove(id)
-    for (const listener of waiting.listeners) this.#refuse(listener, refusal)
+    for (const listener of this.#remove(id)) this.#refuse(listener, refusal)
   }
 }

@@ -101,8 +101,8 @@ export const SIMULATED: readonly Mutant[] = [
     rule: 'receipt',
     about: 'A client is told of the first transaction of the block, not of its own.',
     in: 'Submissions.onFinal',
-    find: 'answer($LISTENER, $OUTCOME)',
-    replace: 'answer($LISTENER, { ...$OUTCOME, index: 0 })',
+    find: 'this.#settle($ID, $OUTCOME)',
+    replace: 'this.#settle($ID, { ...$OUTCOME, index: 0 })',
   },
   {
     name: 'lock-of-few',

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { utf8 } from '../../../../src/base/bytes.js'
+import { ProcessPool } from '../../../../src/node/attestation/process-pool.js'
 import { loadProgram } from '../../../../src/node/attestation/program.js'
 import { ProgramProcess } from '../../../../src/node/attestation/program-process.js'
-import { Turns } from '../../../../src/node/attestation/turns.js'
 import { fileOf, NET } from '../../../contracts/measuring-bench.js'
 import { checksumOf, resultWith, wasiProgram } from '../../../support/wasi-program.js'
 
@@ -121,14 +121,14 @@ describe('the program runner process', () => {
 
 describe('the scheduler for program runs', () => {
   /** Each job runs until the test ends it. None starts a process. */
-  function turnsOf(processes: number) {
-    const turns = new Turns(processes, { timeMsMax: 1, memoryBytesMax: 1 })
-    onTestFinished(() => turns.close())
+  function poolOf(processes: number) {
+    const pool = new ProcessPool(processes, { timeMsMax: 1, memoryBytesMax: 1 })
+    onTestFinished(() => pool.close())
     const begun: string[] = []
     const ends = new Map<string, () => void>()
     const settle = () => new Promise((resolve) => setImmediate(resolve))
     const request = (job: string, signal = new AbortController().signal) =>
-      turns
+      pool
         .run(job.slice(0, 1), signal, () => {
           begun.push(job)
           return new Promise<void>((resolve) => ends.set(job, resolve))
@@ -139,25 +139,25 @@ describe('the scheduler for program runs', () => {
       ends.get(job)?.()
       await settle()
     }
-    return { turns, begun, request, end }
+    return { pool, begun, request, end }
   }
 
   it('serves the organizations round-robin', async () => {
-    const { begun, request, end } = turnsOf(1)
+    const { begun, request, end } = poolOf(1)
     for (const job of ['a1', 'a2', 'a3', 'b1', 'b2', 'c1']) void request(job)
     for (const job of ['a1', 'b1', 'c1', 'a2', 'b2']) await end(job)
     expect(begun).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3'])
   })
 
   it('gives an organization one process at a time', async () => {
-    const { turns, begun, request, end } = turnsOf(2)
+    const { pool, begun, request, end } = poolOf(2)
     for (const job of ['a1', 'a2', 'b1', 'b2']) void request(job)
     await end('b1')
-    expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
+    expect([begun, pool.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
   it('stops a process before serving another organization, so that no process sees the raw data of two organizations', async () => {
-    const { request, end } = turnsOf(1)
+    const { request, end } = poolOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())
     const stops: number[] = []
@@ -171,7 +171,7 @@ describe('the scheduler for program runs', () => {
   })
 
   it('skips a request whose client has disconnected', async () => {
-    const { begun, request, end } = turnsOf(1)
+    const { begun, request, end } = poolOf(1)
     const hangUp = new AbortController()
     const [, dropped] = [request('a1'), request('a2', hangUp.signal), request('a3')]
     hangUp.abort()
@@ -180,14 +180,14 @@ describe('the scheduler for program runs', () => {
   })
 
   it('limits the number of pending requests and the size of their raw data for each organization', () => {
-    const { turns } = turnsOf(1)
-    const [release] = Array.from({ length: 32 }, () => turns.admit('a', 1))
-    expect(() => turns.admit('a', 1)).toThrow('too many measurements from a')
+    const { pool } = poolOf(1)
+    const [release] = Array.from({ length: 32 }, () => pool.admit('a', 1))
+    expect(() => pool.admit('a', 1)).toThrow('too many measurements from a')
     release()
-    turns.admit('a', 1)
-    for (const organization of ['b', 'c', 'd']) turns.admit(organization, 8 * MIB + 32)
-    expect(() => turns.admit('b', MIB)).toThrow('too many measurements from b')
-    expect(() => turns.admit('e', 8 * MIB)).toThrow('too much raw data is waiting')
-    turns.admit('e', MIB)
+    pool.admit('a', 1)
+    for (const organization of ['b', 'c', 'd']) pool.admit(organization, 8 * MIB + 32)
+    expect(() => pool.admit('b', MIB)).toThrow('too many measurements from b')
+    expect(() => pool.admit('e', 8 * MIB)).toThrow('too much raw data is waiting')
+    pool.admit('e', MIB)
   })
 })

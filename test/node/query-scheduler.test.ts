@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { QueryTurns } from '../../src/node/query-turns.js'
+import { QueryScheduler } from '../../src/node/query-scheduler.js'
 
 afterEach(() => vi.useRealTimers())
 
 it('the query scheduler limits queries of deployed contracts to a fifth of the elapsed time, and refuses those that overflow the queue', async () => {
   vi.useFakeTimers()
   const counters = new CounterMap()
-  const turns = new QueryTurns(counters)
+  const scheduler = new QueryScheduler(counters)
   let answered = 0
   const query = async () => {
     await new Promise((resolve) => setTimeout(resolve, 100))
@@ -15,7 +15,7 @@ it('the query scheduler limits queries of deployed contracts to a fifth of the e
     if (answered === 2) throw new Error('the disk failed')
     return { ok: true, value: null } as const
   }
-  const answers = Array.from({ length: 65 }, () => turns.run(query, 'report').catch(() => 'failed'))
+  const answers = Array.from({ length: 65 }, () => scheduler.run(query, 'report').catch(() => 'failed'))
   expect(await answers.at(-1)).toMatchObject({ code: 'replica/busy' })
   await vi.advanceTimersByTimeAsync(10_000)
   expect(answered).toBe(21)
@@ -27,17 +27,17 @@ describe("when one contract's queries are heavy, the scheduler", () => {
   /** `ran` lists the contracts in the order in which their queries started. */
   function setUp() {
     vi.useFakeTimers()
-    const turns = new QueryTurns(new CounterMap())
+    const scheduler = new QueryScheduler(new CounterMap())
     const ran: string[] = []
     const ask = (contract: string, takesMs: number, count = 1) =>
       Array.from({ length: count }, () =>
-        turns.run(async () => {
+        scheduler.run(async () => {
           ran.push(contract)
           await new Promise((resolve) => setTimeout(resolve, takesMs))
           return { ok: true, value: null }
         }, contract),
       )
-    return { turns, ran, ask }
+    return { scheduler, ran, ask }
   }
 
   it("refuses only that contract's queries, and runs another contract's query next", async () => {
@@ -78,10 +78,10 @@ describe("when one contract's queries are heavy, the scheduler", () => {
   })
 
   it('refuses the waiting queries when the node stops', async () => {
-    const { turns, ran, ask } = setUp()
+    const { scheduler, ran, ask } = setUp()
     const answers = ask('heavy', 100, 3)
     await vi.advanceTimersByTimeAsync(150)
-    turns.close()
+    scheduler.close()
     answers.push(...ask('light', 1))
     await vi.runAllTimersAsync()
     const codes = (await Promise.all(answers)).map((it) => (it.ok ? 'ok' : it.code))

@@ -34,7 +34,7 @@ interface Queue {
  * at a time, with pauses for everything else. The contract that has used the least time goes next (start-time fair
  * queuing).
  */
-export class QueryTurns {
+export class QueryScheduler {
   readonly #counters: Counters
   /** The queues by contract name. The map is empty while no query is waiting or running. */
   readonly #queues = new Map<string, Queue>()

@@ -41,7 +41,7 @@ type Waiter = (slot: Slot | undefined) => void
  * time, in round-robin order. A process is restarted before it serves another organization, so a program can never see
  * another operator's raw data.
  */
-export class Turns {
+export class ProcessPool {
   /** One slot per child process, least recently used first. */
   readonly #slots: Slot[]
   /** Waiting requests by organization. An organization moves to the end when its run finishes. */
