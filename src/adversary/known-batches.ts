@@ -1,3 +1,4 @@
+import { evictOldest } from '../base/evict-oldest.js'
 import type { Frame } from '../protocol/codec/frame.js'
 import { decodeBatch, isRefused } from '../protocol/codec/transaction.js'
 import type { Digest, ReplicaId } from '../protocol/types/index.js'
@@ -21,10 +22,7 @@ export class KnownBatches {
       const decoded = decodeBatch(this.#tools.codec, bytes)
       if (!isRefused(decoded)) this.#lanes.set(decoded.batch.digest, decoded.batch.lane)
     }
-    for (const digest of this.#lanes.keys()) {
-      if (this.#lanes.size <= REMEMBERED_MAX) return
-      this.#lanes.delete(digest)
-    }
+    evictOldest(this.#lanes, REMEMBERED_MAX)
   }
 
   laneOf(digest: Digest): ReplicaId | undefined {

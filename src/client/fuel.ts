@@ -1,5 +1,6 @@
 import { toHex, utf8 } from '../base/bytes.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import { median } from '../base/median.js'
 import {
   commitStatement,
   declarationStatement,
@@ -41,20 +42,14 @@ export function measuredVolume(
   levels: TankLevels,
   tankMicrolitre: number,
 ): Pick<FuelReading, 'volumeMicrolitre' | 'samples' | 'levelAfterPpm'> | undefined {
-  const [low, high] = [levels.before, levels.after].map((list) => list.filter((it) => it > 0).sort((a, b) => a - b))
+  const [low, high] = [levels.before, levels.after].map((list) => list.filter((it) => it > 0))
   const samples = Math.min(low?.length ?? 0, high?.length ?? 0)
   if (low === undefined || high === undefined || samples === 0) return undefined
-  const after = middle(high)
-  const rise = after - middle(low)
+  const after = median(high)
+  const rise = after - median(low)
   if (rise <= 0) return undefined
   const volumeMicrolitre = Math.round((rise * tankMicrolitre) / 1_000_000)
   return { volumeMicrolitre, samples, levelAfterPpm: Math.round(after) }
-}
-
-function middle(sorted: readonly number[]): number {
-  const half = sorted.length >> 1
-  const upper = sorted[half] ?? 0
-  return sorted.length % 2 === 1 ? upper : ((sorted[half - 1] ?? 0) + upper) / 2
 }
 
 /**

@@ -2,6 +2,7 @@ import { fromHex, toHex } from '../base/bytes.js'
 import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../base/crypto/index.js'
 import { verifyStateProof } from '../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../base/errors.js'
+import { evictOldest } from '../base/evict-oldest.js'
 import { newerText } from '../base/file-formats.js'
 import { RECEIPTS_JSON } from '../base/file-json.js'
 import { jsonExcess } from '../base/json-limits.js'
@@ -256,9 +257,7 @@ export class LightClient {
 
   #remember(hash: Digest, fingerprint: string): void {
     this.#checked.set(hash, fingerprint)
-    if (this.#checked.size <= CHECKED_MAX) return
-    const oldest = this.#checked.keys().next().value
-    if (oldest !== undefined) this.#checked.delete(oldest)
+    evictOldest(this.#checked, CHECKED_MAX)
   }
 
   /** Returns why a receipt is not proven, or `undefined` if it is. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { median } from '../../src/base/median.js'
+import { median, upperMedian } from '../../src/base/median.js'
 
 it.each([
   [[], 0],
@@ -8,4 +8,13 @@ it.each([
   [[4, -1, 10, 1], 2.5],
 ])('the median of %j is %d', (values, expected) => {
   expect(median(Object.freeze(values))).toBe(expected)
+})
+
+it.each([
+  [[], undefined],
+  [[7], 7],
+  [[100, 9, 20], 20],
+  [[4, -1, 10, 1], 4],
+])('the upper median of %j is %s', (values, expected) => {
+  expect(upperMedian(Object.freeze(values))).toBe(expected)
 })

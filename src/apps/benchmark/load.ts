@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
 import type { Channel, EncodedTransaction, EtalonClient, Submitted } from '../../client/index.js'
+import { pollUntil } from '../../platform/timers.js'
 import { type LoadResult, Measurement } from './measurement.js'
 
 /** A transaction, and the index of the replica to send it to. */
@@ -57,6 +58,7 @@ export const USUAL_CLIENTS = 100
 const PENDING_MAX = 200_000
 /** How long the generator waits for outstanding responses at the end of a measurement. */
 const DRAIN_MS = 5_000
+const DRAIN_POLL_MS = 10
 /**
  * Time a load generator waits for the last responses of a warm-up.
  *
@@ -158,8 +160,7 @@ export class Load {
    */
   async drain(): Promise<void> {
     this.#clients = 0
-    const endMs = performance.now() + WARM_UP_DRAIN_MS_MAX
-    while (this.#pending.size > 0 && performance.now() < endMs) await pause(10)
+    await pollUntil(() => this.#pending.size === 0, { intervalMs: DRAIN_POLL_MS, timeoutMs: WARM_UP_DRAIN_MS_MAX })
     if (this.#failure !== undefined) throw this.#failure
     if (this.#pending.size === 0) return
     const message = `${this.#pending.size} warm-up transactions were still unanswered after ${WARM_UP_DRAIN_MS_MAX / 1_000} s`
@@ -199,7 +200,8 @@ export class Load {
     this.#clients = 0
     const open = this.#open
     const isBehind = (): boolean => open !== undefined && open.dueMs < this.#endMs
-    while ((this.#pending.size > 0 || isBehind()) && performance.now() < this.#endMs + DRAIN_MS) await pause(10)
+    const timeoutMs = this.#endMs + DRAIN_MS - performance.now()
+    await pollUntil(() => this.#pending.size === 0 && !isBehind(), { intervalMs: DRAIN_POLL_MS, timeoutMs })
     for (const { dueMs, isQuery } of this.#pending) {
       if (isQuery) measurement.queryFailed(dueMs, 'it got no response')
       else measurement.count('unanswered', dueMs)

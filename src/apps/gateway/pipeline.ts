@@ -1,6 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
 import type { NetworkClock } from '../../client/transport/network-clock.js'
+import { sleep } from '../../platform/timers.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'
@@ -12,7 +13,6 @@ import { ClockJumpDetector } from './clock-jumps.js'
 import { Follower } from './directory/follower.js'
 import type { CommonModules } from './metrics.js'
 import { type Network, networkClockOf } from './network.js'
-import { pause } from './pause.js'
 import type { Recoveries } from './recovery/recoveries.js'
 import { Repair } from './recovery/repair.js'
 import { keepOfArchive } from './sharing/retention.js'
@@ -175,7 +175,7 @@ export class Pipeline implements PipelineStatus {
       const nowMs = performance.now()
       if (this.#obstacle === undefined) lastHealthyMs = nowMs
       if (this.#hasEnded || nowMs - lastHealthyMs > OUTAGE_WAIT_MS || nowMs - startMs > waitMs) return false
-      await sleep(this.#passMs / 10)
+      await setTimeout(this.#passMs / 10)
     }
     return true
   }
@@ -198,7 +198,7 @@ export class Pipeline implements PipelineStatus {
         backoff = Math.min(2 * backoff, BACKOFF_PASSES)
       }
       const pauseMs = Math.max(0, startMs + backoff * this.#passMs - performance.now())
-      await pause(pauseMs, signal)
+      await sleep(pauseMs, signal)
     }
   }
 
@@ -247,12 +247,12 @@ export class Pipeline implements PipelineStatus {
         if (!signal.aborted) {
           health.warn('not-deleting', `--keep failed and will be retried: ${(error as Error).message}`)
         }
-        await pause(TRIM_BACKOFF_PASSES * this.#passMs, signal)
+        await sleep(TRIM_BACKOFF_PASSES * this.#passMs, signal)
       }
       this.#trimming = undefined
     }
     this.#trimming = trim()
-    await Promise.race([this.#trimming, pause(this.#passMs, signal)])
+    await Promise.race([this.#trimming, sleep(this.#passMs, signal)])
   }
 
   /**

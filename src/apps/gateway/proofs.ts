@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { evictOldest } from '../../base/evict-oldest.js'
 import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../../client/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
 import type { ArchivedRecord } from './archive/archive-store.js'
@@ -131,8 +132,7 @@ export class Proofs {
     const key = `${batch.firstPage} ${batch.root}`
     const tree = this.#trees.get(key) ?? (await treeOf(this.#store, batch))
     this.#trees.set(key, tree)
-    const [oldest = ''] = this.#trees.keys()
-    if (this.#trees.size > TREES_KEPT) this.#trees.delete(oldest)
+    evictOldest(this.#trees, TREES_KEPT)
     return tree
   }
 }

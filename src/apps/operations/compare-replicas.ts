@@ -1,5 +1,6 @@
 import { askReplica } from '../../client/transport/ask.js'
 import type { BlockSummary, NodeStatus } from '../../node/api/responses.js'
+import { pollUntil } from '../../platform/timers.js'
 import type { Height } from '../../protocol/types/index.js'
 
 export const SETTLE_MS = 15_000
@@ -22,13 +23,12 @@ export async function compare(
   settleMs = SETTLE_MS,
   say: (text: string) => void = () => undefined,
 ): Promise<Comparison> {
-  const end = Date.now() + settleMs
   let heights: (Height | undefined)[] = []
-  do {
+  const haveSameHeight = async (): Promise<boolean> => {
     heights = await Promise.all(replicas.map(({ url }) => finalizedHeight(url)))
-    if (!heights.includes(undefined) && new Set(heights).size === 1) break
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
-  } while (Date.now() < end)
+    return !heights.includes(undefined) && new Set(heights).size === 1
+  }
+  await pollUntil(haveSameHeight, { intervalMs: LOOK_MS, timeoutMs: settleMs })
   const answered = heights.filter((height) => height !== undefined)
   const common = answered.length === 0 ? 0 : Math.min(...answered)
   const says = await Promise.all(

@@ -1,3 +1,4 @@
+import { upperMedian } from '../../base/median.js'
 import { shownAddress } from '../../client/transport/connections.js'
 import { type Height, LIMITS, type OperatedReplica, type ReplicaId } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
@@ -137,8 +138,7 @@ function verdictOf(
 
 /** Returns the median of the connected peers' regencies, since a lying peer could claim any value. */
 function medianRegency(peers: readonly PeerSummary[]): number | undefined {
-  const regencies = peers.flatMap(({ connected, regency }) => (connected ? (regency ?? []) : [])).sort((a, b) => a - b)
-  return regencies[Math.floor(regencies.length / 2)]
+  return upperMedian(peers.flatMap(({ connected, regency }) => (connected ? (regency ?? []) : [])))
 }
 
 /** Returns why a peer cannot be counted on, or `undefined` if it can. */

@@ -16,12 +16,12 @@ import { earlierObservers } from '../../node/local-observers.js'
 import { claimPorts } from '../../node/local-ports.js'
 import { createPrivateFolder } from '../../platform/private-files.js'
 import { replaceFile } from '../../platform/replace-file.js'
+import { sleep } from '../../platform/timers.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { collect, command, MODULE, type OptionsOf } from '../command.js'
 import { logIn, reportFaults } from '../contract-faults.js'
 import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
-import { sleep } from '../sleep.js'
 import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.js'
 
 /** Largest value of `--replicas`. */

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../base/evict-oldest.js'
 import type { Height } from '../../protocol/types/index.js'
 
 /**
@@ -19,8 +20,6 @@ export class Recent<V> {
 
   set(height: Height, value: V): void {
     this.#values.set(height, value)
-    if (this.#values.size <= this.#valuesMax) return
-    const oldest = this.#values.keys().next().value
-    if (oldest !== undefined) this.#values.delete(oldest)
+    evictOldest(this.#values, this.#valuesMax)
   }
 }

@@ -1,6 +1,7 @@
 import { assert } from '../../base/assert.js'
 import { isDamage } from '../../base/damage.js'
 import { EtalonError } from '../../base/errors.js'
+import { SerialQueue } from '../../base/serial-queue.js'
 import type { Damage } from '../../protocol/ports.js'
 import {
   areHeightRanges,
@@ -43,7 +44,7 @@ export class DamageMarks {
   #stateDamage: string | undefined
   readonly #findings: Damage[] = []
   #isSaved = true
-  #writing: Promise<void> = Promise.resolve()
+  readonly #writes = new SerialQueue()
 
   constructor(notes: Notes) {
     this.#notes = notes
@@ -161,11 +162,14 @@ export class DamageMarks {
    * @throws Error if the write fails
    */
   save(): Promise<void> {
-    const saved = this.#writing.then(() => this.#write())
-    this.#writing = saved.catch(() => {
-      this.#isSaved = false
+    return this.#writes.run(async () => {
+      try {
+        await this.#write()
+      } catch (error) {
+        this.#isSaved = false
+        throw error
+      }
     })
-    return saved
   }
 
   /** Like `save`, but ignores errors such as a full disk. The marks then stay in memory, and the next call retries. */

@@ -1,3 +1,4 @@
+import { SerialQueue } from '../../base/serial-queue.js'
 import type { ScrubTimes } from '../../protocol/ports.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import { type Notes, SCRUB_NOTE } from './notes.js'
@@ -34,7 +35,7 @@ export class ScrubProgress {
   #savedMs = 0
   #isSaved = true
   #isSaving = true
-  #writing: Promise<void> = Promise.resolve()
+  readonly #writes = new SerialQueue()
 
   constructor(notes: Notes) {
     this.#notes = notes
@@ -76,8 +77,7 @@ export class ScrubProgress {
   }
 
   save(): Promise<void> {
-    this.#writing = this.#writing.then(() => this.#write())
-    return this.#writing
+    return this.#writes.run(() => this.#write())
   }
 
   async #write(): Promise<void> {

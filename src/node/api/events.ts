@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http'
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { fromUtf8, toHex } from '../../base/bytes.js'
+import { evictOldest } from '../../base/evict-oldest.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { type Height, nextHeight } from '../../protocol/types/index.js'
 import { type FinalBlock, loadFinalBlock } from '../../replica/index.js'
@@ -189,8 +190,7 @@ class Messages {
     const isMatch = contract === undefined || content.transactions.length > 0
     const message = Buffer.from(isMatch ? `${this.idOf(height)}${eventOf('block', content)}` : '')
     this.#recent.set(key, message)
-    const [oldest] = this.#recent.keys()
-    if (this.#recent.size > RECENT_MESSAGES_MAX && oldest !== undefined) this.#recent.delete(oldest)
+    evictOldest(this.#recent, RECENT_MESSAGES_MAX)
     return message
   }
 }

@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import type { Identity } from '../../client/calls/transaction.js'
@@ -10,6 +9,7 @@ import { CODE_HASHES } from '../../contracts/code-hashes.js'
 import { assertNotAsync } from '../../contracts/engine/promises.js'
 import { Registry } from '../../contracts/engine/registry.js'
 import { BUILT_IN_CONTRACTS, type Contract } from '../../contracts/index.js'
+import { pollUntil } from '../../platform/timers.js'
 import type { Logger } from '../../protocol/ports.js'
 import { type Genesis, LIMITS } from '../../protocol/types/index.js'
 import { readConfig } from '../config/config.js'
@@ -168,12 +168,8 @@ function quietLogger(replica: number): Logger {
 }
 
 async function connected(nodes: readonly NodeParts[], peers: number): Promise<void> {
-  const endMs = performance.now() + CONNECT_MS_MAX
-  while (nodes.some(({ transport }) => transport.connected().length < peers)) {
-    if (performance.now() > endMs) {
-      const remedy = 'Pass a `logger` to see what the replicas report.'
-      throw new EtalonError('cluster/start-failed', `the replicas did not connect in ${CONNECT_MS_MAX} ms`, { remedy })
-    }
-    await setTimeout(POLL_MS)
-  }
+  const areConnected = (): boolean => nodes.every(({ transport }) => transport.connected().length >= peers)
+  if (await pollUntil(areConnected, { intervalMs: POLL_MS, timeoutMs: CONNECT_MS_MAX })) return
+  const remedy = 'Pass a `logger` to see what the replicas report.'
+  throw new EtalonError('cluster/start-failed', `the replicas did not connect in ${CONNECT_MS_MAX} ms`, { remedy })
 }

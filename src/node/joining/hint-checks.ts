@@ -1,3 +1,4 @@
+import { SerialQueue } from '../../base/serial-queue.js'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
 import type { Prober, ViewSource } from '../../p2p/view-stream.js'
 import type { ReplicaModules } from '../../replica/index.js'
@@ -39,15 +40,14 @@ export class HintChecks {
     const { accounts, createProber, reader } = this.#modules
     const chosen = this.#affordable(source, this.#unknown(source, addresses))
     const prober = createProber()
-    let turn: Promise<unknown> = Promise.resolve()
+    const reads = new SerialQueue()
     const checkOne = async (address: string): Promise<void> => {
       this.#pending.add(address)
       const owner = await reader.inTime((signal) => prober.dial(address, signal)).catch(() => undefined)
       const isPeer = owner !== undefined && this.note(owner, address, source)
       if (owner !== undefined && !isPeer) {
         // The listener is not a known peer, but its view links may prove that it is a voter.
-        turn = turn.then(() => reader.read(owner, accounts.ofHints(source))).catch(() => undefined)
-        await turn
+        await reads.run(() => reader.read(owner, accounts.ofHints(source))).catch(() => undefined)
         this.note(owner, address, source)
       }
       this.#pending.delete(address)

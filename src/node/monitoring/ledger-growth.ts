@@ -3,6 +3,7 @@ import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import Type from 'typebox'
 import { Value } from 'typebox/value'
+import { SerialQueue } from '../../base/serial-queue.js'
 import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Logger } from '../../protocol/ports.js'
 import { DayCount, type ReplicaEvent } from '../../replica/index.js'
@@ -36,7 +37,7 @@ export class LedgerGrowth {
   #height: number
   #blocks: number
   #savedMs = performance.now()
-  #saving = Promise.resolve()
+  readonly #saves = new SerialQueue()
 
   constructor(data: string, logger: Logger) {
     this.#path = join(data, 'added-bytes.json')
@@ -64,14 +65,14 @@ export class LedgerGrowth {
 
   /** Resolves once all pending saves have finished. Never rejects. */
   saved(): Promise<void> {
-    return this.#saving
+    return this.#saves.drained()
   }
 
   #save(nowMs: number): void {
     this.#savedMs = nowMs
     if (this.#blocks === 0) return
     const text = `${JSON.stringify({ ...this.sums(), today: this.today.saved() })}\n`
-    this.#saving = this.#saving.then(() => this.#write(text))
+    void this.#saves.run(() => this.#write(text))
   }
 
   async #write(text: string): Promise<void> {

@@ -1,5 +1,6 @@
 import type { Context } from '@opentelemetry/api'
 import { EtalonError } from '../../base/errors.js'
+import { evictOldest } from '../../base/evict-oldest.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { Digest, Height, ReplicaInfo } from '../../protocol/types/index.js'
 import type { ReplicaEvent } from '../../replica/index.js'
@@ -84,8 +85,7 @@ class Tracing {
   #receive(id: Digest, now: number): void {
     if (!this.#isTraced(id) || this.#received.has(id)) return
     this.#received.set(id, now)
-    const [oldest] = this.#received.keys()
-    if (this.#received.size > TRACED_MAX && oldest !== undefined) this.#received.delete(oldest)
+    evictOldest(this.#received, TRACED_MAX)
   }
 
   #take(id: Digest): Traced {

@@ -1,4 +1,5 @@
 import type { CryptoSuite } from '../../base/crypto/index.js'
+import { SerialQueue } from '../../base/serial-queue.js'
 import { isValidSignature } from '../../protocol/chain/index.js'
 import type { SignatureJob, SignatureVerifier } from '../../protocol/ports.js'
 
@@ -7,7 +8,7 @@ const SLICE = 16
 
 /** Verifies on the event loop. Large batches are split into slices, so that votes can be handled in between. */
 export function inlineVerifier(suite: CryptoSuite): SignatureVerifier {
-  let turn: Promise<void> = Promise.resolve()
+  const queue = new SerialQueue()
   async function run(jobs: readonly SignatureJob[]): Promise<boolean[]> {
     const verdicts: boolean[] = []
     for (let i = 0; i < jobs.length; i += SLICE) {
@@ -17,14 +18,7 @@ export function inlineVerifier(suite: CryptoSuite): SignatureVerifier {
     return verdicts
   }
   return {
-    verify(jobs) {
-      const result = turn.then(() => run(jobs))
-      turn = result.then(
-        () => undefined,
-        () => undefined,
-      )
-      return result
-    },
+    verify: (jobs) => queue.run(() => run(jobs)),
     close: async () => undefined,
   }
 }

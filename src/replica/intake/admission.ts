@@ -1,3 +1,4 @@
+import { evictOldest } from '../../base/evict-oldest.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { Digest } from '../../protocol/types/index.js'
 
@@ -107,10 +108,7 @@ export class Admission {
     const hasPriority = isReturning || this.#returning.size === 0
     if (Math.max(waiting / this.capacity, uplinkShare) < (hasPriority ? 1 : NEW_SHARE)) return undefined
     this.#returning.add(id)
-    if (this.#returning.size > REFUSED_MAX) {
-      const [oldest] = this.#returning
-      if (oldest !== undefined) this.#returning.delete(oldest)
-    }
+    evictOldest(this.#returning, REFUSED_MAX)
     return this.refuse()
   }
 }

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../base/evict-oldest.js'
 import { verifyCertificate } from '../../protocol/chain/index.js'
 import { signedStatement } from '../../protocol/codec/consensus.js'
 import { statementBytes } from '../../protocol/codec/statements.js'
@@ -59,9 +60,7 @@ export class Authenticity {
 
   #remember(fingerprint: string): void {
     this.#proven.add(fingerprint)
-    if (this.#proven.size <= PROVEN_MAX) return
-    const oldest = this.#proven.values().next().value
-    if (oldest !== undefined) this.#proven.delete(oldest)
+    evictOldest(this.#proven, PROVEN_MAX)
   }
 
   /** Explains which nested message or certificate of a message is invalid. Returns `undefined` if all are valid. */

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../base/evict-oldest.js'
 import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Report } from '../events.js'
@@ -265,8 +266,7 @@ export class BatchIntake {
 
 function remember<T>(byBatch: Map<Digest, T>, digest: Digest, value: T): void {
   byBatch.set(digest, value)
-  const [oldest] = byBatch.keys()
-  if (byBatch.size > VERDICTS_MAX && oldest !== undefined) byBatch.delete(oldest)
+  evictOldest(byBatch, VERDICTS_MAX)
 }
 
 function insert(waiting: Incoming[], incoming: Incoming): void {

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../base/evict-oldest.js'
 import { memoize } from '../../base/memoize.js'
 import { TokenBucket } from '../../base/token-bucket.js'
 import { MIB } from '../../base/units.js'
@@ -183,8 +184,7 @@ export class PeerTime {
     const { deposits } = account
     deposits.set(digest, ms)
     this.#withDeposits.add(account)
-    const [oldest] = deposits.keys()
-    if (deposits.size > DEPOSITS_MAX && oldest !== undefined) deposits.delete(oldest)
+    evictOldest(deposits, DEPOSITS_MAX)
   }
 
   /**

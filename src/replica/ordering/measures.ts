@@ -1,3 +1,4 @@
+import { upperMedian } from '../../base/median.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
 import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
@@ -116,9 +117,6 @@ export class Measures {
   }
 }
 
-function median(samples: readonly Sample[] = []): number | undefined {
-  const sorted = sortNumbers(samples.map(({ ms }) => ms))
-  return sorted[Math.floor(sorted.length / 2)]
-}
+const median = (samples: readonly Sample[] = []): number | undefined => upperMedian(samples.map(({ ms }) => ms))
 
 const average = (before: number, ms: number): number => (before === 0 ? ms : before + (ms - before) * NEW_SHARE)

@@ -1,10 +1,10 @@
 import { EtalonError } from '../../../base/errors.js'
 import { AccessQueue } from '../../../ledger/level/access-queue.js'
+import { sleep } from '../../../platform/timers.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import { isoTime } from '../http/values.js'
 import type { CommonModules } from '../metrics.js'
 import type { Network } from '../network.js'
-import { pause } from '../pause.js'
 import type { ArchiveStore, Closing, Erasure, Selection } from './archive-store.js'
 import { buildClosing } from './close.js'
 import { isAgainstHold } from './holds.js'
@@ -126,7 +126,7 @@ export class Archiver {
         scheduleCheck(signal.aborted || needsOperator(error) ? CHECK_PASSES : RETRY_PASSES)
       }
       await this.#purge()
-      await pause(passMs, signal)
+      await sleep(passMs, signal)
     }
   }
 
@@ -144,7 +144,7 @@ export class Archiver {
         return
       } catch (error) {
         if (!signal.aborted) logger.warn({ problem: (error as Error).message }, 'indexing failed, and will be retried')
-        await pause(CHECK_PASSES * passMs, signal)
+        await sleep(CHECK_PASSES * passMs, signal)
       }
     }
   }

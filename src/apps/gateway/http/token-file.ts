@@ -3,9 +3,9 @@ import { stat } from 'node:fs/promises'
 import { EtalonError } from '../../../base/errors.js'
 import { BEARER_TOKEN } from '../../../node/keys/bearer-token.js'
 import { readSecretText } from '../../../node/keys/keystore.js'
+import { sleep } from '../../../platform/timers.js'
 import type { Logger } from '../../../protocol/ports.js'
 import type { Health } from '../health.js'
-import { pause } from '../pause.js'
 
 /** Interval at which a gateway checks its token files for changes, in ms. A change applies at the second check. */
 const CHECK_MS = 1_000
@@ -101,6 +101,6 @@ export async function watchTokenFiles(
     const problems = files.flatMap((file) => file.problem ?? [])
     if (problems.length > 0) health.warn('token-file', problems.join('; '))
     else health.withdraw('token-file')
-    await pause(checkMs, signal)
+    await sleep(checkMs, signal)
   }
 }

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import type { Stats } from 'node:fs'
 import { mkdir, opendir, rename, stat } from 'node:fs/promises'
+import { sleep } from '../../../platform/timers.js'
 import { ClockJumpDetector } from '../clock-jumps.js'
 import { DELIVERY_BYTES_MAX, GROUP_SIZE } from '../inbox.js'
-import { pause } from '../pause.js'
 import type { Delivery } from '../store/rows.js'
 import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
@@ -142,7 +142,7 @@ export class FolderInput implements Input {
       if (isMore !== true || this.#failure !== undefined) inbox.waitingFiles = undefined
       if (this.#failure === undefined) health.clear('folder')
       else if (!signal.aborted) health.report('folder', this.#failure)
-      await pause(this.#settledMs / 2, signal)
+      await sleep(this.#settledMs / 2, signal)
     }
   }
 

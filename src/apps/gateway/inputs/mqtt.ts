@@ -1,5 +1,6 @@
 import { domainToASCII } from 'node:url'
 import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt'
+import { SerialQueue } from '../../../base/serial-queue.js'
 import { recordFileText } from '../../../metrology/formats/containers/file-text.js'
 import { DELIVERY_BYTES_MAX, tooLarge } from '../inbox.js'
 import type { Delivery } from '../store/rows.js'
@@ -71,7 +72,7 @@ export class MqttInput implements Input {
   readonly #session: Session
   readonly #stop: AbortController = new AbortController()
   #group: Group | undefined
-  #acknowledged: Promise<void> = Promise.resolve()
+  readonly #acknowledgements = new SerialQueue()
   #messages = 0
   #bytes = 0
   #warnedOfQosMs = Number.NEGATIVE_INFINITY
@@ -127,7 +128,7 @@ export class MqttInput implements Input {
       // The rejection needs no handling here, because a gateway whose store fails shuts down.
       synced.catch(() => undefined)
       this.#group = group
-      this.#acknowledged = this.#acknowledged.then(() => this.#acknowledge(group)).catch(() => undefined)
+      this.#acknowledgements.run(() => this.#acknowledge(group)).catch(() => undefined)
     }
     if (qos === 1 && messageId !== undefined) this.#group.ids.push(messageId)
     this.#group.messages += 1
@@ -178,7 +179,7 @@ export class MqttInput implements Input {
 
   async close(): Promise<void> {
     this.#stop.abort()
-    await this.#acknowledged
+    await this.#acknowledgements.drained()
     await this.#client.endAsync(!this.#client.connected)
   }
 }

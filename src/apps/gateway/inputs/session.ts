@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises'
-import { pause } from '../pause.js'
+import { setTimeout } from 'node:timers/promises'
+import { sleep } from '../../../platform/timers.js'
 import type { ClientId } from './client-id.js'
 import type { InputModules } from './input.js'
 import type { Topics } from './topics.js'
@@ -100,13 +100,13 @@ export class Session {
         this.#wasSubscribed = true
         // After a client id conflict, report success only once the connection has stayed up for a while. Otherwise two
         // gateways with the same id would each look healthy half of the time.
-        if (this.#shortConnections >= SHORT_CONNECTIONS) await sleep(SHORT_PAUSES * pauseMs, undefined, { signal })
+        if (this.#shortConnections >= SHORT_CONNECTIONS) await setTimeout(SHORT_PAUSES * pauseMs, undefined, { signal })
         this.#isSubscribed = true
         health.clear('mqtt')
         return
       } catch (error) {
         if (!signal.aborted) health.report('mqtt', error)
-        await pause(pauseMs, signal)
+        await sleep(pauseMs, signal)
       }
     }
   }

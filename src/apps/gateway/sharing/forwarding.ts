@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { EtalonError } from '../../../base/errors.js'
+import { sleep } from '../../../platform/timers.js'
 import type { AskLeader, Leader } from '../leader.js'
 import type { CommonModules } from '../metrics.js'
-import { pause } from '../pause.js'
 import type { ForwardedRequest, Sharing } from '../store/counts.js'
 import type { Term } from './term.js'
 
@@ -47,7 +47,7 @@ export class RequestForwarder {
         if (request === undefined || this.#signal.aborted || health.problems.has('database')) {
           throw busy('this gateway has lost contact with the leader, which may still carry out the request')
         }
-        await pause(this.#pollMs, this.#signal)
+        await sleep(this.#pollMs, this.#signal)
       }
     } finally {
       this.#awaited.delete(id)

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
+import { sleep } from '../../../platform/timers.js'
 import { newestFinal } from '../archive/archiver.js'
 import { type AskLeader, Leader, type LeaderModules, type LeaderOptions, type Leadership } from '../leader.js'
-import { pause } from '../pause.js'
 import { PASS_MS } from '../pipeline.js'
 import type { Sharing } from '../store/counts.js'
 import { RowArchive } from '../store/row-archive.js'
@@ -100,10 +100,10 @@ export class Member implements Leadership {
         if (this.#leading !== undefined) this.#forwarder.serve(this.#leading.leader, this.#leading.term)
       } catch (error) {
         if (!signal.aborted) health.report('database', error)
-        await pause(beatMs, signal)
+        await sleep(beatMs, signal)
       }
       clearTimeout(timer)
-      await pause(pollMs, signal)
+      await sleep(pollMs, signal)
     }
     await this.#leading?.running
   }

@@ -1,7 +1,7 @@
+import { sleep } from '../../../platform/timers.js'
 import { isSameJson } from '../../../protocol/codec/same-json.js'
 import { derivedId } from '../inputs/client-id.js'
 import type { Input, InputModules } from '../inputs/input.js'
-import { pause } from '../pause.js'
 import type { Sharing } from '../store/counts.js'
 
 export interface SharedSessionOptions {
@@ -45,7 +45,7 @@ export class SharedSessions implements Input {
     while (!signal.aborted) {
       // A failure of the database needs no report here, because the heartbeat reports it.
       await this.#adjust().catch(() => undefined)
-      await pause(this.#options.passMs / 4, signal)
+      await sleep(this.#options.passMs / 4, signal)
     }
   }
 

@@ -1,7 +1,7 @@
+import { sleep } from '../../../platform/timers.js'
 import { isSameJson } from '../../../protocol/codec/same-json.js'
 import type { CommonModules } from '../metrics.js'
 import type { Network } from '../network.js'
-import { pause } from '../pause.js'
 import type { Counts } from '../store/counts.js'
 import { queuedOfKey, RANGES } from '../store/keys.js'
 import { type Mode, QUEUES, type Queue } from '../store/rows.js'
@@ -89,10 +89,10 @@ export class Sorter {
         const round = await this.#nextRound()
         const hasWorked = round !== undefined && (await this.#sort(round, signal))
         health.clear('sorting')
-        if (!hasWorked) await pause(passMs / LOOKS_PER_PASS, signal)
+        if (!hasWorked) await sleep(passMs / LOOKS_PER_PASS, signal)
       } catch (error) {
         if (!signal.aborted) health.report('sorting', error)
-        await pause(passMs, signal)
+        await sleep(passMs, signal)
       }
     }
     await this.#judges.close()

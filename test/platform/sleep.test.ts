@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { DAY_MS } from '../../src/base/units.js'
-import { sleep } from '../../src/cli/sleep.js'
+import { sleep } from '../../src/platform/timers.js'
 
 it('a 30-day sleep does not overflow its timer and end early, and can be aborted', async () => {
   const stop = new AbortController()

@@ -1,0 +1,41 @@
+import { setTimeout } from 'node:timers/promises'
+import { describe, expect, it, vi } from 'vitest'
+import { TIMER_MS_MAX } from '../../src/base/units.js'
+import { pollUntil, sleep } from '../../src/platform/timers.js'
+
+describe('sleep', () => {
+  it('outlasts the longest timer, and ends when the signal aborts', async () => {
+    const controller = new AbortController()
+    const slept = sleep(TIMER_MS_MAX + 1, controller.signal).then(() => 'ended')
+    expect(await Promise.race([slept, setTimeout(20, 'sleeping')])).toBe('sleeping')
+    controller.abort()
+    expect(await slept).toBe('ended')
+  })
+
+  it('lets other timers run even if the duration is 0', async () => {
+    const other = vi.fn()
+    globalThis.setTimeout(other, 0)
+    await sleep(0, new AbortController().signal)
+    expect(other).toHaveBeenCalled()
+  })
+})
+
+describe('pollUntil', () => {
+  it('stops at the first check that succeeds', async () => {
+    let checks = 0
+    expect(await pollUntil(async () => ++checks === 3, { intervalMs: 1, timeoutMs: 60_000 })).toBe(true)
+    expect(checks).toBe(3)
+  })
+
+  it.each([true, false])('checks exactly once without time to wait, and returns %s', async (result) => {
+    const isDone = vi.fn(() => result)
+    expect(await pollUntil(isDone, { intervalMs: 60_000, timeoutMs: 0 })).toBe(result)
+    expect(isDone).toHaveBeenCalledOnce()
+  })
+
+  it('gives up only after the timeout', async () => {
+    const startMs = performance.now()
+    expect(await pollUntil(() => false, { intervalMs: 1, timeoutMs: 20 })).toBe(false)
+    expect(performance.now() - startMs).toBeGreaterThanOrEqual(20)
+  })
+})
