@@ -1,20 +1,19 @@
-import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
-import { TIMER_MS_MAX } from '../../src/base/units.js'
+import { DAY_MS } from '../../src/base/units.js'
 import { pollUntil, sleep } from '../../src/platform/timers.js'
 
 describe('sleep', () => {
-  it('outlasts the longest timer, and ends when the signal aborts', async () => {
-    const controller = new AbortController()
-    const slept = sleep(TIMER_MS_MAX + 1, controller.signal).then(() => 'ended')
-    expect(await Promise.race([slept, setTimeout(20, 'sleeping')])).toBe('sleeping')
-    controller.abort()
-    expect(await slept).toBe('ended')
+  it('a 30-day sleep does not overflow its timer and end early, and can be aborted', async () => {
+    const stop = new AbortController()
+    const [long, short] = [30 * DAY_MS, 50].map((ms) => sleep(ms, stop.signal).then(() => ms))
+    expect(await Promise.race([long, short])).toBe(50)
+    stop.abort()
+    expect(await long).toBe(30 * DAY_MS)
   })
 
   it('lets other timers run even if the duration is 0', async () => {
     const other = vi.fn()
-    globalThis.setTimeout(other, 0)
+    setTimeout(other, 0)
     await sleep(0, new AbortController().signal)
     expect(other).toHaveBeenCalled()
   })
