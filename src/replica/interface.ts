@@ -1,4 +1,5 @@
 import type { CoreStatus } from '../consensus/core-status.js'
+import type { StaleCode } from '../protocol/codec/stale-header.js'
 import type {
   Evidence,
   Height,
@@ -115,6 +116,8 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly connected: readonly ReplicaId[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */
   readonly stale?: string
+  /** The reason in `stale`, as a code for programs. Absent up to release 0.8.0. */
+  readonly staleCode?: StaleCode
   /** Present if this replica is an observer. */
   readonly observer?: ObserverStatus
   /** The observers that may connect to this replica. */

@@ -83,6 +83,14 @@ describe('the status explanation', () => {
     expect(sentences.at(-1)).toBe('Begin a new view.')
   })
 
+  it('finds the cause in the advice by the `shortage` field, whatever its wording', () => {
+    const shortage = 'Too few vote: n.b. is lost.'
+    const state = { voting: 2, silentMembers: [lost], shortage, advice: `${shortage} Begin a new view.` }
+    expect(explain([stateOf(0, { ...state, quorum: 'lost' })]).sentences.at(-1)).toBe('Begin a new view.')
+    const { sentences } = explain([stateOf(0, { ...state, quorum: 'forming', noQuorumSinceMs: 1 })])
+    expect(sentences.join()).not.toContain('Begin a new view.')
+  })
+
   it('names an unresponsive address even if the replica at that address is voting', () => {
     const { sentences } = explain([stateOf(0), stateOf(1), stateOf(2), unanswered(3)])
     expect(sentences).toContain('http://127.0.0.1:8003 is not responding (client/unreachable).')

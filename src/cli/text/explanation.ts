@@ -53,15 +53,13 @@ export function explain(rows: readonly Row[]): Explanation {
   // than its peers do. Skip duplicate processes with the same key: they receive few messages, so their reports are
   // misleading.
   const reports = states.flatMap((state) =>
-    state.advice === undefined ||
-    newIn(state.advice, best).length === 0 ||
-    state.advice === best.advice ||
-    isTwin(state)
+    state.advice === undefined || newIn(state, best).length === 0 || state.advice === best.advice || isTwin(state)
       ? []
       : [`Replica ${state.replica} of ${state.organization} reports: ${state.advice}`],
   )
   const { advice = [] } = best
-  const troubles = [...problems, ...silentUrls, ...reports].concat(advice)
+  const findings = [...problems, ...silentUrls, ...reports]
+  const troubles = findings.concat(advice)
   const links = [...relaySentences(best), ...linkSentences(states)]
   const blockTime = blockTimeSentences(states)
   const votes = voteSentences(states)
@@ -80,7 +78,8 @@ export function explain(rows: readonly Row[]): Explanation {
     ...blockTime,
     leadership(best),
     ...uplinkSentences(states),
-    ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),
+    ...findings.filter((text) => !told.includes(text)),
+    ...newIn(best, best),
     ...votes,
   ]
   return { isWell, sentences }
@@ -94,12 +93,17 @@ function areAway(addresses: number, { peers, silentMembers }: ReplicaState, stat
   return addresses === missing.length && missing.every(isAway)
 }
 
-/** The start of a replica's advice when too few members are voting. Older releases write "may" instead of "can". */
-const SHORTAGE = /^\d+ of \d+ needed replicas (?:can|may) vote; [^.]*\. /
+/** Finds the `shortage` in the advice of a replica up to release 0.8.0, which does not report it separately. */
+const OLD_SHORTAGE = /^\d+ of \d+ needed replicas (?:can|may) vote; [^.]*\.(?= )/
 
 /** Returns the part of a replica's advice that the sentences about non-voting members do not already cover. */
-const newIn = (advice: string, { quorum }: ReplicaState): readonly string[] =>
-  quorum === 'forming' && SHORTAGE.test(advice) ? [] : [advice.replace(SHORTAGE, '')]
+function newIn(state: ReplicaState, { quorum }: ReplicaState): readonly string[] {
+  const { advice } = state
+  if (advice === undefined) return []
+  const shortage = state.shortage ?? OLD_SHORTAGE.exec(advice)?.[0]
+  if (shortage === undefined) return [advice]
+  return quorum === 'forming' ? [] : [advice.slice(shortage.length + 1)]
+}
 
 /**
  * Returns whether a replica cannot tell if blocks are being finalized. One that has just started, is catching up, or

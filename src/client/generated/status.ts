@@ -126,6 +126,8 @@ export interface ReportedStatus extends Record<string, unknown> {
   connected: number[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */
   stale?: string
+  /** The reason in `stale`, as a code for programs. Absent up to release 0.8.0. */
+  staleCode?: string
   /** Present if this replica is an observer. */
   observer?: {
     /** How far the observer's ledger lags, in ms, or 0 if it has every block that at least f + 1 voters report. Absent while too few voters have sent it a recent status. */
@@ -454,4 +456,6 @@ export interface ReportedStatus extends Record<string, unknown> {
   noQuorumSinceMs?: number
   /** A human-readable description of what is wrong and what to do, for example if too few replicas vote. Absent if there is nothing to report. */
   advice?: string
+  /** The first sentence of `advice`, if that reports too few voting members. Absent up to release 0.8.0. */
+  shortage?: string
 }

@@ -19,9 +19,12 @@ export function staleIn({ stale, observer }: Readonly<Record<string, unknown>>):
   return lagMs > OLD_LAG_MS_MAX ? 'it is catching up' : undefined
 }
 
+/** What a replica up to release 0.8.0, which sends no `staleCode`, reports in place of `cut-off`. */
+const OLD_CUT_OFF = /^it is cut off from \d+ of \d+ voters, or they are down$/
+
 /** Returns whether a status comes from a voter whose only problem is that it is in contact with too few peers. */
-export const isLoneVoter = ({ stale, observer }: Readonly<Record<string, unknown>>): boolean =>
-  !observer && typeof stale === 'string' && /^it is cut off from \d+ of \d+ voters, or they are down$/.test(stale)
+export const isLoneVoter = ({ stale, staleCode, observer }: Readonly<Record<string, unknown>>): boolean =>
+  !observer && typeof stale === 'string' && (staleCode ? staleCode === 'cut-off' : OLD_CUT_OFF.test(stale))
 
 export function staleError(url: string, reason: string): EtalonError {
   const remedy = 'Add the address of another replica, or wait until this one has caught up. `etalon status` shows why.'

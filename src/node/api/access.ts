@@ -1,7 +1,7 @@
 import cors from '@fastify/cors'
 import rateLimit from '@fastify/rate-limit'
 import type { FastifyInstance } from 'fastify'
-import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
+import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import { PROBES } from './health.js'
 import { type ApiModules, type ApiOptions, clientNamed } from './modules.js'
 import { ProblemError } from './problems.js'
@@ -18,7 +18,7 @@ export async function registerAccess(app: FastifyInstance, options: ApiOptions, 
   const { origins = [], requestsPerSecond = REQUESTS_PER_SECOND_MAX } = options
   // Without CORS headers, browsers do not let pages from other origins read a response.
   if (origins.length > 0)
-    await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after', STALE_HEADER] })
+    await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after', STALE_HEADER, STALE_CODE_HEADER] })
   await app.register(rateLimit, {
     timeWindow: 1_000,
     store: RequestCounts,

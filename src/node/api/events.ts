@@ -110,8 +110,8 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
         const isRevoked = modules.reads === 'members' && !isStillReader(modules, request)
         if (isRevoked || (stalled && following.isPaused())) raw.destroy()
         else raw.write(`${messages.idOf(following.position())}\n`)
-        const reason = modules.replica.status().stale
-        if (reason !== undefined && !raw.destroyed) raw.write(eventOf('stale', { reason }))
+        const { stale: reason, staleCode: code } = modules.replica.status()
+        if (reason !== undefined && !raw.destroyed) raw.write(eventOf('stale', { reason, code }))
         stalled = following.isPaused()
         heartbeats += 1
         if (heartbeats === PROTECTED_HEARTBEATS_MAX) slots.allowReplacing(raw)

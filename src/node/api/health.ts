@@ -46,7 +46,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 function healthOf({ replica, context }: ApiModules): Health {
-  const { health, problem, sandboxProblem, connected, diskHung, observer, queued, stale } = replica.status()
+  const { health, problem, sandboxProblem, connected, diskHung, observer, queued, stale, staleCode } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
   // A voter that is at most one window behind can still vote on the open heights. Observers are judged by their time
@@ -65,7 +65,7 @@ function healthOf({ replica, context }: ApiModules): Health {
     silent,
     behind,
     ...more,
-    ...defined({ problem, sandboxProblem, stale, queued, observer, advice }),
+    ...defined({ problem, sandboxProblem, stale, staleCode, queued, observer, advice }),
   }
 }
 

@@ -49,7 +49,7 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
 
 /** Whether the replica can serve clients, and if not, why. */
 export interface Health
-  extends Pick<NodeStatus, 'health' | 'problem' | 'sandboxProblem' | 'stale' | 'queued' | 'observer'>,
+  extends Pick<NodeStatus, 'health' | 'problem' | 'sandboxProblem' | 'stale' | 'staleCode' | 'queued' | 'observer'>,
     Pick<NodeStatus, 'votesNeeded' | 'behind'>,
     Omit<status.NetworkView, 'needed'> {
   /** The replica runs, keeps up, sees a quorum, and has no `problem` or `advice`. */

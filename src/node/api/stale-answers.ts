@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
-import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
+import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import type { ApiModules } from './modules.js'
 import type { Problem } from './responses.js'
 
@@ -24,14 +24,13 @@ const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Adds the stale header to the responses of the `AT_TIP` routes and to the latest block, while the replica is behind or
+ * Adds the stale headers to the responses of the `AT_TIP` routes and to the latest block, while the replica is behind or
  * cut off.
  */
 export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): void {
   app.addHook('onSend', (request, reply, payload, done) => {
     const isLatest = (request.params as { readonly height?: string } | undefined)?.height === 'latest'
-    const stale = isLatest || AT_TIP.has(request.routeOptions.url ?? '') ? modules.replica.status().stale : undefined
-    if (stale !== undefined) reply.header(STALE_HEADER, stale)
+    if (isLatest || AT_TIP.has(request.routeOptions.url ?? '')) markIfStale(reply, modules)
     done(null, payload)
   })
 }
@@ -40,9 +39,15 @@ export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): voi
  * Marks an error as stale if the replica is behind or cut off, and newer blocks could change the error. The reason is
  * also added to `detail`, which every client displays.
  */
-export function markStaleProblem(reply: FastifyReply, problem: Problem, { replica }: ApiModules): Problem {
-  const stale = OF_MISSING_BLOCKS.has(problem.code) ? replica.status().stale : undefined
+export function markStaleProblem(reply: FastifyReply, problem: Problem, modules: ApiModules): Problem {
+  const stale = OF_MISSING_BLOCKS.has(problem.code) ? markIfStale(reply, modules) : undefined
   if (stale === undefined) return problem
-  reply.header(STALE_HEADER, stale)
   return { ...problem, detail: `${problem.detail}; this replica may be behind the network: ${stale}` }
+}
+
+/** Sets the stale headers if the replica is behind or cut off, and returns the reason. */
+function markIfStale(reply: FastifyReply, { replica }: ApiModules): string | undefined {
+  const { stale, staleCode } = replica.status()
+  if (stale !== undefined) reply.header(STALE_HEADER, stale).header(STALE_CODE_HEADER, staleCode)
+  return stale
 }

@@ -66,7 +66,7 @@ export class Housekeeping {
     this.#parts.roles.check()
     this.#following.check(this.#parts)
     // A replica that is catching up would announce proposals that have long been decided.
-    if (health.isRunning && this.#parts.observing.staleText() === undefined) this.#votes.check(this.#parts)
+    if (health.isRunning && this.#parts.observing.staleness() === undefined) this.#votes.check(this.#parts)
     if (health.isRunning) this.#parts.history.check()
     this.#measure()
     this.#checkFreeSpace()

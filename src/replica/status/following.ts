@@ -78,7 +78,7 @@ export class FollowingWatch {
     const text = followingText(parts)
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)
     this.#logged = text
-    const reason = parts.observing.staleText()
+    const reason = parts.observing.staleness()?.text
     // Do not warn about staleness if `text` is set, because it already explains why this replica is not voting.
     const isStale = reason !== undefined && text === undefined && !parts.quorums.isStarting
     if (isStale && !this.#wasStale) parts.logger.warn({ reason }, 'this replica may be behind the network')

@@ -54,15 +54,14 @@ export function networkView(view: View, own: OwnState, heard: Heard, nowMs: numb
   // Only a member's own word counts here, or one liar could make the operators start a recovery.
   const lost = abstaining.filter(({ why, via }) => why === 'lost' && via === undefined).length
   const quorum = voting >= votes ? 'present' : n - lost < votes ? 'lost' : 'forming'
-  const advice = adviceOf({ voting, needed: votes, silent: abstaining, quorum }, own)
-  return {
+  const seen: NetworkView = {
     voting,
     needed: votes,
     silent: abstaining,
     ...(relayed.length === 0 ? {} : { relayed }),
     quorum,
-    ...(advice === undefined ? {} : { advice }),
   }
+  return { ...seen, ...adviceOf(seen, own) }
 }
 
 type State = Pick<AbstainingMember, 'why' | 'until' | 'via'> | undefined
@@ -92,24 +91,30 @@ function stateOf(why: Abstention | undefined, until: Height, isDiskHung = false)
   return until > 0 ? { why, until } : { why }
 }
 
-function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState): string | undefined {
+function adviceOf(
+  { voting, needed, silent, quorum }: NetworkView,
+  own: OwnState,
+): Pick<NetworkView, 'advice' | 'shortage'> {
   const { changed, conflict, difference, following } = own
-  if (own.silent === 'twin') return TWIN_REMEDY
-  if (own.isShadowed === true) return SHADOWED
+  if (own.silent === 'twin') return { advice: TWIN_REMEDY }
+  if (own.isShadowed === true) return { advice: SHADOWED }
   const strangers = silent.filter(({ why }) => why === 'other-network')
   // If a quorum is voting, this replica's genesis is the right one. Without a quorum, this replica may be the
   // misconfigured one, so report the peers that run another network.
-  if (quorum !== 'present' && strangers.length > 0) return strangersText(strangers)
-  if (following !== undefined) return following
-  if (changed !== undefined) return problemText(changedError(changed))
+  if (quorum !== 'present' && strangers.length > 0) return { advice: strangersText(strangers) }
+  if (following !== undefined) return { advice: following }
+  if (changed !== undefined) return { advice: problemText(changedError(changed)) }
   if (conflict !== undefined) {
     const text = problemText(conflictError(conflict))
-    return difference === undefined ? text : `${text} ${differenceText(difference)}`
+    return { advice: difference === undefined ? text : `${text} ${differenceText(difference)}` }
   }
-  if (quorum === 'present' || (quorum === 'forming' && own.isStarting === true)) return undefined
-  const fact = `${voting} of ${needed} needed replicas can vote; ${nonVotersText(silent)}.`
-  if (quorum === 'forming') return `${fact} Start the missing replicas and check that they can reach each other.`
-  return `${fact} This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).`
+  if (quorum === 'present' || (quorum === 'forming' && own.isStarting === true)) return {}
+  const shortage = `${voting} of ${needed} needed replicas can vote; ${nonVotersText(silent)}.`
+  const remedy =
+    quorum === 'forming'
+      ? 'Start the missing replicas and check that they can reach each other.'
+      : 'This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).'
+  return { shortage, advice: `${shortage} ${remedy}` }
 }
 
 /**

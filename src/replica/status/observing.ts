@@ -1,6 +1,7 @@
 import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Status } from '../../protocol/codec/peer-status.js'
+import type { StaleCode } from '../../protocol/codec/stale-header.js'
 import type { Height } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -21,6 +22,11 @@ import type { PeerStatuses } from './peer-statuses.js'
 export const OBSERVER_LAG_MS_MAX = 5_000
 
 const HOW_TO = '(docs/how-to/run-an-observer.md)'
+
+interface Staleness {
+  readonly code: StaleCode
+  readonly text: string
+}
 
 interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'transport'> {
   readonly chain: Pick<Chain, 'final'>
@@ -84,21 +90,23 @@ export class Observing {
    * Explains why the network may have final blocks that this replica lacks, whether it votes or not. The text is sent
    * as an HTTP header, so it must be ASCII. Called at least once per second.
    */
-  staleText(): string | undefined {
+  staleness(): Staleness | undefined {
     const { views } = this.#context
-    if (this.#modules.health.state === 'halted') return 'it has halted'
+    if (this.#modules.health.state === 'halted') return { code: 'halted', text: 'it has halted' }
     const heights = this.#voterHeights()
     const { n, votes } = quorumOf(views.newest.replicas.length)
     const lagMs = this.#lagMs(heights)
     // The replica may be stale if the unreachable voters could form a quorum on their own.
     if (lagMs === undefined || n - heights.length >= votes) {
-      // Clients match this exact text to recognize a voter that is isolated, but not known to be behind.
-      const cutOff = `it is cut off from ${n - heights.length} of ${n} voters, or they are down`
-      return views.isLeftBehind || views.isOutdated ? `${cutOff}, and it lacks final blocks` : cutOff
+      // Clients up to release 0.8.0 match this exact text to recognize a voter that is isolated, but not known to be behind.
+      const text = `it is cut off from ${n - heights.length} of ${n} voters, or they are down`
+      if (!views.isLeftBehind && !views.isOutdated) return { code: 'cut-off', text }
+      return { code: 'cut-off-and-behind', text: `${text}, and it lacks final blocks` }
     }
-    if (views.isLeftBehind) return 'it is still executing the blocks before a recovery'
+    if (views.isLeftBehind) return { code: 'recovering', text: 'it is still executing the blocks before a recovery' }
     if (!views.isOutdated && lagMs <= OBSERVER_LAG_MS_MAX) return undefined
-    return this.#modules.watchdog.isHung ? 'its disk is hung' : 'it is catching up'
+    if (this.#modules.watchdog.isHung) return { code: 'disk-hung', text: 'its disk is hung' }
+    return { code: 'catching-up', text: 'it is catching up' }
   }
 
   /** Returns the final heights of the voters with a recent status, including this replica if it is a member. */

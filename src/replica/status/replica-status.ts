@@ -61,8 +61,8 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const observer = parts.observing.status()
   const { problem: forwardingProblem, targets: forwardTo } = parts.forwarder ?? {}
   if (observer !== undefined) status.observer = { ...observer, ...defined({ forwardingProblem, forwardTo }) }
-  const stale = parts.observing.staleText()
-  if (stale !== undefined) status.stale = stale
+  const stale = parts.observing.staleness()
+  if (stale !== undefined) Object.assign(status, { stale: stale.text, staleCode: stale.code })
   const blockTimeAheadMs = parts.blockTime.aheadMs
   if (blockTimeAheadMs !== undefined) status.blockTimeAheadMs = blockTimeAheadMs
   if (parts.announcer.announced !== undefined) status.nextKey = parts.announcer.announced

@@ -55,6 +55,8 @@ export interface NetworkView {
    * is nothing to report.
    */
   readonly advice?: string
+  /** The first sentence of `advice`, if that reports too few voting members. Absent up to release 0.8.0. */
+  readonly shortage?: string
 }
 
 /** Another member of the view, as this replica sees it. */

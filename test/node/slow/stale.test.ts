@@ -19,6 +19,7 @@ const CUT_OFF = 'it is cut off from 4 of 4 voters, or they are down'
 let network: InProcessNetwork
 
 const stale = (id: number) => network.get(id).replica.status().stale
+const staleCode = (id: number) => network.get(id).replica.status().staleCode
 const behind = (reason = CUT_OFF) => ({ code: 'read/behind', message: expect.stringContaining(reason) })
 
 function cutOff(id: number, from: readonly number[]) {
@@ -65,6 +66,7 @@ describe('a replica', () => {
     cutOff(3, [0])
     await until(() => warnings.includes('this replica may be behind the network'), 'it warns')
     expect([stale(3), stale(0)]).toEqual(['it is cut off from 3 of 4 voters, or they are down', undefined])
+    expect([staleCode(3), staleCode(0)]).toEqual(['cut-off', undefined])
     network.network.reconnect(3, 0)
     await until(() => stale(3) === undefined, 'it hears a voter again')
   })
@@ -74,6 +76,7 @@ describe('a replica', () => {
     const release = holdBack(OBSERVER)
     await network.append(0, 'not fetched')
     await until(() => stale(OBSERVER) === 'it is catching up', 'the lag is noticed')
+    expect(staleCode(OBSERVER)).toBe('catching-up')
     release()
     await until(() => stale(OBSERVER) === undefined, 'it has caught up')
   })
@@ -103,6 +106,7 @@ describe('a replica', () => {
       reason: 'This observer is catching up.',
     })
     expect(stale(OBSERVER)).toBe('it is still executing the blocks before a recovery')
+    expect(staleCode(OBSERVER)).toBe('recovering')
     release()
     await expect.poll(async () => (await fetch(`${url}/v1/ready`)).status, { timeout: 200_000 }).toBe(200)
   })
@@ -248,6 +252,15 @@ describe('when only one of four voters is running,', () => {
     await expect(client.height({ rejectStale: true })).rejects.toMatchObject(behind(ALONE))
   })
 
+  it('it sends the code, and also the sentence that clients of 0.8.0 match', async () => {
+    for (const path of ['status', 'health'])
+      expect(await (await fetch(`${url}/v1/${path}`)).json()).toMatchObject({ stale: ALONE, staleCode: 'cut-off' })
+    for (const path of ['blocks/latest', `blocks/${tip + 1}`]) {
+      const { headers } = await fetch(`${url}/v1/${path}`)
+      expect([headers.get('etalon-stale'), headers.get('etalon-stale-code')]).toEqual([ALONE, 'cut-off'])
+    }
+  })
+
   it('exports succeed with a warning', async () => {
     const source = ['--url', url, '--genesis', join(network.folder, 'genesis.json')]
     for (const format of [[], ['--format', 'csv']]) {
@@ -266,5 +279,6 @@ describe('when only one of four voters is running,', () => {
     const { views } = network.get(0).replica.context
     views.learn({ ...views.newest, id: views.newest.id + 1 })
     await expect(clientOf().height()).rejects.toMatchObject(behind('it lacks final blocks'))
+    expect(staleCode(0)).toBe('cut-off-and-behind')
   })
 })

@@ -59,8 +59,9 @@ def _failed(request: Request, error: httpx.HTTPError) -> Answer:
     )
 
 
-def _stale(response: httpx.Response) -> str:
-    return printable(response.headers.get("etalon-stale", ""))
+def _answer(request: Request, response: httpx.Response, body: bytearray) -> Answer:
+    stale, code = (printable(response.headers.get(name, "")) for name in ("etalon-stale", "etalon-stale-code"))
+    return Answer(request.url, response.status_code, bytes(body), stale=stale, stale_code=code)
 
 
 def _late(request: Request) -> Answer:
@@ -76,7 +77,7 @@ def _fetch(http: httpx.Client, request: Request, deadline: float) -> Answer:
             _append(body, chunk, request.bytes_max, deadline)
     finally:
         response.close()
-    return Answer(request.url, response.status_code, bytes(body), stale=_stale(response))
+    return _answer(request, response, body)
 
 
 async def _fetch_async(http: httpx.AsyncClient, request: Request, deadline: float) -> Answer:
@@ -88,7 +89,7 @@ async def _fetch_async(http: httpx.AsyncClient, request: Request, deadline: floa
             _append(body, chunk, request.bytes_max, deadline)
     finally:
         await response.aclose()
-    return Answer(request.url, response.status_code, bytes(body), stale=_stale(response))
+    return _answer(request, response, body)
 
 
 class _Round:

@@ -18,7 +18,8 @@ TEXT_LENGTH_MAX = 1_000
 ANSWER_BYTES_MAX = 8 * 2**20
 """The usual limit on a response. `_answer_sizes` has the exceptions."""
 
-_CUT_OFF = re.compile("it is cut off from [0-9]+ of [0-9]+ voters, or they are down")
+_OLD_CUT_OFF = re.compile("it is cut off from [0-9]+ of [0-9]+ voters, or they are down")
+"""What a replica up to release 0.8.0, which sends no code, reports in place of `cut-off`."""
 
 
 @dataclass(frozen=True)
@@ -60,6 +61,8 @@ class Answer:
     """The variable of the environment that sets a proxy for the address."""
     stale: str = ""
     """Why the replica may lack final blocks, if it says so."""
+    stale_code: str = ""
+    """The same reason as a code. Replicas up to release 0.8.0 send none."""
     timed_out: bool = False
     is_too_long: bool = False
     lacked_token: bool = False
@@ -110,7 +113,11 @@ class Answer:
     @property
     def is_lone_voter(self) -> bool:
         """Whether its only problem is that it hears too few other voters, as after a restore for an audit."""
-        return _CUT_OFF.fullmatch(self.stale) is not None and not self.is_observer
+        if self.is_observer:
+            return False
+        if self.stale_code:
+            return self.stale_code == "cut-off"
+        return _OLD_CUT_OFF.fullmatch(self.stale) is not None
 
     @property
     def stale_text(self) -> str:

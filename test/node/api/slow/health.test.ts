@@ -56,4 +56,6 @@ it('a replica is alive, but not ready, without a quorum', async () => {
   await Promise.all([network.stop(2), network.stop(3)])
   await expectSoon([200, 503, 503])
   expect(await json('ready')).toMatchObject({ reason: expect.stringContaining('2 of 3 needed replicas') })
+  const { advice, shortage } = await json('health')
+  expect(advice).toContain(`${shortage} Start the missing replicas`)
 })
