@@ -29,6 +29,9 @@ it.each(testedSince('7129efe').slice(0, 1))(
     const early = await terminal.run('etalon org propose add-observer early/public.json --key nmi/admin.key.json')
     // Where it succeeds, it takes the place of the switch, so later proposals have the numbers that the page shows.
     expect(early).toContain(hasObservers ? 'proposal 0: add an observer of nmi' : 'observers need governance 2.5.0')
+    // The page expects no proposal to await a vote.
+    for (const name of hasObservers ? ['nmi', 'notified'] : [])
+      await terminal.run(`etalon org vote 0 --reject --key ${name}/admin.key.json`)
     for (const name of ['nmi', 'notified', 'maker', 'utility'])
       await terminal.run(`stop ${name}; start ${name}; etalon status --wait 3m`)
 
