@@ -121,6 +121,7 @@ it.skipIf(!isInstalled)('the dashboard shows the proposal, the contract and a ca
   }
   await page.goto(`${url}/#/governance`)
   await page.locator('summary', { hasText: 'Meter Manufacturer: deploy notes 1.0.0' }).click()
+  await page.getByText('Read the code').click()
   await shows('cost 400; nmi; admin')
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the code').click()])
   expect(readFileSync(await download.path(), 'utf8')).toBe(readFileSync(at('notes.js'), 'utf8'))

@@ -251,7 +251,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
 
   it('plots readings by their signed time, and uses a separate chart for readings that have no signed time', async () => {
     await show('instrument/stolen')
-    await page.getByRole('img', { name: /by signed measurement time: 4, from 1012.5 kW h to 1036.5 kW h$/ }).waitFor()
+    await page.getByRole('img', { name: /by signed measurement time: 4, from 1012.5 kWh to 1036.5 kWh$/ }).waitFor()
     await page.getByRole('img', { name: /by anchoring time.*: 2, from 1060.5/ }).waitFor()
   })
 
