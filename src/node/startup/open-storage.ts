@@ -1,0 +1,69 @@
+import { chmodSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../../ledger/index.js'
+import { createPrivateFolder } from '../../platform/private-files.js'
+import type { Ledger, WriteAheadLog } from '../../protocol/ports.js'
+import { openConfiguredLedger } from '../storage/configured-ledger.js'
+import { reserveBytesOf } from '../storage/log-reserve-size.js'
+import { addedVersions, noteContracts } from '../storage/missing-contracts.js'
+import type { Run } from './run-note.js'
+import type { Closable, Setup } from './setup.js'
+import { areVotesLost } from './starts.js'
+
+const VOTES_LOST =
+  "the data folder lacks this key's latest votes: it is new, or a copy. The replica abstains until they no longer matter"
+
+/** The open data folder. */
+export interface Storage {
+  readonly ledger: Ledger
+  readonly wal: WriteAheadLog
+  /** Whether the folder lacks the latest votes of the replica's key. */
+  readonly votesLost: boolean
+}
+
+/** Opens the ledger and the write-ahead log, and adds each to `opened`. */
+export async function openStorage(setup: Setup, run: Run, opened: Closable[]): Promise<Storage> {
+  const { config, keyFile, openFiles, runtime } = setup
+  const { logger } = setup.options
+  const votesLost = areVotesLost(config, keyFile)
+  if (votesLost && config.observer === undefined) logger.warn({ data: config.data }, VOTES_LOST)
+  const ledger = await openConfiguredLedger(config, { runtime, logger, openFilesMax: openFiles.ledger })
+  opened.push(ledger)
+  if (run.followsCrash) logger.warn({}, 'this replica was not shut down cleanly')
+  noteContracts(config.data, addedVersions(runtime))
+  const fileSystem = config.sync === false ? unsynced(nodeLogFileSystem) : nodeLogFileSystem
+  const wal = await openWriteAheadLog({
+    path: join(config.data, 'wal'),
+    fileSystem,
+    logger,
+    reserveBytes: reserveBytesOf(config.genesisDocument),
+  })
+  opened.push(wal)
+  return { ledger, wal, votesLost }
+}
+
+/**
+ * Creates the data folder, or restricts an existing one, so that only its owner has access. The modes of the files in
+ * it are not enough, because they depend on the umask, which an embedding application controls.
+ */
+export function createDataFolder(path: string): void {
+  createPrivateFolder(path)
+  try {
+    if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, 0o700)
+  } catch {
+    // Ignore the failure. A mounted folder may belong to another user, and only its owner can change its mode.
+  }
+}
+
+/** Wraps a file system to skip `datasync`. For benchmarks only: a machine crash loses data. */
+function unsynced(fileSystem: LogFileSystem): LogFileSystem {
+  const withoutSync = async (file: Promise<LogFile>): Promise<LogFile> => ({
+    ...(await file),
+    datasync: async () => undefined,
+  })
+  return {
+    ...fileSystem,
+    open: (path) => withoutSync(fileSystem.open(path)),
+    create: (path) => withoutSync(fileSystem.create(path)),
+  }
+}
