@@ -89,11 +89,7 @@ export function refuseNewer(error: EtalonError | undefined): void {
   if (error !== undefined) throw error
 }
 
-/**
- * Returns the error options for an invalid document. If the problem is an unknown field, the remedy suggests an
- * upgrade.
- */
-export function unknownFieldOptions(code: ErrorCode, problem: string): ErrorOptions {
-  if (!problem.includes('unknown field ')) return {}
+/** Returns the error options for a document with an unknown field. The remedy suggests an upgrade. */
+export function unknownFieldOptions(code: ErrorCode): ErrorOptions {
   return { remedy: `${ERRORS[code].remedy} A newer release may have written this field; if so, upgrade etalon.` }
 }

@@ -64,9 +64,6 @@ export function jsonExcess(json: string | Uint8Array, limits: JsonLimits): strin
   return undefined
 }
 
-/** Returns whether a message ends with a result of `jsonExcess`. */
-export const namesJsonExcess = (message: string): boolean => /more than \d+ (?:levels|values) of JSON$/.test(message)
-
 /** An escape sequence can stand for a digit too. */
 const mayBeDigit = (code = 0): boolean => (code >= ZERO && code <= NINE) || code === BACKSLASH
 

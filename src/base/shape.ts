@@ -8,9 +8,14 @@
  * the value is a `T`.
  */
 export interface Shape<T> {
-  (value: unknown): string | undefined
+  (value: unknown, found?: Findings): string | undefined
   /** A phantom field that ties the shape to `T`. It never exists at run time. */
   readonly type?: T
+}
+
+/** Receives the kind of a validator's problem, for a caller that treats it specially. */
+export interface Findings {
+  unknownField?: true
 }
 
 /** A string of at most `max` characters that matches the pattern. */
@@ -35,36 +40,37 @@ export function oneOf<const T extends string>(...values: readonly T[]): Shape<T>
 }
 
 export function list<T>(item: Shape<T>, min: number, max: number): Shape<readonly T[]> {
-  return (value) => {
+  return (value, found) => {
     if (!Array.isArray(value) || value.length < min || value.length > max) return ` must be a list of ${min} to ${max}`
-    return problemWithin(value, Object.keys(value), () => item)
+    return problemWithin(value, Object.keys(value), () => item, found)
   }
 }
 
 /** A field that may be absent. */
 export function optional<T>(shape: Shape<T>): Shape<T> {
-  return (value) => (value === undefined ? undefined : shape(value))
+  return (value, found) => (value === undefined ? undefined : shape(value, found))
 }
 
 /** An object with at most `max` fields of one shape. */
 export function dictionary<T>(key: RegExp, item: Shape<T>, max: number): Shape<Readonly<Record<string, T>>> {
-  return (value) => {
+  return (value, found) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return ' must be an object'
     const names = Object.keys(value)
     if (names.length > max || !names.every((name) => key.test(name)))
       return ` must have at most ${max} fields, whose names match ${key.source}`
-    return problemWithin(value, names, () => item)
+    return problemWithin(value, names, () => item, found)
   }
 }
 
 /** An object with these fields and no others. A field may be absent only if its shape is `optional`. */
 export function record<T extends object>(fields: { readonly [K in keyof T]-?: Shape<T[K]> }): Shape<T> {
   const shapes = new Map<string, Shape<unknown>>(Object.entries(fields))
-  return (value) => {
+  return (value, found = {}) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return ' must be an object'
     const unknown = Object.keys(value).find((name) => !shapes.has(name))
-    if (unknown !== undefined) return ` has the unknown field ${unknown.slice(0, 64)}`
-    return problemWithin(value, [...shapes.keys()], (name) => shapes.get(name))
+    if (unknown === undefined) return problemWithin(value, [...shapes.keys()], (name) => shapes.get(name), found)
+    found.unknownField = true
+    return ` has the unknown field ${unknown.slice(0, 64)}`
   }
 }
 
@@ -72,9 +78,10 @@ function problemWithin(
   value: object,
   names: readonly string[],
   shapeOf: (name: string) => Shape<unknown> | undefined,
+  found?: Findings,
 ): string | undefined {
   for (const name of names) {
-    const problem = shapeOf(name)?.((value as Readonly<Record<string, unknown>>)[name])
+    const problem = shapeOf(name)?.((value as Readonly<Record<string, unknown>>)[name], found)
     if (problem !== undefined) return `/${name}${problem}`
   }
   return undefined

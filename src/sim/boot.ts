@@ -155,7 +155,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       ledger,
       runtime: transactionMs === undefined ? runtime : busyRuntime(runtime, process, transactionMs, life.onBlocked),
       suite,
-      logger: { ...silent, error: (fields, message) => failOnSurvived(life, fields, message) },
+      logger: { ...silent, error: (fields) => failOnSurvived(life, fields) },
       counters: { add: (name, amount = 1) => onCount(name, amount) },
     },
     {
@@ -184,8 +184,8 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
  * Fails the history if the replica logs an error that it caught in a callback or a submission. In a simulation, such an
  * error always indicates a bug. The checkers also run in callbacks, so their failures would otherwise be swallowed.
  */
-function failOnSurvived({ onHalt }: Life, { callback, problem }: LogFields, message: string): void {
-  if (callback !== undefined || message === 'a submission failed') onHalt(new Error(String(problem)))
+function failOnSurvived({ onHalt }: Life, { callback, problem, refusal }: LogFields): void {
+  if (callback !== undefined || refusal !== undefined) onHalt(new Error(String(problem)))
 }
 
 /** Verifies signatures with a short delay, like worker threads. */

@@ -1,4 +1,5 @@
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import { REPEATED_ROW } from '../readers/fuel/left-out.js'
 import type { Place } from '../readers/fuel/places.js'
 import { inOrder, isSameRefuel, orZero, type Refuel } from '../readers/fuel/refuel.js'
 
@@ -74,7 +75,7 @@ export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] 
   for (const row of rows.toSorted(inOrder)) {
     const last = refuels.at(-1)
     if (previous !== undefined && inOrder(previous, row) === 0 && previous.product === row.product) {
-      leaveOut(row, 'repeats another row')
+      leaveOut(row, REPEATED_ROW)
     } else if (last !== undefined && isSameRefuel(last, row)) {
       leaveOut(row, 'added to the refuel just before it')
       const rise = last.rise === row.rise ? row.rise : last.rise + row.rise

@@ -22,6 +22,8 @@ export class NotCanonical extends Error {
   readonly path: (string | number)[] = []
 }
 
+class UndefinedValue extends NotCanonical {}
+
 /** Describes, for the contract's author, what a handler threw or why its output was rejected. */
 export function faultText(error: unknown): string {
   if (!(error instanceof NotCanonical)) return thrownText(error)
@@ -31,7 +33,7 @@ export function faultText(error: unknown): string {
 
 /** Like `faultText`, but with a remedy if one is known. For tests and logs only, because receipts must not change. */
 export function faultAdvice(error: unknown): string {
-  const isUndefined = error instanceof NotCanonical && error.message.endsWith('undefined') && error.path.length > 0
+  const isUndefined = error instanceof UndefinedValue && error.path.length > 0
   const remedy = '. If it is an omitted optional argument, leave the field out, or default it with `?? null`'
   return faultText(error) + (isUndefined ? remedy : '')
 }
@@ -84,6 +86,8 @@ function encode(value: unknown, depth: number): string {
       if (value === null) return 'null'
       if (depth >= JSON_DEPTH_MAX) throw new NotCanonical(`the value is nested deeper than ${JSON_DEPTH_MAX} levels`)
       return Array.isArray(value) ? encodeList(value, depth + 1) : encodeObject(value, depth + 1)
+    case 'undefined':
+      throw new UndefinedValue('a value has the type undefined')
     default:
       throw new NotCanonical(`a value has the type ${typeof value}`)
   }

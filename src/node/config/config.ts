@@ -5,7 +5,7 @@ import Type, { type TSchema } from 'typebox'
 import { Compile } from 'typebox/compile'
 import type { TLocalizedValidationError } from 'typebox/error'
 import { Pointer } from 'typebox/value'
-import { EtalonError } from '../../base/errors.js'
+import { type ErrorOptions, EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
 import { parseTime } from '../../base/time-text.js'
@@ -252,8 +252,8 @@ const MISSPELT_LETTERS = 3
 
 const check = Compile(ConfigSchema)
 
-function fail(path: string, detail: string): EtalonError {
-  return new EtalonError('config/invalid', `${path}: ${detail}`, unknownFieldOptions('config/invalid', detail))
+function fail(path: string, detail: string, options?: ErrorOptions): EtalonError {
+  return new EtalonError('config/invalid', `${path}: ${detail}`, options)
 }
 
 /**
@@ -272,7 +272,7 @@ export function readConfig(path: string): NodeConfig {
 export function readStoredConfig(path: string): NodeConfig {
   const document = withoutOldPeers(path, readJson(path))
   refuseNewer(newerFormat(document, path))
-  if (!check.Check(document)) throw fail(path, problemOf(check.Errors(document)))
+  if (!check.Check(document)) throw schemaError(path, check.Errors(document))
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
     throw fail(path, `the client name ${REPLICA_CLIENT} is reserved for the replica itself`)
   }
@@ -325,17 +325,18 @@ function withoutOldPeers(path: string, document: unknown): unknown {
  * Describes the most useful validation error. Unknown fields are reported first, because a missing field may just be
  * misspelt.
  */
-function problemOf(errors: readonly TLocalizedValidationError[]): string {
+function schemaError(path: string, errors: readonly TLocalizedValidationError[]): EtalonError {
   for (const { instancePath, keyword, params, schemaPath } of errors) {
     if (keyword !== 'additionalProperties') continue
     const [name = ''] = params.additionalProperties
     const schema = Pointer.Get(ConfigSchema, schemaPath.slice('#'.length)) as { readonly properties: object }
     const meant = closestMatch(name, Object.keys(schema.properties), { maxDistance: MISSPELT_LETTERS })
     const unknown = `unknown field ${instancePath.slice(1)}${instancePath === '' ? '' : '/'}${name}`
-    return meant === undefined ? unknown : `${unknown}; did you mean ${meant}?`
+    const detail = meant === undefined ? unknown : `${unknown}; did you mean ${meant}?`
+    return fail(path, detail, unknownFieldOptions('config/invalid'))
   }
   const [first] = errors
-  return `invalid value at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`
+  return fail(path, `invalid value at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`)
 }
 
 const NO_GENESIS = "Copy the network's genesis file to that path. You can get it from any other organization."

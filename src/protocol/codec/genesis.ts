@@ -1,13 +1,13 @@
 import { fromHex, toHex, utf8 } from '../../base/bytes.js'
 import { curvePoint } from '../../base/crypto/ecdsa.js'
 import { passesGate } from '../../base/crypto/ed25519-gate.js'
-import { EtalonError } from '../../base/errors.js'
+import { type ErrorOptions, EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
 import { FILE_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { jsonExcess } from '../../base/json-limits.js'
-import { dictionary, integer, list, oneOf, optional, record, text } from '../../base/shape.js'
+import { dictionary, type Findings, integer, list, oneOf, optional, record, text } from '../../base/shape.js'
 import {
   type BlockHeader,
   CONTRACT_NAME,
@@ -105,8 +105,8 @@ export function validityMs({ dedupWindowMs }: Genesis['parameters'], wishedMs: n
   return Math.floor(Math.min(wishedMs, VALIDITY_PART * dedupWindowMs))
 }
 
-const fail = (detail: string): EtalonError =>
-  new EtalonError('genesis/invalid', detail, unknownFieldOptions('genesis/invalid', detail))
+const fail = (detail: string, options?: ErrorOptions): EtalonError =>
+  new EtalonError('genesis/invalid', detail, options)
 
 /**
  * Parses a genesis document. A genesis from the format-2 release has no proposal bounds, so it can verify receipts and
@@ -125,8 +125,9 @@ export function parseGenesis(json: string): Genesis {
     throw fail(`the genesis file is not JSON: ${(error as Error).message}`)
   }
   refuseNewer(newerFormat(document, 'the genesis file'))
-  const wrong = isFormat2(document) ? FORMAT_2_GENESIS(document) : GENESIS(document)
-  if (wrong !== undefined) throw fail(`genesis${wrong}`)
+  const found: Findings = {}
+  const wrong = (isFormat2(document) ? FORMAT_2_GENESIS : GENESIS)(document, found)
+  if (wrong !== undefined) throw fail(`genesis${wrong}`, found.unknownField && unknownFieldOptions('genesis/invalid'))
   const genesis = document as Genesis
   const problem = inconsistency(genesis) ?? (isFormat2(genesis) ? undefined : keyProblem(genesis))
   if (problem !== undefined) throw fail(problem)

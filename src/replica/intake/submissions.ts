@@ -178,12 +178,12 @@ export class Submissions {
   }
 
   #refuseFailed(listener: Listener, error: unknown): void {
-    this.#modules.logger.error({ problem: problemText(error) }, 'a submission failed')
     const detail = "the transaction could not be checked; the replica's log says why"
-    this.#refuse(
-      listener,
-      isDamage(error) ? { code: 'ledger/corrupt', detail: damageText(error) } : { code: 'api/internal', detail },
-    )
+    const refusal: OwnRefusal = isDamage(error)
+      ? { code: 'ledger/corrupt', detail: damageText(error) }
+      : { code: 'api/internal', detail }
+    this.#modules.logger.error({ problem: problemText(error), refusal: refusal.code }, 'a submission failed')
+    this.#refuse(listener, refusal)
   }
 
   #take(transaction: Decoded, submitter: Submitter, listener: Listener, decision: Decision | undefined): void {

@@ -80,3 +80,10 @@ describe('parseGenesis', () => {
     )
   })
 })
+
+it('suggests an upgrade only if a genesis has an unknown field, at any depth', () => {
+  const suggestsUpgrade = expect.objectContaining({ remedy: expect.stringContaining('upgrade etalon') })
+  expect(() => parseGenesis(textOf({ port: 1 }))).toThrow(suggestsUpgrade)
+  expect(() => parseGenesis(textOf({}, { port: 1 }))).toThrow(suggestsUpgrade)
+  expect(() => parseGenesis(textOf({}, { id: 'one' }))).not.toThrow(suggestsUpgrade)
+})

@@ -1,13 +1,17 @@
 import type { EtalonError } from '../../../base/errors.js'
 import { type DroppedLines, LISTED_LINES_MAX } from '../table/dropped.js'
-import { badTable } from '../table/records.js'
+import { badTable, quoted } from '../table/records.js'
 
 /** Maximum number of distinct reasons to track. Some reasons quote a cell, so their number is otherwise unbounded. */
 const REASONS_MAX = 50
 
+/** The reason for leaving out a refuel that another row already has. */
+export const REPEATED_ROW = 'repeats another row'
+
 /** Counts the rows of a file that were left out, in constant memory. */
 export class LeftOut {
   readonly #byReason = new Map<string, { count: number; readonly lines: number[] }>()
+  readonly #productReasons = new Set<string>()
 
   add(line: number, reason: string): void {
     const key = this.#byReason.size < REASONS_MAX || this.#byReason.has(reason) ? reason : 'other reasons'
@@ -18,6 +22,17 @@ export class LeftOut {
     entry.lines.push(line)
     entry.lines.sort((a, b) => a - b)
     entry.lines.splice(LISTED_LINES_MAX)
+  }
+
+  addUnknownProduct(line: number, name: string): void {
+    const reason = `unknown product ${quoted(name)} (--product names it)`
+    this.add(line, reason)
+    if (this.#byReason.has(reason)) this.#productReasons.add(reason)
+  }
+
+  /** Those of `reasons` that name an unknown product. */
+  get unknownProducts(): DroppedLines[] {
+    return this.reasons.filter(({ reason }) => this.#productReasons.has(reason))
   }
 
   /** The reasons for which rows were left out, most frequent first. */

@@ -1,5 +1,5 @@
 import type { DateOrder } from '../table/dates.js'
-import { badTable, quoted, type Row } from '../table/records.js'
+import { badTable, type Row } from '../table/records.js'
 import { whyNoData, widthOf } from '../table/table.js'
 import type { TableFile } from '../table/table-file.js'
 import { type Columns, plainText } from './columns.js'
@@ -30,6 +30,10 @@ type Texts = Record<(typeof NUMBER_ROLES)[number], string[]>
  * The fields that can be read from a single row. Numbers and dates are parsed later, once their whole columns are
  * known.
  */
+interface UnknownProduct {
+  readonly productName: string
+}
+
 type PartialRefuel = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & {
   readonly unitLitres: number
   readonly pump?: string | undefined
@@ -71,6 +75,7 @@ export class RowReader {
       if (row.line <= columns.header.line) continue
       const refuel = this.#readRow(row, columns, file, pumps)
       if (typeof refuel === 'string') file.leftOut.add(row.line, refuel)
+      else if ('productName' in refuel) file.leftOut.addUnknownProduct(row.line, refuel.productName)
       else {
         this.#rows += 1
         partials.push(refuel)
@@ -90,7 +95,12 @@ export class RowReader {
   }
 
   /** Returns the fields that can be read from this row alone, or the reason why the row is not a refuel. */
-  #readRow(row: Row, columns: Columns<Role>, file: StatementFile, pumps: PumpColumn): PartialRefuel | string {
+  #readRow(
+    row: Row,
+    columns: Columns<Role>,
+    file: StatementFile,
+    pumps: PumpColumn,
+  ): PartialRefuel | UnknownProduct | string {
     const noData = whyNoData(row, columns.header)
     if (noData !== undefined) return noData
     if (widthOf(row) > columns.header.cells.length) return 'more cells than the header'
@@ -101,7 +111,7 @@ export class RowReader {
     if (!file.isBill) return { line: row.line, vehicle, place: undefined, product: 'gas', unitLitres: Number.NaN }
     const name = columns.cell(row, 'product')
     const product = this.productOf(name)
-    if (product === undefined) return `unknown product ${quoted(name)} (--product names it)`
+    if (product === undefined) return { productName: name }
     if (product === 'other') return 'no fuel'
     if (this.#reading > 1)
       for (const role of ['station', 'tax-id'] as const) refuseRounded(columns.cell(row, role), row.line)

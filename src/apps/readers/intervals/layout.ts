@@ -1,6 +1,6 @@
 import { isBlank, isSpreadsheetError, possibleDecimals } from '../table/numbers.js'
 import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../table/records.js'
-import { type Dropped, type Table, whyNoData, widthOf } from '../table/table.js'
+import { type Dropped, REPEATED_HEADER, type Table, whyNoData, widthOf } from '../table/table.js'
 import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
 import { withoutTableOfDays } from './side-by-side.js'
 import { isCodedTime } from './time-codes.js'
@@ -41,7 +41,7 @@ export function layoutOf(text: string, notes: string[]): Layout {
     const reason = whyNoData(row, headerRow) ?? (isRemark(row) ? 'text without a time' : undefined)
     if (reason === undefined) filledRows.push(row)
     else dropped.push({ line: row.line, reason })
-    if (reason !== undefined && reason !== 'summary' && reason !== 'repeated header') remarks.push(row)
+    if (reason !== undefined && reason !== 'summary' && reason !== REPEATED_HEADER) remarks.push(row)
   }
   const totals = unlabelledTotals(filledRows)
   for (const { line } of totals) dropped.push({ line, reason: 'summary' })

@@ -118,6 +118,9 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
   return best
 }
 
+/** The reason for leaving out a row that repeats the header. */
+export const REPEATED_HEADER = 'repeated header'
+
 /** Returns why a row other than the header is not a data row, or `undefined` if it is one. */
 export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
@@ -127,7 +130,7 @@ export function whyNoData({ line, cells }: Row, header: Row | undefined): string
   const isRule = /^#+$/.test(first) && cells.length === 1 && header?.cells.length !== 1
   if (isRule || (/^#(?!\d|n\/?[adv]$)/i.test(first) && !isSpreadsheetError(first))) return 'comment'
   if (SUMMARY.test(first)) return 'summary'
-  return header?.cells.every((title, i) => title === (cells[i] ?? '')) ? 'repeated header' : undefined
+  return header?.cells.every((title, i) => title === (cells[i] ?? '')) ? REPEATED_HEADER : undefined
 }
 
 function refuseOtherWidths(rows: readonly Row[], width: number): void {

@@ -7,6 +7,7 @@ import { unreadable } from '../../../node/files/bounded-file.js'
 import { plainText } from '../../readers/fuel/columns.js'
 import type { FuelLog, FuelLogOptions, LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
 import { joinFiles } from '../../readers/fuel/join/join.js'
+import { REPEATED_ROW } from '../../readers/fuel/left-out.js'
 import type { LevelLog } from '../../readers/fuel/logs/level-log.js'
 import { refuelsOfLogs } from '../../readers/fuel/logs/refuels.js'
 import { READING } from '../../readers/fuel/reading.js'
@@ -145,7 +146,7 @@ function withoutSuperseded(exports: readonly FuelLog[]): FuelLog[] {
     .toSorted((a, b) => endOf(b) - endOf(a))
     .map((log) => {
       const byRepeat = groupBy(log.refuels, ({ odometer }) => known.has(Math.round(odometer)))
-      for (const { line } of byRepeat.get(true) ?? []) log.file.leftOut.add(line, 'repeats another row')
+      for (const { line } of byRepeat.get(true) ?? []) log.file.leftOut.add(line, REPEATED_ROW)
       for (const { odometer } of log.refuels) if (odometer > 0) known.add(Math.round(odometer))
       return { ...log, refuels: byRepeat.get(false) ?? [] }
     })

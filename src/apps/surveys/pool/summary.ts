@@ -1,6 +1,8 @@
 import { basename } from 'node:path'
 import { groupBy } from '../../../base/group-by.js'
+import { REPEATED_ROW } from '../../readers/fuel/left-out.js'
 import { quoted } from '../../readers/table/records.js'
+import { REPEATED_HEADER } from '../../readers/table/table.js'
 import { counted } from '../../verify/fuel/report.js'
 import { sumOf } from '../statistics.js'
 import { filesJson } from '../summary.js'
@@ -52,7 +54,7 @@ function lacksOf({ refuels, files, ignored, problems }: PooledMember): string[] 
 
 const PICTURE_NAME = /\.(?:jpe?g|png|hei[cf]|webp|gif|pdf)$/i
 /** Dropping a row for these reasons loses no information. */
-const NO_LOSS = /^(?:repeats another row|repeated header)$/
+const NO_LOSS: ReadonlySet<string> = new Set([REPEATED_ROW, REPEATED_HEADER])
 
 /** Lists what the readers dropped or did not understand in a member's files, except pictures and repeated rows. */
 function lossesOf({ refuels, files, ignored, problems }: PooledMember): string[] {
@@ -71,7 +73,7 @@ function lossesOf({ refuels, files, ignored, problems }: PooledMember): string[]
   const dropped = files.flatMap(({ path, leftOut }) => leftOut.reasons.map((it) => ({ ...it, path })))
   for (const [reason, some] of groupBy(dropped, (it) => it.reason)) {
     const rows = sumOf(some, (it) => it.count)
-    if (!NO_LOSS.test(reason)) losses.push(`${counted(rows, 'row')} of ${pathsOf(some)} (${reason})`)
+    if (!NO_LOSS.has(reason)) losses.push(`${counted(rows, 'row')} of ${pathsOf(some)} (${reason})`)
   }
   return losses
 }

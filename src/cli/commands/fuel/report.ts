@@ -40,8 +40,8 @@ export const report = withStatementOptions(
   const { published, unmatched, warnings, statement } = prepared
   const json = { ...reportJson(prepared.report, prepared), files: filesJson(statement.files), warnings }
   for (const file of statement.files) {
-    const unknown = file.leftOut.reasons.filter(({ reason }) => reason.startsWith('unknown product'))
-    for (const { reason, count } of unknown) say(`${fileName(file)}: ${counted(count, 'row')} left out: ${reason}`)
+    for (const { reason, count } of file.leftOut.unknownProducts)
+      say(`${fileName(file)}: ${counted(count, 'row')} left out: ${reason}`)
     for (const note of file.notes) say(`${fileName(file)}: ${note}`)
   }
   for (const warning of warnings) say(warning)

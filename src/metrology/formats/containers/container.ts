@@ -1,4 +1,3 @@
-import { namesJsonExcess } from '../../../base/json-limits.js'
 import { readCorrected } from '../corrections.js'
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { meterFormatOf } from '../frozen/records/formats.js'
@@ -6,7 +5,7 @@ import { captureRecords } from './capture.js'
 import { type ChargeDetail, countChargeDetails, unreadChargeDetail } from './charge-detail.js'
 import { encodedContents } from './encoded.js'
 import { wrapperOf } from './file-text.js'
-import { type ContainedRecord, type Content, detailContent, type Found, isDetail, unnamed } from './found.js'
+import { type ContainedRecord, type Content, detailContent, type Found, isDetail, OverLimit, unnamed } from './found.js'
 import { jsonSpan } from './json-span.js'
 import { textRecords } from './text.js'
 import { xmlRecords } from './xml.js'
@@ -39,7 +38,7 @@ export const CONTAINER_DEPTH_MAX = 8
 
 type Contents = readonly Content[] | Problem
 
-const TOO_MANY = { problem: `the container has more than ${CONTAINER_RECORDS_MAX} records` }
+const TOO_MANY = new OverLimit(`the container has more than ${CONTAINER_RECORDS_MAX} records`)
 const XML = /^<[?!A-Za-z_]/
 
 /**
@@ -52,7 +51,7 @@ export function readContainer(
   details?: Set<ChargeDetail>,
 ): readonly ContainedRecord[] | Problem | undefined {
   if (container.length > CONTAINER_LENGTH_MAX) {
-    return { problem: `the text has more than ${CONTAINER_LENGTH_MAX} characters` }
+    return new OverLimit(`the text has more than ${CONTAINER_LENGTH_MAX} characters`)
   }
   const text = container.trim()
   const wrapper = wrapperOf(text)
@@ -71,9 +70,10 @@ export function readContainer(
 
 /** Returns whether `readContainer` rejected a text only because of its size. */
 export const isTooLarge = (read: ReturnType<typeof readContainer>): boolean =>
-  read !== undefined && isProblem(read) && (OVER_LIMIT.test(read.problem) || namesJsonExcess(read.problem))
+  read instanceof OverLimit || (read !== undefined && isProblem(read) && TOO_MANY_ELEMENTS.test(read.problem))
 
-const OVER_LIMIT = /more than \d+ (?:records|characters|elements)$/
+/** The XML parser is frozen, and reports its problems only as text. */
+const TOO_MANY_ELEMENTS = /more than \d+ elements$/
 
 /** Classifies a text without records as an empty container (`[]`), a broken one (a problem), or no container at all. */
 function withoutRecords(text: string): readonly [] | Problem | undefined {
@@ -148,8 +148,7 @@ function open(content: Content, depth: number): Contents {
   const text = content.text.trim()
   const inner = recordsIn(text, depth)
   if (isProblem(inner)) {
-    const isOverLimit = inner === TOO_MANY || namesJsonExcess(inner.problem)
-    return content.doubt === undefined && !isOverLimit ? [content] : inner
+    return content.doubt === undefined && !(inner instanceof OverLimit) ? [content] : inner
   }
   if (inner.length === 0 || isWhole(text, inner)) return itself(content)
   const { chargeDetail } = content

@@ -23,6 +23,15 @@ export interface Content extends ContainedRecord {
   readonly doubt?: 'guess' | 'likely'
 }
 
+/** The problem of a container that exceeds a limit, but might be readable in pieces. */
+export class OverLimit implements Problem {
+  readonly problem: string
+
+  constructor(problem: string) {
+    this.problem = problem
+  }
+}
+
 /** The items found, in order. The search stops at the first problem, or at the record limit. */
 export type Found = Iterable<Content | Problem>
 

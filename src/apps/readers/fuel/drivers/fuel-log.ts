@@ -1,7 +1,7 @@
 import type { DateOrder } from '../../table/dates.js'
 import type { MonthNames } from '../../table/month-names.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from '../../table/records.js'
-import { titleList, whyNoData, widthOf } from '../../table/table.js'
+import { REPEATED_HEADER, titleList, whyNoData, widthOf } from '../../table/table.js'
 import { KM_PER_MILE } from '../../tank/distance.js'
 import { Columns, plainText } from '../columns.js'
 import { LeftOut, noRows } from '../left-out.js'
@@ -99,7 +99,7 @@ function rowsOfLog(all: readonly Row[], header: Row, leftOut: LeftOut): Row[] {
   let isInLog = false
   for (const row of all) {
     const reason = whyNoData(row, header)
-    if (isSection(row) || reason === 'repeated header') isInLog = !isSection(row)
+    if (isSection(row) || reason === REPEATED_HEADER) isInLog = !isSection(row)
     else if (!isInLog) continue
     else if (reason !== undefined) leftOut.add(row.line, reason)
     else if (widthOf(row) <= header.cells.length) rows.push(row)

@@ -1,5 +1,6 @@
 import { groupBy } from '../../../../base/group-by.js'
 import { DAY_MS } from '../../../../base/units.js'
+import { REPEATED_ROW } from '../left-out.js'
 import type { Place } from '../places.js'
 import { withPump } from '../pumps.js'
 import type { Reading } from '../reading.js'
@@ -63,7 +64,7 @@ function joinBills(statements: readonly FileRefuels[], isChecked: boolean): Entr
     const aheadMs = clockDifference(candidates)
     const pairs = closestPairs(nearPairs(candidates, aheadMs), aheadMs)
     if (isChecked) refuseOtherVolumes(bills, entries, pairs)
-    for (const { added } of pairs) read.file.leftOut.add(added.refuel.line, 'repeats another row')
+    for (const { added } of pairs) read.file.leftOut.add(added.refuel.line, REPEATED_ROW)
     const alone = bills.length === 0 ? entries : mergeAll(entries, pairs, aheadMs)
     bills = bills.concat(alone).sort(byVehicleAndTime)
   }
@@ -129,7 +130,7 @@ function entriesOf({ file, refuels, stepLitres }: FileRefuels): Entry[] {
     const isAlike =
       before?.vehicle === refuel.vehicle && before.product === refuel.product && inOrder(before, refuel) === 0
     const isRepeated = isAlike && (file.isBill || Object.is(before.rise, refuel.rise))
-    if (isRepeated) refuel.file.leftOut.add(refuel.line, 'repeats another row')
+    if (isRepeated) refuel.file.leftOut.add(refuel.line, REPEATED_ROW)
     return !isRepeated
   })
 }
