@@ -52,6 +52,7 @@ import { QuorumWatch } from './status/quorum-watch.js'
 import { StatusSender } from './status/status-sender.js'
 import { BlockAdopter } from './transfer/block-adopter.js'
 import { BlockDownload } from './transfer/block-download.js'
+import { Fetcher } from './transfer/fetcher.js'
 import { PeerSpeeds } from './transfer/peer-speeds.js'
 import { ReplyPacer } from './transfer/reply-pacer.js'
 import { SnapshotLeases } from './transfer/snapshot-leases.js'
@@ -113,7 +114,9 @@ export function wire(
   const pruneWait = new PruneWait(context, { ...base, roles }, maintenanceOptions.pruneWaitMs)
   const uplink = new Uplink(context, base)
   const speeds = new PeerSpeeds(base)
-  const backfill = new Backfill(context, { ...base, roles, speeds }, isFull)
+  const fetcher = new Fetcher({ ...base, speeds })
+  const fetching = { ...base, fetcher, roles, speeds }
+  const backfill = new Backfill(context, fetching, isFull)
   const scrub = new Scrub(base, maintenanceOptions)
   const ordering = {
     ...executing,
@@ -130,10 +133,11 @@ export function wire(
     ownVotes: new OwnVotes(context, base),
     recoveries: new Recoveries(context, base),
     speeds,
-    transfer: new SnapshotTransfer(context, { ...base, speeds }, !isFull),
+    fetcher,
+    transfer: new SnapshotTransfer(context, fetching, !isFull),
     pruning: new Pruning(context, { ...base, pruneWait }, maintenanceOptions),
     scrub,
-    repair: new BlockRepair(context, { ...base, roles, scrub, speeds }),
+    repair: new BlockRepair(context, { ...fetching, scrub }),
     backfill,
     history: new HistoryWatch(context, { ...base, backfill, isFull, pruneWait, roles }),
   }

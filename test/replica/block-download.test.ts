@@ -5,6 +5,7 @@ import { decodeFrame } from '../../src/protocol/codec/frame.js'
 import type { BlockRecord, ReplicaId } from '../../src/protocol/types/index.js'
 import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
 import { BlockDownload } from '../../src/replica/transfer/block-download.js'
+import { Fetcher } from '../../src/replica/transfer/fetcher.js'
 import { PeerSpeeds } from '../../src/replica/transfer/peer-speeds.js'
 import { silent, statusOf } from '../support/in-process.js'
 import { ManualClock } from '../support/manual-clock.js'
@@ -36,6 +37,7 @@ class Downloading {
     },
   }
   readonly download: BlockDownload
+  readonly #fetcher: Fetcher
   height: number
   sentBlocks = 0
   readonly #peers: readonly Peer[]
@@ -62,7 +64,13 @@ class Downloading {
         send: (peer: ReplicaId, _: string, bytes: Uint8Array) => this.#serve(peer, bytes),
       },
     }
-    this.download = new BlockDownload({ ...modules, speeds: new PeerSpeeds(modules) })
+    const speeds = new PeerSpeeds(modules)
+    this.#fetcher = new Fetcher({ ...modules, speeds, ingress: { reject: () => undefined }, report: () => undefined })
+    this.download = new BlockDownload({ ...modules, speeds, fetcher: this.#fetcher })
+  }
+
+  reply(peer: ReplicaId, blocks: readonly BlockRecord[], bytes: number): void {
+    this.#fetcher.onReply(peer, { kind: 'reply', reply: { batches: [], values: [], blocks } }, bytes)
   }
 
   #serve(peer: ReplicaId, bytes: Uint8Array): boolean {
@@ -79,7 +87,7 @@ class Downloading {
     this.#arriving.set(peer, () => Math.max(0, this.clock.monotonicMs() - beginsMs) * bytesPerMs)
     this.clock.after(delayMs + size / bytesPerMs, () => {
       this.#arriving.delete(peer)
-      this.download.onReply(peer, records, size)
+      this.reply(peer, records, size)
     })
     return true
   }
@@ -170,7 +178,7 @@ describe('T6: downloading blocks', () => {
   it('discards later blocks that a peer sends unrequested', () => {
     const test = new Downloading([GOOD], 8)
     test.step()
-    for (const peer of [0, 3]) test.download.onReply(peer, recordsOf(5, 8), 1_000)
+    for (const peer of [0, 3]) test.reply(peer, recordsOf(5, 8), 1_000)
     test.run()
     expect(test.asked.map(({ from }) => from)).toEqual([1, 5])
   })

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import type { Ledger } from '../../src/protocol/ports.js'
 import { contextOf } from '../../src/replica/index.js'
+import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
 import { SnapshotPeers } from '../../src/replica/transfer/snapshot-peers.js'
 import { statusOf, testGenesis } from '../support/in-process.js'
 
@@ -16,10 +17,12 @@ function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[],
     tip: () => ({ header: { height: 60 } }),
     recoveries: () => [{ sealed: { header: { height: base } } }],
   }
-  const peers = new SnapshotPeers(context, ledger as unknown as Ledger, prunes)
+  const statuses = new PeerStatuses()
+  const modules = { ledger: ledger as unknown as Ledger, peers: statuses, roles: { onlyReads: () => false } }
+  const peers = new SnapshotPeers(context, modules, prunes)
   return [0, 30_000, 60_000].some((nowMs) => {
-    for (const id of ids) peers.heard(id, claim, nowMs)
-    for (const id of behind) peers.heard(id, statusOf({ final: 60 }), nowMs)
+    for (const id of ids) statuses.note(id, claim, nowMs)
+    for (const id of behind) statuses.note(id, statusOf({ final: 60 }), nowMs)
     return peers.isNeeded(nowMs)
   })
 }

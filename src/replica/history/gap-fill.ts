@@ -1,3 +1,4 @@
+import type { BlockRequest } from '../../protocol/codec/download.js'
 import type { WholeBlock } from '../../protocol/codec/snapshot.js'
 import type { Ledger } from '../../protocol/ports.js'
 import {
@@ -11,7 +12,7 @@ import {
 } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
-import { type Anchor, BlockDescent, type BlockRequest } from '../transfer/block-descent.js'
+import { type Anchor, BlockDescent } from '../transfer/block-descent.js'
 
 /**
  * Verifies and writes the blocks for one gap in the ledger, from a single untrusted source (rule H2).

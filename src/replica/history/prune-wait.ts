@@ -8,13 +8,9 @@ import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
+import { PRUNE_WAIT_MS, SAVE_MS } from '../transfer/timing.js'
 import { claimants, claimOf, wantedBy } from './claims.js'
 import type { AwaitedReplica, PruneWaitStatus } from './history-status.js'
-
-/** Default of `pruneWaitMs`: 30 days. */
-export const PRUNE_WAIT_MS = 30 * 86_400_000
-/** Minimum interval between two saves that only update the peers' claims, in ms. */
-const SAVE_MS = 10_000
 
 /** The claim assumed for a replica that has never sent a status: it may be a full replica that needs every block. */
 const UNKNOWN: HistoryClaim = { isFull: true, floor: 1, written: 0, gaps: [] }

@@ -6,8 +6,6 @@ import type { TrafficClass } from '../../protocol/ports.js'
 import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
-import { type Backfill, isBackfill } from '../history/backfill.js'
-import type { BlockRepair } from '../history/block-repair.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { Readiness } from '../maintenance/readiness.js'
 import type { FrameClass } from '../options.js'
@@ -18,9 +16,8 @@ import type { FreshReads } from '../reads/fresh-reads.js'
 import type { Recoveries } from '../recovery/recoveries.js'
 import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
-import type { BlockDownload } from '../transfer/block-download.js'
+import type { Fetcher } from '../transfer/fetcher.js'
 import { isProbe } from '../transfer/reply-pacer.js'
-import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
@@ -44,14 +41,11 @@ const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
 ])
 
 export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
-  readonly backfill: Backfill
   readonly clocks: ClockWatch
-  readonly download: BlockDownload
+  readonly fetcher: Fetcher
   readonly ingress: Ingress
   readonly intake: BatchIntake
   readonly lane: Lane
-  readonly transfer: SnapshotTransfer
-  readonly repair: BlockRepair
   readonly recoveries: Recoveries
   readonly measures: Measures
   readonly ownVotes: OwnVotes
@@ -106,6 +100,8 @@ interface Arrival {
    * elsewhere.
    */
   isFirst: boolean
+  /** Whether the whole frame is exempt from the charge, because it is a requested reply that its job takes for free. */
+  isFree: boolean
   /**
    * Header hash of the frame's newest block, if it is above the final height. The charge is refunded if that block is
    * adopted.
@@ -163,6 +159,7 @@ export class PeerFrames {
       carried,
       decodedMs,
       isFirst: false,
+      isFree: false,
       brought: undefined,
     })
   }
@@ -179,9 +176,7 @@ export class PeerFrames {
     const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
     const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
     const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
-    // Requested snapshot and backfill replies are free. Repair replies, which have height 0, are always charged.
-    const isRequested = frame?.kind === 'snapshot-reply' && frame.reply.height > 0 && pending !== undefined
-    if (!isRequested) time.charge(from, of, ms)
+    if (!arrival.isFree) time.charge(from, of, ms)
     if (time.sharesBudget(from))
       time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst && of === 'votes' ? elapsedMs(bytes) : 0))
     if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
@@ -210,7 +205,7 @@ export class PeerFrames {
   /** Handles a frame's contents, except for its batches, which `#takeBatches` queues. */
   #handle(arrival: Arrival): void | Promise<void> {
     const { from, frame, carried } = arrival
-    const { budgets, repair, comparison, health, ingress, ownVotes, recoveries, transfer } = this.#modules
+    const { budgets, comparison, fetcher, health, ingress, ownVotes, recoveries } = this.#modules
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
       case 'envelope':
@@ -269,13 +264,12 @@ export class PeerFrames {
         // The request is charged later, when it is served.
         arrival.isFirst = true
         return this.#requests.snapshot(from, frame)
-      case 'snapshot-reply':
+      case 'snapshot-reply': {
         if (!health.isRunning) return
-        if (isBackfill(frame.reply))
-          return this.#modules.backfill.onReply(from, frame.reply) ? Promise.resolve() : undefined
-        // Height 0 marks a reply to a block repair request, which does not refer to a snapshot.
-        if (frame.reply.height === 0) return repair.onReply(from, frame.reply) ? Promise.resolve() : undefined
-        return transfer.onReply(from, frame.reply)
+        const { isFree = false, reading } = fetcher.onReply(from, frame, arrival.bytes)
+        arrival.isFree = isFree
+        return reading
+      }
     }
   }
 
@@ -311,7 +305,7 @@ export class PeerFrames {
   }
 
   #onStatus(from: ReplicaId, status: Status): void {
-    const { clock, ingress, measures, peers, readiness, recoveries, roles, transfer, transport, twins } = this.#modules
+    const { clock, ingress, measures, peers, readiness, recoveries, roles, transport, twins } = this.#modules
     if (status.ping !== undefined) {
       const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: clock.nowMs() })
       transport.send(from, 'transfer', pong)
@@ -327,7 +321,6 @@ export class PeerFrames {
     const reporters = twins.reporters({ has: (peer) => this.#isNewestVoter(peer) }, atMs)
     if (reporters >= quorumOf(views.newest.replicas.length).join) this.#feed({ kind: 'twin' })
     if (status.ready !== undefined) readiness.heard(from, status.ready)
-    transfer.onStatus(from, status)
     const finality = status.finality && ingress.finality(status.finality)
     const votesLater = views.isVoter(from) && !views.current.members.has(from)
     this.#feed({ kind: 'status', from, status, votesLater, ...(finality === undefined ? {} : { finality }) })

@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.js'
+import { purposeOf } from '../../protocol/codec/download.js'
 import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
@@ -6,13 +7,12 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Uplink } from '../flow/uplink.js'
-import { isBackfill } from '../history/backfill.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { Health } from '../status/health.js'
 import type { StatusSender } from '../status/status-sender.js'
 import { answerFetch } from '../transfer/answer-fetch.js'
-import type { Purpose, ReplyPacer } from '../transfer/reply-pacer.js'
+import type { ReplyPacer } from '../transfer/reply-pacer.js'
 import type { SnapshotLeases } from '../transfer/snapshot-leases.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { BatchStore } from './batch-store.js'
@@ -121,10 +121,14 @@ export class PeerRequests {
    * concurrent replies. Reading from a non-voter pauses, so that the non-voter cannot occupy all of the server's reply
    * slots before it is charged. Manifest requests never pause reading, because they can take too long.
    */
-  snapshot(from: ReplicaId, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
-    const { pacer, report, time } = this.#modules
+  snapshot(from: ReplicaId, frame: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
+    const { leases, pacer, report, snapshots, time } = this.#modules
+    const { request } = frame
+    const purpose = purposeOf(frame)
     let answering: Promise<number> | undefined
-    pacer.submit(from, purposeOf(request), (bytesMax) => {
+    pacer.submit(from, purpose === 'repair' ? `repair ${request.toHeight}` : purpose, (bytesMax) => {
+      // Renew before answering, because a snapshot can be superseded while its manifest is being built.
+      if (purpose === 'snapshot') leases.renew(from, request.height === 0 ? snapshots.newest() : request.height)
       answering = this.#serveSnapshot(from, request, bytesMax).catch((error: unknown) => {
         report({ kind: 'failed', error })
         return 0
@@ -137,11 +141,8 @@ export class PeerRequests {
 
   /** @returns the size of the reply in bytes, or 0 if there is no reply */
   async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
-    const { budgets, chain, health, leases, snapshots, time, transport } = this.#modules
+    const { budgets, chain, health, snapshots, time, transport } = this.#modules
     const elapsedMs = time.stopwatch()
-    // Renew before answering, because a snapshot can be superseded while its manifest is being built.
-    if (purposeOf(request) === 'snapshot')
-      leases.renew(from, request.height === 0 ? snapshots.newest() : request.height)
     const reply = await snapshots.answer(request, bytesMax)
     if (reply === undefined || !health.isRunning) return 0
     const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
@@ -155,9 +156,4 @@ export class PeerRequests {
     transport.send(from, 'transfer', bytes)
     return bytes.length
   }
-}
-
-function purposeOf(request: SnapshotRequest): Purpose {
-  if (isBackfill(request)) return 'backfill'
-  return request.height === 0 && !request.manifest ? `repair ${request.toHeight}` : 'snapshot'
 }

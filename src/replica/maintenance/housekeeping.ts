@@ -123,11 +123,11 @@ export class Housekeeping {
   }
 
   #maintainLedger(): void {
-    const { backfill, chain, download, health, observing, pacer, pruning, repair, scrub, speeds, transfer } =
+    const { backfill, chain, download, fetcher, health, observing, pacer, pruning, repair, scrub, transfer } =
       this.#parts
     pacer.tick()
     if (!health.isRunning) return
-    speeds.tick()
+    fetcher.tick()
     download.tick()
     if (observing.maySkipBlocks) transfer.tick()
     this.#parts.snapshots.dropSuperseded()

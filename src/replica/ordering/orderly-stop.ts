@@ -13,21 +13,7 @@ const HAND_OVER_POLL_MS = 5
  * component failed to stop.
  */
 export async function stopParts(parts: ReplicaParts): Promise<void> {
-  const {
-    budgets,
-
-    chain,
-    cores,
-    disk,
-    health,
-    intake,
-    lane,
-    ledger,
-    runner,
-    snapshots,
-    submissions,
-    transfer,
-  } = parts
+  const { budgets, chain, cores, disk, health, intake, lane, ledger, runner, snapshots, submissions } = parts
   const isOrderly = health.isRunning && cores.changing === undefined
   const errors: unknown[] = []
   // A part that fails to stop must not keep the sockets, threads and files of the others open.
@@ -46,13 +32,11 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   parts.calls.sweep()
   parts.reads.stop(stopping())
   lane.stop()
-  transfer.stop()
+  parts.fetcher.stop()
   await attempt(() => runner.stop())
   await attempt(() => parts.transport.stop())
   parts.pacer.stop()
-  await attempt(() => transfer.idle())
-  await attempt(() => parts.backfill.stop())
-  await attempt(() => parts.repair.stop())
+  await attempt(() => parts.fetcher.idle())
   await attempt(() => parts.scrub.stop())
   await attempt(() => parts.pruning.stop())
   await attempt(() => chain.stop())

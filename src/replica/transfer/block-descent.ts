@@ -1,3 +1,4 @@
+import type { BlockRequest } from '../../protocol/codec/download.js'
 import type { WholeBlock } from '../../protocol/codec/snapshot.js'
 import { type BlockRecord, type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
@@ -9,12 +10,6 @@ export interface Anchor {
   readonly hash: Digest
   /** Lowest height with a known certificate, at or above that block. */
   readonly certified: Height
-}
-
-export interface BlockRequest {
-  readonly fromHeight: Height
-  readonly toHeight: Height
-  readonly fromReceipt?: number
 }
 
 /**

@@ -1,5 +1,6 @@
 import { compareBytes } from '../../base/bytes.js'
 import { leafHash } from '../../base/crypto/index.js'
+import type { BlockRequest } from '../../protocol/codec/download.js'
 import {
   decodeBlockPart,
   decodeWholeBlock,
@@ -8,7 +9,7 @@ import {
   type WholeBlock,
 } from '../../protocol/codec/snapshot.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
-import type { BlockRecord, Digest, Height } from '../../protocol/types/index.js'
+import type { BlockRecord, Digest } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 import { openHead, openWhole } from './snapshot-window.js'
@@ -66,7 +67,7 @@ export class BlockAssembler {
   }
 
   /** The request for the next part, if a block is incomplete. */
-  get wanted(): { readonly fromHeight: Height; readonly toHeight: Height; readonly fromReceipt: number } | undefined {
+  get wanted(): BlockRequest | undefined {
     const height = this.#open?.record.sealed.header.height ?? 0
     return this.#open && { fromHeight: height, toHeight: height, fromReceipt: this.#open.receipts.length + 1 }
   }

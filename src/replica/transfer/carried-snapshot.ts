@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { snapshotRequest } from '../../protocol/codec/download.js'
 import type { SnapshotReply, SnapshotRequest } from '../../protocol/codec/frame.js'
 import { type ChunkRoot, decodeBlockPart, decodeChunk, decodeManifest } from '../../protocol/codec/snapshot.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
@@ -22,7 +23,7 @@ export async function* snapshotReplies(
   server.start()
   const { height } = modules.ledger.tip().header
   const ask = async (request: Partial<SnapshotRequest>): Promise<SnapshotReply> => {
-    const reply = await server.answer({ height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request })
+    const reply = await server.answer(snapshotRequest(height, request))
     if (reply !== undefined && reply.manifest.length + reply.chunks.length + reply.blocks.length > 0) return reply
     throw new EtalonError('ledger/corrupt', `a part of the snapshot at height ${height} cannot be read`, {
       remedy: "Check that the data folder's disk has free space. Then run `etalon ledger verify`.",
@@ -77,7 +78,7 @@ export async function adoptReplies(
     }
     if (reply.blocks.length > 0) {
       const outcome = await blocks.take(reply.blocks)
-      if (outcome === 'bad') return undefined
+      if (outcome === 'invalid') return undefined
     }
   }
   const { first } = blocks

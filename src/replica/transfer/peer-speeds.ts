@@ -1,44 +1,36 @@
+import type { ReplyFrame } from '../../protocol/codec/download.js'
 import type { Clock, Transport } from '../../protocol/ports.js'
-import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import { LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
 import type { Measures } from '../ordering/measures.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
-import { GROWTH, REST_MS_MAX, ReplySize } from './reply-size.js'
+import { GROWTH, ReplySize } from './reply-size.js'
+import {
+  ARRIVING_MS_MAX,
+  LATE_MS_MIN,
+  LOST_MS,
+  RATE_MS_MIN,
+  REPLY_PAUSE_MS_MAX,
+  SAMPLE_MS,
+  SILENT_MS_MAX,
+  SOLE_SOURCE_MS,
+} from './timing.js'
 
-/** Minimum time before a request can be considered late, in ms. */
-const LATE_MS_MIN = 800
 /**
  * Base timeout for a silent peer, as a multiple of the fastest peer's last reply time. `isSlow` applies the same factor
  * to a reply's target time.
  */
 const LATE_FACTOR = 4
-/** Longest wait for a peer that sends nothing, on top of its pause between replies, in ms. */
-const SILENT_MS_MAX = 10_000
-/**
- * Time allowed for a reply with blocks or snapshot chunks, while its bytes keep arriving.
- * @limit ms. Beyond the limit: Another peer is asked too, and the first valid reply counts.
- */
-const ARRIVING_MS_MAX = 120_000
-/** Time allowed for a slowly arriving reply when there is no other peer's speed to compare with, in ms. */
-const TRIAL_MS = 30_000
-/**
- * A request counts as lost after this many ms without reply data. A status message from the peer can reveal the loss
- * sooner (see `isLost`).
- */
-const LOST_MS = 30_000
 /**
  * A peer counts as slow if another is this many times faster. The factor is above `PULLS_MAX`, so merely sharing the
  * downlink does not make a peer look slow.
  */
 const SLOW_FACTOR = 8
-/**
- * Minimum period over which a transfer rate is computed, in ms. Links let short bursts through faster than their
- * sustained rate.
- */
-const RATE_MS_MIN = 250
-/** Time after which a measurement is discarded, in ms. */
-const SAMPLE_MS = 180_000
 /** Maximum concurrent requests per transfer, each to a different peer. Late requests do not count. */
 export const PULLS_MAX = 4
+/** Number of blocks in the first request to a peer, before block sizes are known. */
+export const FIRST_BLOCKS = 4
+/** Maximum number of chunks per request. The reply is limited by `fetchReplyBytesMax` too. */
+const CHUNKS_PER_FETCH_MAX = 16
 
 type Item = 'block' | 'block-with-receipts' | 'chunk'
 
@@ -81,9 +73,11 @@ export class PeerSpeeds {
     this.#modules = modules
   }
 
-  /** Returns how many items to request, or `undefined` if the peer has sent none recently. */
-  countFor(peer: ReplicaId, item: Item): number | undefined {
-    return this.#speeds.get(peer)?.counts.get(item)
+  /** Returns how many items to request from a peer. */
+  countFor(peer: ReplicaId, item: Item): number {
+    const count = this.#speeds.get(peer)?.counts.get(item)
+    if (item === 'chunk') return Math.min(count ?? 1, CHUNKS_PER_FETCH_MAX)
+    return Math.min(count ?? FIRST_BLOCKS, LIMITS.fetchBlocksMax)
   }
 
   begin(peer: ReplicaId): Pull {
@@ -91,9 +85,10 @@ export class PeerSpeeds {
     return { peer, sentMs: nowMs, arrivedBytes: 0, progressMs: nowMs }
   }
 
-  /** Measures a reply of `count` items. */
-  finish({ peer, sentMs }: Pull, item: Item, count: number, bytes: number): void {
-    if (count === 0 || bytes === 0) return
+  /** Measures a reply of `bytes` bytes, unless it has no blocks or chunks. */
+  finish({ peer, sentMs }: Pull, frame: ReplyFrame, bytes: number): void {
+    const [item, count] = itemsOf(frame)
+    if (count === 0) return
     const atMs = this.#modules.clock.monotonicMs()
     const elapsedMs = atMs - sentMs
     const { size, counts } = this.#speeds.get(peer) ?? { size: new ReplySize(), counts: new Map<Item, number>() }
@@ -122,11 +117,12 @@ export class PeerSpeeds {
    * Returns whether to ask another peer as well, because this one is silent or sending very slowly.
    * @param overdue the number of late replies that may still be in flight. Each doubles the wait, because they may be
    * filling the downlink
+   * @param graceMs the request is not late before this time
    */
-  isLate(pull: Pull, overdue = 0): boolean {
-    const silentMs = this.silentMs(pull)
+  isLate(pull: Pull, overdue: number, graceMs: number = LATE_MS_MIN): boolean {
+    const silentMs = this.#silentMs(pull)
     const elapsedMs = this.#modules.clock.monotonicMs() - pull.sentMs
-    if (elapsedMs < LATE_MS_MIN) return false
+    if (elapsedMs < graceMs) return false
     const replyTimes = [...this.#speeds.values()].map((speed) => speed.elapsedMs)
     const fastestMs = replyTimes.length === 0 ? 0 : Math.min(...replyTimes)
     const patienceMs = Math.min(Math.max(LATE_MS_MIN, LATE_FACTOR * fastestMs) * 2 ** overdue, SILENT_MS_MAX)
@@ -136,7 +132,7 @@ export class PeerSpeeds {
     // No other peer has been measured, so the only way to find a faster one is to ask one. Do that after a trial
     // period.
     const isUnmatched = [...this.#speeds.keys()].every((peer) => peer === pull.peer)
-    if (isUnmatched) return elapsedMs >= TRIAL_MS * 2 ** overdue
+    if (isUnmatched) return elapsedMs >= SOLE_SOURCE_MS * 2 ** overdue
     return this.#isOutrun(pull.peer, pull.arrivedBytes / (elapsedMs - pauseMs))
   }
 
@@ -149,7 +145,7 @@ export class PeerSpeeds {
    */
   isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {
     const heardMs = this.#modules.peers.all.get(pull.peer)?.atMs ?? Number.NEGATIVE_INFINITY
-    const silentMs = this.silentMs(pull)
+    const silentMs = this.#silentMs(pull)
     const waitMs = afterMs + this.#pauseMs(pull.peer)
     return silentMs >= waitMs && (heardMs >= pull.progressMs + waitMs || silentMs >= LOST_MS)
   }
@@ -158,7 +154,7 @@ export class PeerSpeeds {
    * Returns the time since the reply's last byte arrived, or since the request was sent if none has, in ms. It polls
    * the transport for progress.
    */
-  silentMs(pull: Pull): number {
+  #silentMs(pull: Pull): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const bytes = this.#modules.transport.arrivingBytes?.(pull.peer) ?? 0
     if (bytes > pull.arrivedBytes) {
@@ -170,10 +166,16 @@ export class PeerSpeeds {
 
   /** Returns how long a correct peer may pause before it replies, which grows with its last reply's time (rule O3). */
   #pauseMs(peer: ReplicaId): number {
-    return Math.min(2 * (this.#speeds.get(peer)?.elapsedMs ?? 0), REST_MS_MAX)
+    return Math.min(2 * (this.#speeds.get(peer)?.elapsedMs ?? 0), REPLY_PAUSE_MS_MAX)
   }
 
   #isOutrun(peer: ReplicaId, bytesPerMs: number): boolean {
     return [...this.#speeds].some(([other, speed]) => other !== peer && speed.bytesPerMs > SLOW_FACTOR * bytesPerMs)
   }
+}
+
+/** Returns what a reply carries. Headers that only lead to a certificate do not count as blocks. */
+export function itemsOf({ kind, reply }: ReplyFrame): readonly [item: Item, count: number] {
+  if (kind === 'reply') return ['block', Math.max(1, reply.blocks.filter(({ body }) => body.length > 0).length)]
+  return reply.chunks.length > 0 ? ['chunk', reply.chunks.length] : ['block-with-receipts', reply.blocks.length]
 }

@@ -1,32 +1,25 @@
 import { utf8 } from '../../base/bytes.js'
+import type { Purpose } from '../../protocol/codec/download.js'
 import type { Clock, Transport } from '../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Measures } from '../ordering/measures.js'
 import type { StatusSender } from '../status/status-sender.js'
-import { GROWTH, REPLY_BYTES_MIN, REST_MS_MAX, ReplySize } from './reply-size.js'
+import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
+import { LOG_INTERVAL_MS, ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from './timing.js'
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
 const PROBE_MIN = 2 ** 52
-/**
- * Interval at which an unanswered probe is resent while a request is waiting, in ms. Frames can be lost on a reconnect.
- */
-const REPROBE_MS = 1_000
-/** Consensus is assumed to need the uplink for this many ms after the last final block. */
-const ORDERING_MS = 5_000
 /** Maximum number of queued requests per peer. Further ones are dropped, and the peer retries them. */
 const WAITING_REQUESTS_MAX = 72
-/** Minimum interval between two log lines, in ms. */
-const LOG_INTERVAL_MS = 60_000
 
 export const isProbe = (ping: number): boolean => ping >= PROBE_MIN
 
 /**
- * What a peer's request is for. A peer has at most one waiting request for each purpose, and a newer request replaces
- * it.
+ * Where a peer's request waits. A slot holds one request, and a newer request replaces it.
  */
-export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | `repair ${Height}`
+type Slot = Exclude<Purpose, 'repair'> | `repair ${Height}`
 
 /** Sends a reply of about the given size, and returns its actual size in bytes. It must not reject. */
 type Serve = (bytesMax: number) => number | Promise<number>
@@ -42,11 +35,11 @@ interface Probe {
 interface Requester {
   readonly peer: ReplicaId
   readonly size: ReplySize
-  readonly waiting: Map<Purpose, Serve>
+  readonly waiting: Map<Slot, Serve>
   unprobedBytes: number
   isServing: boolean
   probe: Probe | undefined
-  cancelRest: (() => void) | undefined
+  cancelPause: (() => void) | undefined
 }
 
 export interface ReplyPacerModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
@@ -85,9 +78,9 @@ export class ReplyPacer {
    * Serves a request now, or once the peer's previous reply has arrived and any pause has ended. Drops the request if
    * the peer's queue is full.
    */
-  submit(peer: ReplicaId, purpose: Purpose, serve: Serve): void {
+  submit(peer: ReplicaId, slot: Slot, serve: Serve): void {
     const requester = this.#requester(peer)
-    if (requester.waiting.size < WAITING_REQUESTS_MAX) requester.waiting.set(purpose, serve)
+    if (requester.waiting.size < WAITING_REQUESTS_MAX) requester.waiting.set(slot, serve)
     this.#serveNext(requester)
   }
 
@@ -101,7 +94,7 @@ export class ReplyPacer {
     const elapsedMs = ping === probe.ping ? clock.monotonicMs() - probe.sentMs : REPROBE_MS
     requester.probe = undefined
     requester.size.measure(probe.bytes, elapsedMs, measures.shortestRoundTripTo(peer))
-    this.#rest(requester, this.#restMs(requester, elapsedMs))
+    this.#pause(requester, this.#pauseMs(requester, elapsedMs))
     this.#serveNext(requester)
     return true
   }
@@ -112,31 +105,31 @@ export class ReplyPacer {
     const connected = transport.connected()
     const nowMs = clock.monotonicMs()
     if (chain.final !== this.#advanced.height) this.#advanced = { height: chain.final, atMs: nowMs }
-    for (const { peer, probe, waiting, cancelRest } of this.#requesters.values()) {
+    for (const { peer, probe, waiting, cancelPause } of this.#requesters.values()) {
       if (probe !== undefined && waiting.size > 0 && nowMs - probe.repeatedMs >= REPROBE_MS) {
         probe.repeatedMs = nowMs
         statuses.probe(peer, probe.ping + 1)
       }
       if (connected.includes(peer)) continue
       waiting.clear()
-      if (cancelRest === undefined) this.#requesters.delete(peer)
+      if (cancelPause === undefined) this.#requesters.delete(peer)
     }
   }
 
   stop(): void {
-    for (const { waiting, cancelRest } of this.#requesters.values()) {
+    for (const { waiting, cancelPause } of this.#requesters.values()) {
       waiting.clear()
-      cancelRest?.()
+      cancelPause?.()
     }
     this.#requesters.clear()
   }
 
   #serveNext(requester: Requester): void {
     const [next] = requester.waiting
-    const { isServing, probe, cancelRest } = requester
-    if (next === undefined || isServing || probe !== undefined || cancelRest !== undefined) return
-    const [purpose, serve] = next
-    requester.waiting.delete(purpose)
+    const { isServing, probe, cancelPause } = requester
+    if (next === undefined || isServing || probe !== undefined || cancelPause !== undefined) return
+    const [slot, serve] = next
+    requester.waiting.delete(slot)
     const served = serve(this.#bytesFor(requester))
     requester.isServing = true
     if (typeof served === 'number') this.#onServed(requester, served)
@@ -159,13 +152,13 @@ export class ReplyPacer {
   /**
    * Returns the pause before the next reply to a peer, chosen so that all downloading peers together use only as much
    * of the uplink as one would. If the last reply overran its target time, as a single large block can, the overrun is
-   * added to the pause. The pause is at most `REST_MS_MAX`, and 0 while consensus is idle.
+   * added to the pause. The pause is at most `REPLY_PAUSE_MS_MAX`, and 0 while consensus is idle.
    */
-  #restMs({ peer, size }: Requester, elapsedMs: number): number {
+  #pauseMs({ peer, size }: Requester, elapsedMs: number): number {
     if (this.#modules.clock.monotonicMs() - this.#advanced.atMs > ORDERING_MS) return 0
     const others = this.#competitors(peer)
     const excessMs = Math.max(0, elapsedMs - size.targetMs)
-    return Math.min(others * (elapsedMs - size.baseMs) + (others + 1) * excessMs, REST_MS_MAX)
+    return Math.min(others * (elapsedMs - size.baseMs) + (others + 1) * excessMs, REPLY_PAUSE_MS_MAX)
   }
 
   /**
@@ -183,23 +176,23 @@ export class ReplyPacer {
   #competitors(peer: ReplicaId): number {
     const { views } = this.#context
     const nowMs = this.#modules.clock.monotonicMs()
-    const isActive = ({ probe, cancelRest }: Requester): boolean =>
-      probe === undefined ? cancelRest !== undefined : nowMs - probe.sentMs < REST_MS_MAX
+    const isActive = ({ probe, cancelPause }: Requester): boolean =>
+      probe === undefined ? cancelPause !== undefined : nowMs - probe.sentMs < REPLY_PAUSE_MS_MAX
     const active = [...this.#requesters.values()].filter(isActive)
     return views.isVoter(peer) ? active.filter((other) => views.isVoter(other.peer)).length : active.length
   }
 
-  #rest(requester: Requester, restMs: number): void {
-    if (restMs < 1) return
+  #pause(requester: Requester, pauseMs: number): void {
+    if (pauseMs < 1) return
     const { clock, counters, logger } = this.#modules
-    requester.cancelRest = clock.after(restMs, () => {
-      requester.cancelRest = undefined
+    requester.cancelPause = clock.after(pauseMs, () => {
+      requester.cancelPause = undefined
       this.#serveNext(requester)
     })
     counters.add('peers.replies-paced')
     if (requester.waiting.size === 0 || clock.monotonicMs() - this.#loggedMs < LOG_INTERVAL_MS) return
     this.#loggedMs = clock.monotonicMs()
-    logger.info({ peer: requester.peer, waitMs: Math.ceil(restMs) }, 'reply delayed to leave room on the uplink')
+    logger.info({ peer: requester.peer, waitMs: Math.ceil(pauseMs) }, 'reply delayed to leave room on the uplink')
   }
 
   #nextPing(): number {
@@ -216,7 +209,7 @@ export class ReplyPacer {
       unprobedBytes: 0,
       isServing: false,
       probe: undefined,
-      cancelRest: undefined,
+      cancelPause: undefined,
     }
     this.#requesters.set(peer, requester)
     return requester

@@ -1,13 +1,7 @@
 import { KIB } from '../../base/units.js'
 import { LIMITS } from '../../protocol/types/index.js'
+import { BASE_MS_MAX, QUEUE_MS } from './timing.js'
 
-/** Time that a reply should occupy the link, on top of one round trip, in ms. Votes and batches may queue behind it. */
-const QUEUE_MS = 80
-/**
- * Cap on the round-trip time used for sizing, in ms. It limits how much a peer can enlarge its replies by delaying its
- * pongs.
- */
-const BASE_MS_MAX = 300
 /** Size of a reply before any measurement, in bytes. */
 const FIRST_BYTES = 128 * KIB
 /**
@@ -16,12 +10,6 @@ const FIRST_BYTES = 128 * KIB
 export const REPLY_BYTES_MIN = 32 * KIB
 /** A measurement can raise the target size to at most this many times the size of the measured reply. */
 export const GROWTH = 4
-/**
- * Maximum pause between two replies with blocks or snapshot chunks to one peer. The pause leaves room for votes and
- * batches.
- * @limit ms. Beyond the limit: The next reply is sent.
- */
-export const REST_MS_MAX = 10_000
 
 /**
  * Estimates how large a reply may be on one link, from the time that the previous replies took (rule T6).

@@ -1,9 +1,11 @@
+import type { BlockRequest } from '../../protocol/codec/download.js'
 import { decodeWholeBlock, encodeWholeBlock } from '../../protocol/codec/snapshot.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { BlockRecord, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
-import { BlockDescent, type BlockRequest } from './block-descent.js'
+import { BlockDescent } from './block-descent.js'
+import type { Verdict } from './fetch-job.js'
 import { inSnapshotWindow } from './snapshot-window.js'
 
 /**
@@ -55,21 +57,18 @@ export class SnapshotBlocks {
     }
   }
 
-  /**
-   * Verifies and stages the blocks of a peer's reply.
-   * @returns `none` if the reply was empty, `bad` if a block was invalid
-   */
-  async take(blocks: readonly Uint8Array[]): Promise<'taken' | 'none' | 'bad'> {
-    if (blocks.length === 0) return 'none'
+  /** Verifies and stages the blocks of a peer's reply. */
+  async take(blocks: readonly Uint8Array[]): Promise<Verdict> {
+    if (blocks.length === 0) return 'useless'
     for (const bytes of blocks) {
-      if (this.#done) return 'taken'
+      if (this.#done) return 'useful'
       const block = this.#descent.take(bytes)
-      if (block === undefined) return 'bad'
+      if (block === undefined) return 'invalid'
       if (block === 'part') continue
       await this.#ledger.staging.putBlock(block.record.sealed.header.height, encodeWholeBlock(block))
       this.#count(block.record)
     }
-    return 'taken'
+    return 'useful'
   }
 
   #count({ sealed: { header } }: BlockRecord): void {

@@ -1,10 +1,10 @@
 import { assert } from '../../base/assert.js'
-import { DAY_MS } from '../../base/units.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
+import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from './timing.js'
 
 /**
  * Maximum number of superseded snapshots that a replica retains for peers that are still using them. One faulty peer
@@ -12,16 +12,6 @@ import type { PeerStatuses } from '../status/peer-statuses.js'
  * @limit snapshots. Beyond the limit: The newest superseded one is dropped, and its peer starts over with another.
  */
 export const RETAINED_SNAPSHOTS_MAX = 2
-/**
- * How long a superseded snapshot is retained for a peer that neither requests a part of it nor reports a new block.
- * @limit ms. Beyond the limit: The snapshot is dropped.
- */
-export const LEASE_IDLE_MS_MAX = 120_000
-/**
- * How long a superseded snapshot is retained in total. It takes up disk space, and holds back pruning.
- * @limit ms. Beyond the limit: The snapshot is dropped, and the peer starts over with a newer one.
- */
-export const RETAINED_MS_MAX = DAY_MS
 
 export interface SnapshotLeasesModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
   readonly clock: Pick<Clock, 'monotonicMs'>

@@ -1,39 +1,22 @@
-import { MIB } from '../../base/units.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
+import type { PeerStatuses } from '../status/peer-statuses.js'
+import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from './timing.js'
 
 /**
  * How many blocks a new or pruning replica may fall behind a peer's snapshot before it fetches the snapshot instead of
  * the blocks.
  */
 const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
-/**
- * How long the need for a snapshot must persist before a transfer starts, in ms. This gives all peers time to send a
- * status.
- */
-const SETTLE_MS = 1_000
-/**
- * Time without a new final block after which this replica stops believing peers that claim to have the next block, in
- * ms.
- */
-const STALL_MS = 30_000
-/** How long a peer's status remains valid, in ms. */
-const STATUS_AGE_MS_MAX = 10_000
-/** How long a peer is skipped after a failed request, in ms. */
-const SKIP_MS = 10_000
-/**
- * Extra time for which a snapshot transfer skips a peer, per full MiB of the peer's invalid reply. It is added to the
- * base time of 10 s.
- * @limit ms. Beyond the limit: The peer is asked again.
- */
-const SKIP_MS_PER_MIB = 60_000
 
-interface Peer {
-  readonly status: Status
-  readonly atMs: TimeMs
+export interface SnapshotPeersModules {
+  readonly ledger: Ledger
+  readonly peers: Pick<PeerStatuses, 'all'>
+  readonly roles: Pick<PeerRoles, 'onlyReads'>
 }
 
 type Reason = 'no-blocks' | 'stalled' | 'far-behind'
@@ -45,44 +28,31 @@ type Reason = 'no-blocks' | 'stalled' | 'far-behind'
  */
 export class SnapshotPeers {
   readonly #context: ReplicaContext
-  readonly #ledger: Ledger
+  readonly #modules: SnapshotPeersModules
   readonly #prunes: boolean
-  readonly #peers = new Map<ReplicaId, Peer>()
-  readonly #skippedUntilMs = new Map<ReplicaId, TimeMs>()
+  readonly #repliedMs = new Map<ReplicaId, TimeMs>()
   #neededSinceMs: TimeMs | undefined
   #advanced: { readonly height: Height; readonly atMs: TimeMs } | undefined
 
   /** @param prunes whether this replica prunes old blocks anyway */
-  constructor(context: ReplicaContext, ledger: Ledger, prunes: boolean) {
+  constructor(context: ReplicaContext, modules: SnapshotPeersModules, prunes: boolean) {
     this.#context = context
-    this.#ledger = ledger
+    this.#modules = modules
     this.#prunes = prunes
-  }
-
-  heard(from: ReplicaId, status: Status, nowMs: TimeMs): void {
-    this.#peers.set(from, { status, atMs: nowMs })
   }
 
   /** Refreshes a peer's last status when its reply arrives, because newer statuses were queued behind that reply. */
   replied(from: ReplicaId, nowMs: TimeMs): void {
-    const status = this.#peers.get(from)?.status
-    if (status !== undefined) this.heard(from, status, nowMs)
+    this.#repliedMs.set(from, nowMs)
   }
 
-  /** @param wastedBytes size of the invalid reply, if there was one */
-  skip(peer: ReplicaId, nowMs: TimeMs, wastedBytes = 0): void {
-    this.#skippedUntilMs.set(peer, nowMs + SKIP_MS + Math.floor(wastedBytes / MIB) * SKIP_MS_PER_MIB)
-  }
-
-  #recent(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
-    const recent: [ReplicaId, Status][] = []
-    for (const [id, { status, atMs }] of this.#peers) if (nowMs - atMs <= STATUS_AGE_MS_MAX) recent.push([id, status])
-    return recent
-  }
-
-  /** Returns peers with a recent status that are not skipped. */
-  available(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
-    return this.#recent(nowMs).filter(([id]) => (this.#skippedUntilMs.get(id) ?? 0) <= nowMs)
+  /** Returns the recent statuses of the peers that may serve a snapshot. */
+  recent(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
+    const { peers, roles } = this.#modules
+    return [...peers.all]
+      .filter(([id, { atMs }]) => nowMs - Math.max(atMs, this.#repliedMs.get(id) ?? atMs) <= STATUS_AGE_MS_MAX)
+      .filter(([id]) => !roles.onlyReads(id))
+      .map(([id, { status }]) => [id, status])
   }
 
   /** Returns whether a snapshot has been needed continuously for `SETTLE_MS`. */
@@ -98,15 +68,15 @@ export class SnapshotPeers {
   }
 
   #reason(nowMs: TimeMs): Reason | undefined {
-    const { height } = this.#ledger.tip().header
+    const { height } = this.#modules.ledger.tip().header
     if (this.#advanced?.height !== height) this.#advanced = { height, atMs: nowMs }
-    const ahead = this.#recent(nowMs).filter(([, { final: finalized }]) => finalized > height)
+    const ahead = this.recent(nowMs).filter(([, { final: finalized }]) => finalized > height)
     if (!ahead.some(([, { snapshot }]) => snapshot > height)) return undefined
     const without = ahead.filter(([, { oldest }]) => oldest > height + 1)
     // If this replica is below a recovery's base, the next block is known to be final, but only one member may still
     // have a ledger. So peers that are behind also count as lacking the block (rule T3).
-    const isRecovering = this.#ledger.recoveries().some(({ sealed }) => sealed.header.height > height)
-    const behind = isRecovering ? this.#recent(nowMs).filter(([, { final: finalized }]) => finalized <= height) : []
+    const isRecovering = this.#modules.ledger.recoveries().some(({ sealed }) => sealed.header.height > height)
+    const behind = isRecovering ? this.recent(nowMs).filter(([, { final: finalized }]) => finalized <= height) : []
     const isPruned = this.#includesCorrect(without)
     const isMissing = without.length > 0 && this.#includesCorrect([...without, ...behind])
     // Adopting a snapshot skips execution and may leave a gap, so one peer's claim is enough only if the ledger is

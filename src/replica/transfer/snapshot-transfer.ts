@@ -1,52 +1,34 @@
-import { encodeFrame, type SnapshotReply, type SnapshotRequest } from '../../protocol/codec/frame.js'
-import type { Status } from '../../protocol/codec/peer-status.js'
+import { MIB } from '../../base/units.js'
+import { type BlockRequest, manifestFrame, snapshotFrame } from '../../protocol/codec/download.js'
+import type { SnapshotReply } from '../../protocol/codec/frame.js'
 import { type ChunkRoot, decodeChunk, isOversized, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
-import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
+import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Rebase, Report } from '../events.js'
+import type { Rebase } from '../events.js'
 import type { Ingress } from '../intake/ingress.js'
-import type { BlockRequest } from './block-descent.js'
+import type { Demand, Failure, Verdict, Wanted } from './fetch-job.js'
+import type { Fetcher, FetchQueue } from './fetcher.js'
 import { openManifest } from './open-manifest.js'
-import { type PeerSpeeds, PULLS_MAX, type Pull } from './peer-speeds.js'
+import { type PeerSpeeds, PULLS_MAX } from './peer-speeds.js'
 import { SnapshotBlocks } from './snapshot-blocks.js'
-import { SnapshotPeers } from './snapshot-peers.js'
+import { SnapshotPeers, type SnapshotPeersModules } from './snapshot-peers.js'
+import { BAN_MS_PER_MIB, FETCH_MS_MAX, MANIFEST_MS_MAX, PEER_BACKOFF_MS, SOLE_SOURCE_MS } from './timing.js'
 
-/** Minimum time that a peer has to begin its reply before it is skipped, in ms (see `PeerSpeeds.isLost`). */
-const FETCH_MS_MAX = 5_000
-/** Time to wait for a manifest, in ms. The first request makes the peer read its whole state. */
-const MANIFEST_MS_MAX = 60_000
-/**
- * Initial time limit for fetching a snapshot that some peers lack, in ms. After that, another peer's snapshot is tried,
- * because the only source of this one may be deliberately slow. The limit doubles with each switch, so a large snapshot
- * still completes eventually.
- */
-const JOB_MS_MIN = 30_000
-/** Number of blocks in the first request to a peer, before block sizes are known. */
-const FIRST_BLOCKS = 4
-/** Maximum number of chunks per fetch. The answer is limited by `fetchReplyBytesMax` too. */
-const CHUNKS_PER_FETCH_MAX = 16
-
-export interface TransferModules
-  extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
+export interface TransferModules extends SnapshotPeersModules, Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
+  readonly fetcher: Fetcher
   readonly ingress: Ingress
   readonly rebase: Rebase
-  readonly report: Report
   readonly speeds: PeerSpeeds
 }
 
-type Wanted =
-  | { readonly kind: 'manifest' }
-  | { readonly kind: 'chunks'; readonly roots: readonly ChunkRoot[] }
-  | { readonly kind: 'blocks'; readonly range: BlockRequest }
+/** A request for chunks, for blocks or, if it names neither, for a manifest. */
+interface Part extends Wanted {
+  readonly roots?: readonly ChunkRoot[]
+  readonly range?: BlockRequest
+}
 
-/**
- * A pending request to a peer. A late one stays pending, so that its reply still counts, but other peers are asked for
- * the same parts.
- */
-type Fetch = Wanted & { readonly pull: Pull; isLate: boolean }
-
-/** A transfer whose manifest was verified. */
-interface Job {
+/** A snapshot whose manifest was verified. */
+interface Target {
   readonly manifest: SnapshotManifest
   readonly height: Height
   readonly startedMs: TimeMs
@@ -55,8 +37,6 @@ interface Job {
   readonly missing: Map<string, ChunkRoot>
   /** Peers that sent an empty reply for this snapshot, and so are not asked for it again. */
   readonly without: Set<ReplicaId>
-  /** Sequence number of each peer's last request, so that peers take turns. */
-  readonly turns: Map<ReplicaId, number>
 }
 
 /**
@@ -64,296 +44,173 @@ interface Job {
  * proves the state root, the root proves the manifest's chunk hashes, and each header proves the block before it.
  *
  * Invariants:
- * - One snapshot is fetched at a time, with at most one request per peer.
- * - Replies are processed serially, and only verified parts are staged.
+ * - One snapshot is fetched at a time, and only verified parts are staged.
  * - The snapshot is adopted only once all its chunks and blocks are staged.
  */
 export class SnapshotTransfer {
   readonly #context: ReplicaContext
   readonly #modules: TransferModules
   readonly #peers: SnapshotPeers
-  readonly #manifestAskedMs = new Map<ReplicaId, TimeMs>()
-  readonly #fetches = new Map<ReplicaId, Fetch>()
-  #job: Job | undefined
-  #jobMs = JOB_MS_MIN
-  /** Set while a reply is being handled or the snapshot is being installed, so that steps never overlap. */
-  #busy = false
-  #stopped = false
+  readonly #queue: FetchQueue<Part, SnapshotReply>
+  #target: Target | undefined
+  /** Time limit for fetching a snapshot that some peers lack, in ms. After that, another peer's snapshot is tried. */
+  #limitMs = SOLE_SOURCE_MS
 
   /** @param prunes whether this replica prunes old blocks anyway */
   constructor(context: ReplicaContext, modules: TransferModules, prunes: boolean) {
     this.#context = context
     this.#modules = modules
-    this.#peers = new SnapshotPeers(context, modules.ledger, prunes)
-  }
-
-  onStatus(from: ReplicaId, status: Status): void {
-    this.#peers.heard(from, status, this.#modules.clock.monotonicMs())
+    this.#peers = new SnapshotPeers(context, modules, prunes)
+    this.#queue = modules.fetcher.register<Part, SnapshotReply>({
+      purpose: 'snapshot',
+      isFree: true,
+      plan: () => (this.#target === undefined ? this.#planManifest() : this.#planParts(this.#target)),
+      verify: (peer, reply, part) => this.#verify(peer, reply, part),
+      penalize: (peer, failure, bytes) => this.#penalize(peer, failure, bytes),
+    })
   }
 
   /** Height of the snapshot that is being fetched. */
   get height(): Height | undefined {
-    return this.#job?.height
+    return this.#target?.height
   }
 
-  /** Continues the transfer. Called periodically and after each reply. */
+  /** Continues the transfer. Called periodically. */
   tick(): void {
-    if (this.#stopped || this.#busy) return
-    const nowMs = this.#modules.clock.monotonicMs()
-    this.#expire()
-    if (this.#job === undefined) {
-      if (this.#peers.isNeeded(nowMs)) this.#askManifest(nowMs)
-      return
-    }
-    this.#continue(this.#job, nowMs)
+    this.#queue.poll()
   }
 
-  stop(): void {
-    this.#stopped = true
+  #penalize(peer: ReplicaId, failure: Failure, bytes: number): number {
+    const { counters } = this.#modules
+    if (failure === 'late') counters.add('snapshot.pulls-late')
+    if (failure === 'useless') this.#target?.without.add(peer)
+    if (failure === 'late' || failure === 'useless') return 0
+    counters.add('snapshot.peers-skipped')
+    return PEER_BACKOFF_MS + Math.floor(bytes / MIB) * BAN_MS_PER_MIB
   }
 
-  /** Waits for the current step. */
-  async idle(): Promise<void> {
-    await this.#turn
-  }
-
-  #expire(): void {
-    const { counters, speeds } = this.#modules
-    const overdue = this.#fetches.size - this.#awaited().length
-    for (const [peer, fetch] of this.#fetches) {
-      const { kind, pull } = fetch
-      if (speeds.isLost(pull, kind === 'manifest' ? MANIFEST_MS_MAX : FETCH_MS_MAX)) {
-        this.#fetches.delete(peer)
-        this.#skip(peer)
-        continue
-      }
-      // A peer may need some time to build its manifest.
-      const isBuilding = kind === 'manifest' && pull.arrivedBytes === 0 && speeds.silentMs(pull) < FETCH_MS_MAX
-      if (fetch.isLate || isBuilding || !speeds.isLate(pull, overdue)) continue
-      fetch.isLate = true
-      counters.add('snapshot.pulls-late')
-    }
-  }
-
-  #awaited(): readonly Fetch[] {
-    return [...this.#fetches.values()].filter(({ isLate }) => !isLate)
-  }
-
-  #skip(peer: ReplicaId, invalid: readonly Uint8Array[] = []): void {
-    const bytes = invalid.reduce((sum, { length }) => sum + length, 0)
-    this.#peers.skip(peer, this.#modules.clock.monotonicMs(), bytes)
-    this.#modules.counters.add('snapshot.peers-skipped')
-  }
-
-  /** Returns available peers without a pending fetch. */
-  #free(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
-    return this.#peers.available(nowMs).filter(([id]) => !this.#fetches.has(id))
-  }
-
-  #askManifest(nowMs: TimeMs): void {
-    if (this.#awaited().length > 0) return
-    const { height } = this.#modules.ledger.tip().header
-    const askedMs = ([id]: readonly [ReplicaId, Status]): TimeMs => this.#manifestAskedMs.get(id) ?? 0
-    // Ask the least recently asked peer first, so that no peer can monopolize the transfer.
-    const [next] = this.#free(nowMs)
-      .filter(([, { snapshot }]) => snapshot > height)
-      .sort((one, other) => askedMs(one) - askedMs(other) || other[1].snapshot - one[1].snapshot)
-    if (next === undefined) return
-    this.#manifestAskedMs.set(next[0], nowMs)
-    this.#fetch(next[0], { kind: 'manifest' }, { manifest: true })
-  }
-
-  #fetch(to: ReplicaId, wanted: Wanted, request: Partial<SnapshotRequest>): void {
-    const height = this.#job?.height ?? 0
-    const whole = { height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request }
-    this.#fetches.set(to, { ...wanted, pull: this.#modules.speeds.begin(to), isLate: false })
-    const frame = encodeFrame({ kind: 'snapshot-request', request: whole })
-    const isSent = this.#modules.transport.send(to, 'transfer', frame)
-    if (isSent) return
-    this.#fetches.delete(to)
-    this.#skip(to)
-  }
-
-  /** Requests missing parts from free peers. Adopts the snapshot if it is complete. */
-  #continue(job: Job, nowMs: TimeMs): void {
-    if (job.height <= this.#modules.ledger.tip().header.height) {
-      this.#abandon(job, 'blocks were faster')
-      return
-    }
-    const first = job.blocks.first
-    if (job.missing.size === 0 && first !== undefined) {
-      this.#fetches.clear()
-      void this.#exclusive(() => this.#adopt(job, first))
-      return
-    }
-    if (job.without.size > 0 && nowMs - job.startedMs >= this.#jobMs) {
-      this.#jobMs *= 2
-      this.#abandon(job, 'another peer may be faster')
-      return
-    }
-    const holders = this.#free(nowMs)
-      .filter(([id, { final: finalized }]) => finalized >= job.height && !job.without.has(id))
+  #planManifest(): Demand<Part> | undefined {
+    const { clock, ledger } = this.#modules
+    const nowMs = clock.monotonicMs()
+    if (!this.#peers.isNeeded(nowMs)) return undefined
+    const peers = this.#peers
+      .recent(nowMs)
+      .filter(([, { snapshot }]) => snapshot > ledger.tip().header.height)
+      .sort(([, one], [, other]) => other.snapshot - one.snapshot)
       .map(([id]) => id)
-      .sort((one, other) => (job.turns.get(one) ?? 0) - (job.turns.get(other) ?? 0))
-    const fast = holders.filter((id) => !this.#modules.speeds.isSlow(id))
-    for (const id of fast.length > 0 || this.#awaited().length > 0 ? fast : holders) {
-      if (this.#awaited().length >= PULLS_MAX) return
-      this.#fetchNext(id, job)
-      if (this.#fetches.has(id)) job.turns.set(id, Math.max(0, ...job.turns.values()) + 1)
-    }
-    if (this.#fetches.size === 0) this.#abandon(job, 'no peer has it any more')
+    // A peer may need some time to build its manifest.
+    const next = (): Part => ({ frame: manifestFrame(), graceMs: FETCH_MS_MAX, lostMs: MANIFEST_MS_MAX })
+    // Manifests have their own rotation, so that no peer can monopolize the transfer by serving no parts.
+    return { peers, concurrency: 1, rotation: 'manifest', next }
   }
 
-  #fetchNext(peer: ReplicaId, job: Job): void {
-    const { speeds } = this.#modules
-    const awaited = this.#awaited()
-    const blocksMax = Math.min(speeds.countFor(peer, 'block-with-receipts') ?? FIRST_BLOCKS, LIMITS.fetchBlocksMax)
-    const range = awaited.some(({ kind }) => kind === 'blocks') ? undefined : job.blocks.next(blocksMax)
-    if (range !== undefined) {
-      this.#fetch(peer, { kind: 'blocks', range }, range)
-      return
+  /** Chooses the peers to ask for missing parts. Adopts the snapshot if it is complete. */
+  #planParts(target: Target): Demand<Part> | undefined {
+    const { clock, ledger, speeds } = this.#modules
+    const nowMs = clock.monotonicMs()
+    if (target.height <= ledger.tip().header.height) return this.#abandon(target, 'blocks were faster')
+    const { first } = target.blocks
+    if (target.missing.size === 0 && first !== undefined) {
+      this.#queue.cancel()
+      this.#queue.run(() => this.#adopt(target, first))
+      return undefined
     }
-    const chunksMax = Math.min(speeds.countFor(peer, 'chunk') ?? 1, CHUNKS_PER_FETCH_MAX)
-    const requested = awaited.flatMap((fetch) => (fetch.kind === 'chunks' ? fetch.roots : []))
+    if (target.without.size > 0 && nowMs - target.startedMs >= this.#limitMs) {
+      this.#limitMs *= 2
+      return this.#abandon(target, 'another peer may be faster')
+    }
+    const recent = this.#peers
+      .recent(nowMs)
+      .filter(([id, { final }]) => final >= target.height && !target.without.has(id))
+    const holders = this.#queue.available(recent.map(([id]) => id))
+    if (holders.length === 0 && !this.#queue.isPending) return this.#abandon(target, 'no peer has it any more')
+    const fast = holders.filter((id) => !speeds.isSlow(id))
+    const peers = fast.length > 0 || this.#queue.awaited().length > 0 ? fast : holders
+    return { peers, concurrency: PULLS_MAX, next: (peer, awaited) => this.#nextPart(target, peer, awaited) }
+  }
+
+  #nextPart({ blocks, height, missing }: Target, peer: ReplicaId, awaited: readonly Part[]): Part | undefined {
+    const { speeds } = this.#modules
+    const awaitsBlocks = awaited.some((part) => part.range !== undefined)
+    const range = awaitsBlocks ? undefined : blocks.next(speeds.countFor(peer, 'block-with-receipts'))
+    if (range !== undefined) return { frame: snapshotFrame(height, range), lostMs: FETCH_MS_MAX, range }
+    const chunksMax = speeds.countFor(peer, 'chunk')
+    const requested = awaited.flatMap((part) => part.roots ?? [])
     const roots: ChunkRoot[] = []
-    for (const root of job.missing.values()) {
+    for (const root of missing.values()) {
       if (!requested.includes(root)) roots.push(root)
       if (roots.length === chunksMax) break
     }
-    if (roots.length > 0) this.#fetch(peer, { kind: 'chunks', roots }, { chunks: roots.map(({ path }) => path) })
+    if (roots.length === 0) return undefined
+    return { frame: snapshotFrame(height, { chunks: roots.map(({ path }) => path) }), lostMs: FETCH_MS_MAX, roots }
   }
 
   /**
    * Abandons the snapshot. A later tick requests another manifest if a snapshot is still needed. The fetched chunks
    * stay, because a newer snapshot shares most of them.
    */
-  #abandon(job: Job, reason: string): void {
-    this.#modules.logger.info({ height: job.height, reason }, 'snapshot transfer abandoned')
+  #abandon({ height }: Target, reason: string): undefined {
+    this.#modules.logger.info({ height, reason }, 'snapshot transfer abandoned')
     this.#modules.counters.add('snapshot.given-up')
-    this.#job = undefined
-    this.#fetches.clear()
+    this.#target = undefined
+    this.#queue.cancel()
     this.#peers.settleAgain()
   }
 
-  /** @returns a promise if reading from the peer must wait until it settles */
-  onReply(from: ReplicaId, reply: SnapshotReply): Promise<void> | undefined {
-    const fetch = this.#fetches.get(from)
-    // Ignore a late reply to an earlier manifest request. It can arrive after the same peer has been asked for chunks
-    // or blocks.
-    const isOutdated = this.#job !== undefined && (reply.height !== this.#job.height || reply.manifest.length > 0)
-    if (fetch === undefined || isOutdated) {
-      this.#modules.ingress.reject('unwanted-reply')
-      return undefined
-    }
-    const { clock, speeds } = this.#modules
-    const parts = fetch.kind === 'chunks' ? reply.chunks : reply.blocks
-    const bytes = parts.reduce((sum, { length }) => sum + length, 0)
-    speeds.finish(fetch.pull, fetch.kind === 'chunks' ? 'chunk' : 'block-with-receipts', parts.length, bytes)
-    this.#peers.replied(from, clock.monotonicMs())
-    return this.#exclusive(() => this.#take(from, fetch, reply))
-  }
-
-  /**
-   * Tail of the promise chain that runs the steps one after another. A reply that arrives during a step waits for its
-   * turn.
-   */
-  #turn: Promise<void> = Promise.resolve()
-  #exclusive(step: () => Promise<void>): Promise<void> {
-    this.#turn = this.#turn.then(async () => {
-      if (this.#stopped) return
-      this.#busy = true
-      try {
-        await step()
-      } catch (error) {
-        // Stop, or `tick` would retry the failed step immediately and starve the event loop.
-        this.stop()
-        this.#modules.report({ kind: 'failed', error })
-      } finally {
-        this.#busy = false
-      }
-      this.tick()
-    })
-    return this.#turn
-  }
-
-  async #take(from: ReplicaId, fetch: Fetch, reply: SnapshotReply): Promise<void> {
-    // The fetch may have expired while it waited for its turn.
-    if (this.#fetches.get(from) !== fetch) return
-    this.#fetches.delete(from)
-    switch (fetch.kind) {
-      case 'manifest':
-        return await this.#takeManifest(from, reply)
-      case 'chunks':
-        return await this.#takeChunks(from, fetch, reply)
-      case 'blocks':
-        return await this.#takeBlocks(from, fetch.range, reply)
-    }
-  }
-
-  async #takeBlocks(from: ReplicaId, range: BlockRequest, { blocks }: SnapshotReply): Promise<void> {
-    const job = this.#job
-    const next = job?.blocks.next()
-    if (job === undefined || next === undefined) return
+  async #verify(peer: ReplicaId, reply: SnapshotReply, { range, roots = [] }: Part): Promise<Verdict | undefined> {
+    this.#peers.replied(peer, this.#modules.clock.monotonicMs())
+    // Pending requests are cancelled whenever the target changes, so this reply belongs to the current one.
+    if (this.#target === undefined) return await this.#takeManifest(peer, reply)
+    if (range === undefined) return await this.#takeChunks(this.#target, roots, reply)
+    const next = this.#target.blocks.next()
+    if (next === undefined) return undefined
     // Another peer may have answered the same request first.
     const passed = range.toHeight - next.toHeight
-    if (range.fromReceipt !== next.fromReceipt || (passed > 0 && passed >= blocks.length)) return
-    const taken = await job.blocks.take(blocks.slice(passed))
-    if (taken === 'bad') this.#skip(from, blocks)
-    else if (taken === 'none') job.without.add(from)
+    if (range.fromReceipt !== next.fromReceipt || (passed > 0 && passed >= reply.blocks.length)) return undefined
+    return await this.#target.blocks.take(reply.blocks.slice(passed))
   }
 
-  async #takeManifest(from: ReplicaId, reply: SnapshotReply): Promise<void> {
-    const { clock, ingress, ledger, logger } = this.#modules
+  async #takeManifest(peer: ReplicaId, reply: SnapshotReply): Promise<Verdict> {
+    const { clock, ledger, logger } = this.#modules
     const manifest = openManifest(this.#context, this.#modules, reply.manifest)
-    if (manifest === undefined) {
-      this.#skip(from, [reply.manifest])
-      return
-    }
+    if (manifest === undefined) return 'invalid'
     // Use the first valid manifest, and forget the manifest requests to other peers.
-    this.#fetches.clear()
+    this.#queue.cancel()
     const { height } = manifest.sealed.header
     const missing = new Map((await ledger.staging.missing(manifest.chunks)).map((root) => [root.path, root]))
-    const blocks = new SnapshotBlocks(this.#context, { ledger, ingress }, manifest.sealed)
-    this.#job = {
-      manifest,
-      height,
-      startedMs: clock.monotonicMs(),
-      blocks,
-      missing,
-      without: new Set(),
-      turns: new Map(),
-    }
+    const blocks = new SnapshotBlocks(this.#context, this.#modules, manifest.sealed)
+    this.#target = { manifest, height, startedMs: clock.monotonicMs(), blocks, missing, without: new Set() }
     const here = manifest.chunks.length - missing.size
-    logger.info({ height, chunks: manifest.chunks.length, here, peer: from }, 'snapshot transfer started')
+    logger.info({ height, chunks: manifest.chunks.length, here, peer }, 'snapshot transfer started')
+    return 'useful'
   }
 
-  async #takeChunks(from: ReplicaId, fetch: Extract<Fetch, { kind: 'chunks' }>, reply: SnapshotReply): Promise<void> {
+  async #takeChunks({ missing }: Target, roots: readonly ChunkRoot[], { chunks }: SnapshotReply): Promise<Verdict> {
     const { ingress, ledger, counters } = this.#modules
-    const brought = new Set<ChunkRoot>()
-    for (const bytes of reply.chunks) {
+    const expected = new Map(roots.map((root) => [root.path, root]))
+    for (const bytes of chunks) {
       const chunk = decodeChunk(bytes)
-      const root = chunk && fetch.roots.find(({ path }) => path === chunk.path)
-      const isWanted = chunk !== undefined && root !== undefined && !brought.has(root) && !isOversized(chunk)
+      const root = chunk && expected.get(chunk.path)
+      const isWanted = chunk !== undefined && root !== undefined && !isOversized(chunk)
       if (!isWanted || !(await ledger.staging.putChunk(root, chunk))) {
         ingress.reject('bad-chunk')
-        this.#skip(from, [bytes])
-        return
+        return 'invalid'
       }
-      brought.add(root)
-      this.#job?.missing.delete(root.path)
+      expected.delete(root.path)
+      missing.delete(root.path)
       counters.add('snapshot.chunks')
       counters.add('snapshot.bytes', bytes.length)
     }
-    if (brought.size === 0) this.#job?.without.add(from)
+    return chunks.length === 0 ? 'useless' : 'useful'
   }
 
-  async #adopt(job: Job, first: Height): Promise<void> {
-    if (this.#job !== job) return
-    await this.#modules.rebase({ kind: 'snapshot', manifest: job.manifest, first })
+  async #adopt(target: Target, first: Height): Promise<void> {
+    if (this.#target !== target) return
+    await this.#modules.rebase({ kind: 'snapshot', manifest: target.manifest, first })
     this.#modules.counters.add('snapshot.installed')
-    this.#modules.logger.warn({ height: job.height, first }, 'snapshot installed')
-    this.#jobMs = JOB_MS_MIN
-    this.#job = undefined
+    this.#modules.logger.warn({ height: target.height, first }, 'snapshot installed')
+    this.#limitMs = SOLE_SOURCE_MS
+    this.#target = undefined
     this.#peers.settleAgain()
   }
 }

@@ -5,10 +5,15 @@ import { MerkleTree } from '../../../src/base/crypto/merkle.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { type Database, type LevelLedger, verifyLedger } from '../../../src/ledger/index.js'
 import { encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
-import { decodeFrame, type SnapshotReply, type SnapshotRequest } from '../../../src/protocol/codec/frame.js'
+import {
+  decodeFrame,
+  encodeFrame,
+  type SnapshotReply,
+  type SnapshotRequest,
+} from '../../../src/protocol/codec/frame.js'
 import type { Status } from '../../../src/protocol/codec/peer-status.js'
 import { decodeWholeBlock, encodeWholeBlock } from '../../../src/protocol/codec/snapshot.js'
-import type { StateChange, Transport } from '../../../src/protocol/ports.js'
+import type { StateChange } from '../../../src/protocol/ports.js'
 import {
   type FinalityCertificate,
   type Height,
@@ -20,6 +25,7 @@ import type { NewBase } from '../../../src/replica/events.js'
 import { contextOf, type ReplicaContext } from '../../../src/replica/index.js'
 import type { Ingress } from '../../../src/replica/intake/ingress.js'
 import { PeerStatuses } from '../../../src/replica/status/peer-statuses.js'
+import { Fetcher } from '../../../src/replica/transfer/fetcher.js'
 import { PeerSpeeds } from '../../../src/replica/transfer/peer-speeds.js'
 import { SnapshotLeases } from '../../../src/replica/transfer/snapshot-leases.js'
 import { SnapshotServer } from '../../../src/replica/transfer/snapshot-server.js'
@@ -80,12 +86,13 @@ class Fetching {
   /** The process ends before the fetched snapshot is adopted. */
   ends = false
   transfer: SnapshotTransfer
+  #fetcher!: Fetcher
   nowMs = 1_000_000
   /** Answer time of a peer, ms, and number of parts per answer. */
   delayMs: (to: ReplicaId) => number = () => 0
   partsOf: (to: ReplicaId) => number = () => Number.POSITIVE_INFINITY
   #late: { readonly atMs: number; readonly answer: () => Promise<void> }[] = []
-  readonly #peers = new PeerStatuses()
+  readonly peers = new PeerStatuses()
   readonly #replies: Promise<unknown>[] = []
 
   readonly source: LevelLedger
@@ -108,7 +115,7 @@ class Fetching {
 
   /** Simulates a restart: fetched parts stay, everything else is lost. */
   restart(): void {
-    this.transfer.stop()
+    this.#fetcher.stop()
     this.transfer = this.#transfer()
   }
 
@@ -123,27 +130,25 @@ class Fetching {
           : undefined,
     } as unknown as Ingress
     const clock = { ...fixedClock, monotonicMs: () => this.nowMs }
+    const { peers } = this
+    const speeds = new PeerSpeeds({ clock, measures: { shortestRoundTripTo: () => 0 }, peers, transport: {} })
+    const modules = { clock, counters: { add: count }, ingress, peers, speeds }
+    this.#fetcher = new Fetcher({
+      ...modules,
+      transport: { connected: () => [], send: (to, _, bytes) => this.#send(to, bytes) },
+      report: (event) => {
+        if (event.kind === 'failed') this.failure = event.error
+      },
+    })
     return new SnapshotTransfer(
       context,
       {
-        clock,
-        speeds: new PeerSpeeds({
-          clock,
-          measures: { shortestRoundTripTo: () => 0 },
-          peers: this.#peers,
-          transport: {},
-        }),
-        counters: { add: count },
+        ...modules,
+        fetcher: this.#fetcher,
         logger: silent,
         ledger: this.target,
-        ingress,
-        transport: {
-          send: (to: ReplicaId, _: string, bytes: Uint8Array) => this.#send(to, bytes),
-        } as unknown as Transport,
+        roles: { onlyReads: () => false },
         rebase: (base) => this.#adopt(base),
-        report: (event) => {
-          if (event.kind === 'failed') this.failure = event.error
-        },
       },
       true,
     )
@@ -162,13 +167,15 @@ class Fetching {
     if (frame?.kind !== 'snapshot-request') throw new Error(`expected a snapshot request, got ${frame?.kind}`)
     const { request } = frame
     this.asked.push(request)
-    const { transfer } = this
+    const fetcher = this.#fetcher
     const answered = async () => {
       const reply = await this.servers[to]?.answer(request)
       const said = reply && this.behaviours[to]?.(reply, request)
       if (said === undefined) return
       const parts = this.partsOf(to)
-      await transfer.onReply(to, { ...said, chunks: said.chunks.slice(0, parts), blocks: said.blocks.slice(0, parts) })
+      const cut = { ...said, chunks: said.chunks.slice(0, parts), blocks: said.blocks.slice(0, parts) }
+      const replyFrame = { kind: 'snapshot-reply', reply: cut } as const
+      await fetcher.onReply(to, replyFrame, encodeFrame(replyFrame).length).reading
     }
     const delayMs = this.delayMs(to)
     if (delayMs === 0) this.#replies.push(answered())
@@ -185,15 +192,14 @@ class Fetching {
   async tick(): Promise<void> {
     this.nowMs += TICK_MS
     this.servers.forEach((_, id) => {
-      this.#peers.note(id, this.#status(id), this.nowMs)
-      this.transfer.onStatus(id, this.#status(id))
+      this.peers.note(id, this.#status(id), this.nowMs)
     })
     this.transfer.tick()
     const due = this.#late.filter(({ atMs }) => atMs <= this.nowMs)
     this.#late = this.#late.filter(({ atMs }) => atMs > this.nowMs)
     for (const { answer } of due) this.#replies.push(answer())
     while (this.#replies.length > 0) await this.#replies.shift()
-    await this.transfer.idle()
+    await this.#fetcher.idle()
   }
 
   /** @returns whether the snapshot was adopted within this number of ticks */
@@ -466,7 +472,7 @@ describe('a snapshot transfer', () => {
     const settle = async (statuses: readonly Status[], ticks: number) => {
       for (let i = 0; i < ticks; i++) {
         fetch.nowMs += TICK_MS
-        for (const [id, said] of statuses.entries()) fetch.transfer.onStatus(id, said)
+        for (const [id, said] of statuses.entries()) fetch.peers.note(id, said, fetch.nowMs)
         fetch.transfer.tick()
       }
       return fetch.asked.length
@@ -481,7 +487,7 @@ describe('a snapshot transfer', () => {
     const other = await fetching([honest, honest, honest])
     for (let i = 0; i < 130; i++) {
       other.nowMs += TICK_MS
-      for (const [id, said] of claims.entries()) other.transfer.onStatus(id, said)
+      for (const [id, said] of claims.entries()) other.peers.note(id, said, other.nowMs)
       other.transfer.tick()
     }
     expect(other.asked.length).toBeGreaterThan(0)
