@@ -22,7 +22,7 @@ import type { BatchIntake } from './batch-intake.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
 import { PeerEnvelopes } from './peer-envelopes.js'
-import { PeerReplies } from './peer-replies.js'
+import { takeReply } from './peer-replies.js'
 import { PeerRequests, type PeerRequestsModules } from './peer-requests.js'
 import { transportMs } from './peer-time.js'
 
@@ -119,7 +119,6 @@ export class PeerFrames {
   readonly #context: ReplicaContext
   readonly #modules: PeerFramesModules
   readonly #requests: PeerRequests
-  readonly #replies: PeerReplies
   readonly #envelopes: PeerEnvelopes
 
   /** @param answerBytesMax maximum size of the blocks in a reply to a peer, in bytes */
@@ -127,7 +126,6 @@ export class PeerFrames {
     this.#context = context
     this.#modules = modules
     this.#requests = new PeerRequests(context, modules, answerBytesMax)
-    this.#replies = new PeerReplies(context, modules)
     this.#envelopes = new PeerEnvelopes(context, modules)
   }
 
@@ -224,7 +222,7 @@ export class PeerFrames {
         arrival.isFirst = true
         return this.#requests.fetch(from, arrival.traffic, frame)
       case 'reply':
-        arrival.brought = this.#replies.take(from, frame.reply, arrival.bytes)
+        arrival.brought = takeReply(this.#context, this.#modules, arrival, frame.reply)
         return
       case 'certificate': {
         const certificate = ingress.certificate(frame.certificate)

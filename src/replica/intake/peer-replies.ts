@@ -1,4 +1,3 @@
-import type { Input } from '../../consensus/index.js'
 import { decodeValue } from '../../protocol/codec/block.js'
 import type { FetchReply } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
@@ -12,35 +11,24 @@ export interface PeerRepliesModules extends Pick<PeerRequestsModules, 'chain' | 
   readonly ingress: Ingress
 }
 
-/** Passes fetched values to the core, and fetched blocks to the fetcher. It keeps no state of its own. */
-export class PeerReplies {
-  readonly #context: ReplicaContext
-  readonly #modules: PeerRepliesModules
-
-  constructor(context: ReplicaContext, modules: PeerRepliesModules) {
-    this.#context = context
-    this.#modules = modules
+/**
+ * Passes a fetch reply's values to the core, and its blocks to the fetcher.
+ * @returns the header hash of its newest block, if that is above the final height
+ */
+export function takeReply(
+  { sha256 }: ReplicaContext,
+  { chain, cores, fetcher, ingress, report }: PeerRepliesModules,
+  { from, bytes: frameBytes }: { readonly from: ReplicaId; readonly bytes: number },
+  reply: FetchReply,
+): Digest | undefined {
+  for (const bytes of reply.values) {
+    const value = decodeValue(sha256, bytes)
+    if (value === undefined || !cores.core.namesValue(value.digest)) ingress.reject('unwanted-reply')
+    else report({ kind: 'input', input: { kind: 'value', value } })
   }
-
-  /** Handles a fetch reply. @returns the header hash of its newest block, if that is above the final height */
-  take(from: ReplicaId, reply: FetchReply, frameBytes: number): Digest | undefined {
-    const { cores, fetcher, ingress, chain } = this.#modules
-    for (const bytes of reply.values) {
-      const value = decodeValue(this.#context.sha256, bytes)
-      if (value === undefined || !cores.core.namesValue(value.digest)) {
-        ingress.reject('unwanted-reply')
-        continue
-      }
-      this.#feed({ kind: 'value', value })
-    }
-    const newest = reply.blocks.at(-1)?.sealed
-    if (newest === undefined) return undefined
-    fetcher.onReply(from, { kind: 'reply', reply }, frameBytes)
-    this.#feed({ kind: 'sent-blocks' })
-    return newest.header.height > chain.final ? newest.hash : undefined
-  }
-
-  #feed(input: Input): void {
-    this.#modules.report({ kind: 'input', input })
-  }
+  const newest = reply.blocks.at(-1)?.sealed
+  if (newest === undefined) return undefined
+  fetcher.onReply(from, { kind: 'reply', reply }, frameBytes)
+  report({ kind: 'input', input: { kind: 'sent-blocks' } })
+  return newest.header.height > chain.final ? newest.hash : undefined
 }

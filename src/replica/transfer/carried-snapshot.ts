@@ -1,13 +1,13 @@
 import { EtalonError } from '../../base/errors.js'
 import { snapshotRequest } from '../../protocol/codec/download.js'
 import type { SnapshotReply, SnapshotRequest } from '../../protocol/codec/frame.js'
-import { type ChunkRoot, decodeBlockPart, decodeChunk, decodeManifest } from '../../protocol/codec/snapshot.js'
+import { decodeBlockPart, decodeManifest } from '../../protocol/codec/snapshot.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import type { SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { Ingress } from '../intake/ingress.js'
 import { openManifest } from './open-manifest.js'
-import { SnapshotBlocks } from './snapshot-blocks.js'
+import { SnapshotParts } from './snapshot-parts.js'
 import { SnapshotServer } from './snapshot-server.js'
 
 /**
@@ -70,27 +70,13 @@ export async function adoptReplies(
   const opening = await replies.next()
   const manifest = opening.done ? undefined : openManifest(context, { ingress, ledger }, opening.value.manifest)
   if (manifest === undefined) return undefined
-  const missing = new Map(manifest.chunks.map((root) => [root.path, root]))
-  const blocks = new SnapshotBlocks(context, { ledger, ingress }, manifest.sealed)
-  for await (const reply of replies) {
-    for (const bytes of reply.chunks) {
-      if (!(await storeChunk(ledger, missing, bytes))) return undefined
-    }
-    if (reply.blocks.length > 0) {
-      const outcome = await blocks.take(reply.blocks)
-      if (outcome === 'invalid') return undefined
-    }
+  const parts = new SnapshotParts(context, { ...modules, ingress }, manifest, manifest.chunks)
+  for await (const { chunks, blocks } of replies) {
+    if ((await parts.takeChunks(chunks, parts.missing)) === 'invalid') return undefined
+    if ((await parts.takeBlocks(blocks)) === 'invalid') return undefined
   }
-  const { first } = blocks
-  if (first === undefined || missing.size > 0) return undefined
+  const { first } = parts
+  if (first === undefined) return undefined
   await ledger.adopt(manifest, first)
   return manifest.sealed
-}
-
-async function storeChunk(ledger: Ledger, missing: Map<string, ChunkRoot>, bytes: Uint8Array): Promise<boolean> {
-  const chunk = decodeChunk(bytes)
-  const root = chunk && missing.get(chunk.path)
-  if (chunk === undefined || root === undefined) return false
-  missing.delete(root.path)
-  return await ledger.staging.putChunk(root, chunk)
 }

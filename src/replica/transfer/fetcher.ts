@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.js'
+import { SerialQueue } from '../../base/serial-queue.js'
 import { isReplyTo, type Purpose, purposeOf, type ReplyFrame } from '../../protocol/codec/download.js'
 import type { Clock, Transport } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
@@ -93,8 +94,8 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
   readonly #mustYield: (peer: ReplicaId) => boolean
   readonly #sources = new Map<ReplicaId, Source<W>>()
   #requests = 0
-  #tail: Promise<void> = Promise.resolve()
-  #steps = 0
+  readonly #steps = new SerialQueue()
+  #stepCount = 0
   #isStopped = false
 
   /** @param mustYield whether a more urgent job is using the peer */
@@ -110,7 +111,7 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
 
   /** Whether a step is running or waiting. */
   get isBusy(): boolean {
-    return this.#steps > 0
+    return this.#stepCount > 0
   }
 
   /** Whether any request is pending, even a late one. */
@@ -124,9 +125,11 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
     return requests.filter(({ state }) => state !== 'late').map(({ wanted }) => wanted)
   }
 
-  /** Returns whether this is a foreground job that awaits a reply from the peer. */
+  /** Returns whether this is a foreground job that expects a reply from the peer soon. */
   isUrgent(peer: ReplicaId): boolean {
-    return this.#job.isBackground !== true && this.#sources.get(peer)?.request?.state === 'awaited'
+    const request = this.#sources.get(peer)?.request
+    // Check the deadline here too, because a job that needs nothing more stops polling.
+    return !this.#job.isBackground && request?.state === 'awaited' && !this.#modules.speeds.isLate(request.pull, 0)
   }
 
   /** Returns whether the peer's reply is late, but may still be in flight. */
@@ -157,8 +160,8 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
 
   /** Runs a step after the earlier ones, and then polls. */
   run(step: () => Promise<void>): void {
-    this.#steps += 1
-    this.#tail = this.#tail.then(async () => {
+    this.#stepCount += 1
+    void this.#steps.run(async () => {
       try {
         if (!this.#isStopped) await step()
         this.#advance()
@@ -168,7 +171,7 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
         this.stop()
         this.#modules.report({ kind: 'failed', error })
       } finally {
-        this.#steps -= 1
+        this.#stepCount -= 1
       }
     })
   }
@@ -197,7 +200,7 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
       const verdict = await job.verify(peer, reply, request.wanted)
       if (verdict !== undefined) this.judge(peer, verdict, frameBytes)
     })
-    return { isFree: job.isFree === true, ...(job.isBackground ? {} : { reading: this.#tail }) }
+    return { isFree: job.isFree === true, ...(job.isBackground ? {} : { reading: this.idle() }) }
   }
 
   /** Records how a peer did, and applies the job's penalty. A later verdict never shortens a backoff. */
@@ -231,8 +234,8 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
   }
 
   /** Waits for the steps that are queued now. */
-  async idle(): Promise<void> {
-    await this.#tail
+  idle(): Promise<void> {
+    return this.#steps.drained()
   }
 
   #advance(): void {

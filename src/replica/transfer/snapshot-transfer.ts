@@ -1,7 +1,7 @@
 import { MIB } from '../../base/units.js'
 import { type BlockRequest, manifestFrame, snapshotFrame } from '../../protocol/codec/download.js'
 import type { SnapshotReply } from '../../protocol/codec/frame.js'
-import { type ChunkRoot, decodeChunk, isOversized, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
+import type { ChunkRoot } from '../../protocol/codec/snapshot.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Rebase } from '../events.js'
@@ -10,7 +10,7 @@ import type { Demand, Failure, Verdict, Wanted } from './fetch-job.js'
 import type { Fetcher, FetchQueue } from './fetcher.js'
 import { openManifest } from './open-manifest.js'
 import { type PeerSpeeds, PULLS_MAX } from './peer-speeds.js'
-import { SnapshotBlocks } from './snapshot-blocks.js'
+import { byPath, SnapshotParts } from './snapshot-parts.js'
 import { SnapshotPeers, type SnapshotPeersModules } from './snapshot-peers.js'
 import { BAN_MS_PER_MIB, FETCH_MS_MAX, MANIFEST_MS_MAX, PEER_BACKOFF_MS, SOLE_SOURCE_MS } from './timing.js'
 
@@ -29,12 +29,9 @@ interface Part extends Wanted {
 
 /** A snapshot whose manifest was verified. */
 interface Target {
-  readonly manifest: SnapshotManifest
   readonly height: Height
   readonly startedMs: TimeMs
-  readonly blocks: SnapshotBlocks
-  /** Chunks that have not arrived, by path. */
-  readonly missing: Map<string, ChunkRoot>
+  readonly parts: SnapshotParts
   /** Peers that sent an empty reply for this snapshot, and so are not asked for it again. */
   readonly without: Set<ReplicaId>
 }
@@ -109,8 +106,8 @@ export class SnapshotTransfer {
     const { clock, ledger, speeds } = this.#modules
     const nowMs = clock.monotonicMs()
     if (target.height <= ledger.tip().header.height) return this.#abandon(target, 'blocks were faster')
-    const { first } = target.blocks
-    if (target.missing.size === 0 && first !== undefined) {
+    const { first } = target.parts
+    if (first !== undefined) {
       this.#queue.cancel()
       this.#queue.run(() => this.#adopt(target, first))
       return undefined
@@ -129,15 +126,15 @@ export class SnapshotTransfer {
     return { peers, concurrency: PULLS_MAX, next: (peer, awaited) => this.#nextPart(target, peer, awaited) }
   }
 
-  #nextPart({ blocks, height, missing }: Target, peer: ReplicaId, awaited: readonly Part[]): Part | undefined {
+  #nextPart({ height, parts }: Target, peer: ReplicaId, awaited: readonly Part[]): Part | undefined {
     const { speeds } = this.#modules
     const awaitsBlocks = awaited.some((part) => part.range !== undefined)
-    const range = awaitsBlocks ? undefined : blocks.next(speeds.countFor(peer, 'block-with-receipts'))
+    const range = awaitsBlocks ? undefined : parts.nextBlocks(speeds.countFor(peer, 'block-with-receipts'))
     if (range !== undefined) return { frame: snapshotFrame(height, range), lostMs: FETCH_MS_MAX, range }
     const chunksMax = speeds.countFor(peer, 'chunk')
     const requested = awaited.flatMap((part) => part.roots ?? [])
     const roots: ChunkRoot[] = []
-    for (const root of missing.values()) {
+    for (const root of parts.missing.values()) {
       if (!requested.includes(root)) roots.push(root)
       if (roots.length === chunksMax) break
     }
@@ -161,13 +158,14 @@ export class SnapshotTransfer {
     this.#peers.replied(peer, this.#modules.clock.monotonicMs())
     // Pending requests are cancelled whenever the target changes, so this reply belongs to the current one.
     if (this.#target === undefined) return await this.#takeManifest(peer, reply)
-    if (range === undefined) return await this.#takeChunks(this.#target, roots, reply)
-    const next = this.#target.blocks.next()
+    const { parts } = this.#target
+    if (range === undefined) return await parts.takeChunks(reply.chunks, byPath(roots))
+    const next = parts.nextBlocks()
     if (next === undefined) return undefined
     // Another peer may have answered the same request first.
     const passed = range.toHeight - next.toHeight
     if (range.fromReceipt !== next.fromReceipt || (passed > 0 && passed >= reply.blocks.length)) return undefined
-    return await this.#target.blocks.take(reply.blocks.slice(passed))
+    return await parts.takeBlocks(reply.blocks.slice(passed))
   }
 
   async #takeManifest(peer: ReplicaId, reply: SnapshotReply): Promise<Verdict> {
@@ -177,36 +175,17 @@ export class SnapshotTransfer {
     // Use the first valid manifest, and forget the manifest requests to other peers.
     this.#queue.cancel()
     const { height } = manifest.sealed.header
-    const missing = new Map((await ledger.staging.missing(manifest.chunks)).map((root) => [root.path, root]))
-    const blocks = new SnapshotBlocks(this.#context, this.#modules, manifest.sealed)
-    this.#target = { manifest, height, startedMs: clock.monotonicMs(), blocks, missing, without: new Set() }
-    const here = manifest.chunks.length - missing.size
+    const missing = await ledger.staging.missing(manifest.chunks)
+    const parts = new SnapshotParts(this.#context, this.#modules, manifest, missing)
+    this.#target = { height, startedMs: clock.monotonicMs(), parts, without: new Set() }
+    const here = manifest.chunks.length - missing.length
     logger.info({ height, chunks: manifest.chunks.length, here, peer }, 'snapshot transfer started')
     return 'useful'
   }
 
-  async #takeChunks({ missing }: Target, roots: readonly ChunkRoot[], { chunks }: SnapshotReply): Promise<Verdict> {
-    const { ingress, ledger, counters } = this.#modules
-    const expected = new Map(roots.map((root) => [root.path, root]))
-    for (const bytes of chunks) {
-      const chunk = decodeChunk(bytes)
-      const root = chunk && expected.get(chunk.path)
-      const isWanted = chunk !== undefined && root !== undefined && !isOversized(chunk)
-      if (!isWanted || !(await ledger.staging.putChunk(root, chunk))) {
-        ingress.reject('bad-chunk')
-        return 'invalid'
-      }
-      expected.delete(root.path)
-      missing.delete(root.path)
-      counters.add('snapshot.chunks')
-      counters.add('snapshot.bytes', bytes.length)
-    }
-    return chunks.length === 0 ? 'useless' : 'useful'
-  }
-
   async #adopt(target: Target, first: Height): Promise<void> {
     if (this.#target !== target) return
-    await this.#modules.rebase({ kind: 'snapshot', manifest: target.manifest, first })
+    await this.#modules.rebase({ kind: 'snapshot', manifest: target.parts.manifest, first })
     this.#modules.counters.add('snapshot.installed')
     this.#modules.logger.warn({ height: target.height, first }, 'snapshot installed')
     this.#limitMs = SOLE_SOURCE_MS
