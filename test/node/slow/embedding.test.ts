@@ -8,7 +8,9 @@ import { promisify } from 'node:util'
 import { build } from 'rolldown'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { readConfig } from '../../../src/node/config/config.js'
+import { startNode } from '../../../src/node/create-node.js'
 import { createNode } from '../../../src/node/embed.js'
+import { createLogger } from '../../../src/node/monitoring/logger.js'
 import { RealNode } from '../../support/real-node.js'
 import { writeCertificate } from '../../support/tls-files.js'
 
@@ -54,6 +56,17 @@ it('restarts and failed starts of an embedded node leak no resources, and the pr
   const [first, second] = JSON.parse(stdout) as readonly unknown[]
   expect(first).toMatchObject({ failures: ['api/port-in-use', 'p2p/port-in-use'], timers: 0 })
   expect(second).toEqual(first)
+})
+
+it('a start that fails before the replica exists releases the data folder', async () => {
+  const files = await networkFiles()
+  const wrapTransport = (): never => {
+    throw new Error('no transport')
+  }
+  const failing = startNode(readConfig(files.path('config.json')), { logger: createLogger('error'), wrapTransport })
+  await expect(failing).rejects.toThrow('no transport')
+  expect(existsSync(files.path('data', 'running.json'))).toBe(false)
+  await files.start()
 })
 
 it('stopping a node a second time does not affect a new node in the same folder', async () => {
