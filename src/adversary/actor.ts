@@ -35,7 +35,7 @@ export interface Actor {
   /** Returns how long to delay an outgoing frame, in ms. */
   readonly delayMs?: (frame: Frame | undefined, own: Signed | undefined) => number
   /** Handles a received frame. The returned frames are sent to all other members. */
-  readonly heard?: (frame: Frame, bytes: Uint8Array) => readonly Uint8Array[]
+  readonly heard?: (frame: Frame, bytes: Uint8Array, from: ReplicaId) => readonly Uint8Array[]
 }
 
 export type MakeActor = (tools: Tools) => Actor

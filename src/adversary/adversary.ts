@@ -94,7 +94,7 @@ export class Adversary {
       if (this.#options.isActive?.() === false) return handler(from, traffic, bytes)
       const frame = decodeFrame(this.#options.codec.sha256, bytes)
       if (frame?.kind === 'read-question') return this.#lieToReader(transport, from, frame)
-      const said = frame === undefined || heard === undefined ? [] : heard(frame, bytes)
+      const said = frame === undefined || heard === undefined ? [] : heard(frame, bytes, from)
       for (const one of said) {
         const { members, self, views } = this.#options
         for (const to of views?.()?.current.members.keys() ?? members)

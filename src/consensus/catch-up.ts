@@ -9,6 +9,7 @@ import { noteAbstainingPeer } from './propose.js'
 import { noteLinks } from './relay.js'
 import { repairRound } from './repair-turn.js'
 import { type CoreState, leader } from './state/index.js'
+import { isRejoining } from './withholding.js'
 
 /** Number of resend periods without a new final block after which blocks are requested from peers. */
 const STUCK_PERIODS = 4
@@ -30,6 +31,7 @@ export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status
   if (state.members.has(from)) {
     state.watch.hear(from)
     noteLinks(state, from, status)
+    state.peers.noteCatchingUp(from, status.catchingUp === true, state.time.nowMs)
   }
   if (state.members.has(from) && status.view === state.options.view.id) {
     resendRegencyProof(state, input, out)
@@ -81,6 +83,7 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
   // Observers receive no votes. And if a certificate contradicts the local header, only the certified blocks can
   // resolve that.
   if (options.observes === true || heights.contradicted) return true
+  if (isRejoining(state)) return needsBlocksToRejoin(state)
   const top = heights.executedFinal + options.window
   // If this replica is already catching up by download, or has just started, fetch as soon as any peer claims to be
   // more than a window ahead.
@@ -91,6 +94,17 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
   // make an up-to-date voter download every block.
   const ahead = [...state.peers.statuses].filter(([id, { final }]) => final > top && state.members.has(id))
   return heights.final > top || ahead.length > state.quorum.f
+}
+
+/**
+ * A rejoining replica downloads at once the blocks whose votes were withheld (rule L9). From the first height for which
+ * it has messages, it downloads only if it is stuck. A reply would delay the batches and votes on its downlink, and so
+ * provoke the next download.
+ */
+function needsBlocksToRejoin(state: CoreState): boolean {
+  const { heights, instances, time } = state
+  if (!heights.followsVotes && instances.get(heights.executedFinal + 1) === undefined) return true
+  return time.nowMs - heights.advancedMs >= 2 * STUCK_PERIODS * resendAfterMs(state) && !awaitsBatches(state)
 }
 
 /**

@@ -19,11 +19,14 @@ export function acceptTop({ heights, options }: CoreState): Height {
 }
 
 /**
- * Returns whether messages for `height` are stored. The range spans two windows, because peers that are ahead may
- * already be voting there.
+ * Returns the highest height for which messages are stored. The range spans two windows, because peers that are ahead
+ * may already be voting there.
  */
+export const reachTop = ({ heights, options }: CoreState): Height => heights.executedFinal + 2 * options.window
+
+/** Returns whether messages for `height` are stored. */
 export function inReach(state: CoreState, height: Height): boolean {
-  if (height <= state.heights.durable || height > state.heights.executedFinal + 2 * state.options.window) return false
+  if (height <= state.heights.durable || height > reachTop(state)) return false
   return state.heights.last === undefined || height <= state.heights.last
 }
 

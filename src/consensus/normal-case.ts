@@ -17,6 +17,7 @@ import { repairRound } from './repair-turn.js'
 import type { CoreState, Instance } from './state/index.js'
 import { trySync } from './stop-data.js'
 import { certificateOf, choiceOf } from './votes.js'
+import { isRejoining } from './withholding.js'
 import { prepareEarly, tryPrepare, tryWrite } from './write.js'
 
 /**
@@ -118,7 +119,9 @@ function isNew(
  */
 export function wantsVote(state: CoreState, sender: ReplicaId, vote: Write | Accept): boolean {
   const { height, regency } = vote
-  if (!inReach(state, height) || height <= state.heights.final) return false
+  // A rejoining replica needs the votes even below a known certificate, because they name the values to execute.
+  const settled = isRejoining(state) ? state.heights.executedFinal : state.heights.final
+  if (!inReach(state, height) || height <= settled) return false
   const instance = state.instances.get(height)
   if (instance === undefined) return true
   if (vote.kind === 'accept') return instance.certificate === undefined

@@ -13,6 +13,7 @@ import { resend } from './resend.js'
 import { periods } from './rest.js'
 import type { CoreState } from './state/index.js'
 import { sendStopData, trySync } from './stop-data.js'
+import { reviewCatchingUp } from './withholding.js'
 
 /** Minimum interval between resends of a STOPDATA, in resend periods. */
 const STOP_DATA_PERIODS = 4
@@ -56,6 +57,7 @@ function onTick(state: CoreState, out: Effect[]): void {
   if (state.regency.phase === 'syncing') resendStopData(state, out)
   else for (const instance of state.instances.ascending()) resend(state, instance, out)
   handOver(state, out)
+  reviewCatchingUp(state)
   if (state.time.nowMs - state.peers.statusSentMs >= statusMs) {
     dropDead(state, out)
     sendStatus(state, out)
@@ -88,6 +90,7 @@ function sendStatus(state: CoreState, out: Effect[]): void {
       links: { broken: reviewLinks(state) },
       roundTripMs: Math.round(state.peers.ownRoundTripMs),
       ...(abstention === undefined ? {} : { abstention: abstention }),
+      ...(state.heights.isCatchingUp ? { catchingUp: true } : {}),
     },
   })
 }

@@ -27,6 +27,7 @@ import { durableRecords, markOf, restore } from './restore.js'
 import { type CoreState, leader } from './state/index.js'
 import type { Mark } from './state/regency.js'
 import { wantedLocks } from './stop-data.js'
+import { defers, withholdsFrom } from './withholding.js'
 
 /**
  * One replica's ordering protocol for one view, as a deterministic state machine: `step` takes an input and returns
@@ -126,6 +127,16 @@ export class ReplicaCore {
   /** Returns whether a value in an open instance includes the batch. Values rejected as oversized do not count. */
   namesBatch(digest: Digest): boolean {
     return isNamed(this.#state, digest)
+  }
+
+  /** Returns whether a member is catching up, so that batches, proposals and votes are withheld from it (rule L9). */
+  withholdsFrom(member: ReplicaId): boolean {
+    return withholdsFrom(this.#state, member)
+  }
+
+  /** Returns whether the runtime should keep a message, and offer it again after the next final block (rule L9). */
+  defers(message: Message): boolean {
+    return defers(this.#state, message)
   }
 
   /** Returns the peer that was asked to relay a member's messages (rule L10). */

@@ -5,6 +5,7 @@ import { headOf } from './lanes.js'
 import type { PooledBatch } from './pool.js'
 import { punctualMs } from './punctual.js'
 import { type CoreState, leads, others } from './state/index.js'
+import { withholdsFrom } from './withholding.js'
 
 /**
  * Defends against an author that sends its batches only to the leader, which would delay every block that includes one
@@ -23,6 +24,8 @@ export function onFetched(state: CoreState, from: ReplicaId, batches: readonly D
   const { members, options, pool } = state
   const regency = state.regency.number
   if (!leads(state) || from === options.self || !members.has(from)) return
+  // Correct authors withhold their batches from a member that is catching up (rule L9).
+  if (withholdsFrom(state, from)) return
   for (const digest of batches) {
     const batch = pool.get(digest)
     const counts = batch !== undefined && batch.proposedIn === regency && batch.lane !== options.self

@@ -17,6 +17,7 @@ import {
   leftoverProblem,
   type Problem,
 } from './checks/checkers.js'
+import { checkFlow } from './checks/flow-check.js'
 import { LedgerCheck } from './checks/ledger-check.js'
 import { LivenessCheck } from './checks/liveness-check.js'
 import { NextViewCheck } from './checks/next-view-check.js'
@@ -204,6 +205,10 @@ export class History {
     if (round.leftBehind !== undefined && !this.#failed()) await this.#leaveBehind(round.leftBehind)
     if (round.bridged !== undefined && !this.#grows && (await this.#awaitOperators())) {
       await checkBridge(this.world, this.#workload, round.bridged, this.#failed)
+      await this.#heal()
+    }
+    if (round.loaded !== undefined && !this.#failed()) {
+      await checkFlow(this.world, this.#workload, round.loaded, this.#failed)
       await this.#heal()
     }
     const restsMs = Math.min(scheduler.nowMs + round.restMs, endMs)

@@ -29,6 +29,9 @@ export class Heights {
   advancedMs = 0
   /** Whether `executedFinal` last advanced through votes rather than downloaded blocks. */
   followsVotes = false
+  /** Whether this replica reports that it is catching up, and when its last such report ended (rule L9). */
+  isCatchingUp = false
+  caughtUpMs = Number.NEGATIVE_INFINITY
   final: Height
   /** The newest known certificate. Absent at the start of a view. */
   certificate: FinalityCertificate | undefined
@@ -78,6 +81,11 @@ export class Heights {
 
   noteSource(source: 'votes' | 'download'): void {
     this.followsVotes = source === 'votes'
+  }
+
+  noteCatchingUp(isCatchingUp: boolean, nowMs: number): void {
+    this.isCatchingUp = isCatchingUp
+    if (!isCatchingUp) this.caughtUpMs = nowMs
   }
 
   contradict(): void {

@@ -39,6 +39,8 @@ export class Peers {
   statusSentMs = Number.NEGATIVE_INFINITY
   /** When a late vote from each peer was last handled. It rate-limits the certificates that are sent in response. */
   readonly answeredMs = new Map<ReplicaId, number>()
+  /** The members whose latest status says that they are catching up, and when it arrived (rule L9). */
+  readonly catchingUpMs = new Map<ReplicaId, number>()
   readonly #needs = { certificate: new Map<ReplicaId, Need>(), regency: new Map<ReplicaId, Need>() }
   readonly #options: CoreOptions
 
@@ -103,6 +105,11 @@ export class Peers {
   /** Lets the next tick send a status. */
   hurryStatus(): void {
     this.statusSentMs = Number.NEGATIVE_INFINITY
+  }
+
+  noteCatchingUp(member: ReplicaId, isCatchingUp: boolean, nowMs: number): void {
+    if (isCatchingUp) this.catchingUpMs.set(member, nowMs)
+    else this.catchingUpMs.delete(member)
   }
 
   noteAnswered(peer: ReplicaId, nowMs: number): void {

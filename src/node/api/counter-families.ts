@@ -11,7 +11,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   bytes: 'Bytes sent to peers',
   'code-queries-delayed': 'Queries to deployed code delayed because such queries had used up their time share',
   'callback-errors': "Errors in an embedding program's callbacks and logger",
-  'catch-up': 'Bytes of downloaded blocks, and peers avoided for a late, slow or useless reply',
+  'catch-up':
+    'Bytes of downloaded blocks; peers avoided for a late, slow or useless reply; and batches, proposals and votes withheld from peers that are catching up',
   'client-signatures-checked': 'Transaction signatures checked',
   'clock-wrong': 'Times the clock drifted too far from most peers',
   connectionsClosed: 'Peer connections closed',

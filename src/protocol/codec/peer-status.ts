@@ -108,6 +108,7 @@ export function statusToWire(status: Status): wire.Status.$Properties {
     history: history === undefined ? null : { ...history, gaps: history.gaps as HeightRange[] },
     links: links === undefined ? null : { broken: links.broken as BrokenLink[] },
     diskHung: status.diskHung ?? null,
+    catchingUp: status.catchingUp ?? null,
     witnessed: (status.witnessed ?? []).map((it) => ({ ...it, abstention: ABSTENTIONS.indexOf(it.abstention) })),
     instance: status.instance,
     lanes: status.lanes as HeldLane[],
@@ -176,6 +177,7 @@ export function statusFromWire(carried: wire.Status): Status | undefined {
   if (release !== undefined) status.release = release
   if (history !== undefined) status.history = history
   if (carried.diskHung) status.diskHung = true
+  if (carried.catchingUp) status.catchingUp = true
   if (witnessed.length > 0) status.witnessed = witnessed
   if (carried.links) status.links = { broken: broken.map(({ replica, via }) => ({ replica, via })) }
   return status

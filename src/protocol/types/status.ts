@@ -50,6 +50,11 @@ export interface PeerStatus {
    * (rules L9 and L10).
    */
   readonly links?: { readonly broken: readonly BrokenLink[] }
+  /**
+   * Set while the replica is so far behind that it would discard new batches, which asks its peers to withhold them
+   * (rule L9). Releases up to 0.8.0 neither send nor read it.
+   */
+  readonly catchingUp?: boolean
 }
 
 /** A member from which a replica receives nothing directly (rule L10). */

@@ -1,4 +1,5 @@
 import { sortNumbers } from '../../base/sort-numbers.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { Delivery } from './send-window.js'
 
@@ -12,7 +13,8 @@ const LIMITED_AFTER_MS = 1_000
 const WARNING_INTERVAL_MS = 60_000
 
 /**
- * Summarizes recent batch deliveries for the status and the timeouts, and warns when the uplink is the bottleneck.
+ * Summarizes recent batch deliveries for the status and the timeouts, and reports when the uplink is the bottleneck or
+ * frames are withheld.
  *
  * Invariant: the public fields change only in `check`, so they all describe the same period.
  */
@@ -26,16 +28,24 @@ export class UplinkWatch {
   /** Median round-trip time and queueing delay of the recent deliveries, in ms, or 0 if there are none. */
   roundTripMs = 0
   queuedMs = 0
-  readonly #modules: Pick<ReplicaModules, 'logger'>
+  readonly #modules: Pick<ReplicaModules, 'counters' | 'logger'>
   #recent: (Delivery & { readonly atMs: number })[] = []
   #warnedMs = Number.NEGATIVE_INFINITY
+  #withheldLoggedMs = Number.NEGATIVE_INFINITY
 
-  constructor(modules: Pick<ReplicaModules, 'logger'>) {
+  constructor(modules: Pick<ReplicaModules, 'counters' | 'logger'>) {
     this.#modules = modules
   }
 
   note(delivery: Delivery, atMs: number): void {
     this.#recent.push({ atMs, ...delivery })
+  }
+
+  noteWithheld(peers: readonly ReplicaId[], nowMs: number): void {
+    this.#modules.counters.add('catch-up.frames-withheld', peers.length)
+    if (nowMs - this.#withheldLoggedMs < WARNING_INTERVAL_MS) return
+    this.#withheldLoggedMs = nowMs
+    this.#modules.logger.info({ peers: peers.join(', ') }, 'withheld batches and votes from peers that are catching up')
   }
 
   /** Called periodically. @param blockedMs how long transactions have been waiting for the window without a break */

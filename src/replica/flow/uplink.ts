@@ -4,6 +4,7 @@ import { sortNumbers } from '../../base/sort-numbers.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { CurrentCore } from '../ordering/current-core.js'
 import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import type { UplinkStatus } from '../status/status-types.js'
@@ -27,7 +28,8 @@ const SENDING_MS_MAX = 2_000
 const UNQUEUED_SENDING_MS_MAX = 6_000
 
 export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
-  readonly peers: Pick<PeerStatuses, 'withoutFlowControl'>
+  readonly cores: Pick<CurrentCore, 'core'>
+  readonly peers: Pick<PeerStatuses, 'all'>
 }
 
 /**
@@ -48,6 +50,7 @@ interface Flight extends Transmission {
  * - `#flights` is in send order, and `#flightBytes` is the sum of its sizes.
  * - A batch counts as in flight until a quorum has it, it becomes final, or the lane is reset.
  * - A batch is not forwarded to a peer while a tracked copy is in transit to it.
+ * - Each peer counts once towards a quorum, either by its release or by its acknowledgements.
  */
 export class Uplink {
   readonly #context: ReplicaContext
@@ -74,7 +77,7 @@ export class Uplink {
    * keep the link busy
    */
   room(waitingBytes: number, isBackedUp = false): number {
-    if (this.#acknowledgementsNeeded() <= 0) return Number.POSITIVE_INFINITY
+    if (this.#quorum().needed <= 0) return Number.POSITIVE_INFINITY
     const nowMs = this.#modules.clock.monotonicMs()
     const copies = this.#copies()
     const isProbeDue = this.#window.isProbeDue(nowMs)
@@ -104,21 +107,29 @@ export class Uplink {
     const wasDrained = this.#isDrained()
     this.#flightBytes += bytes
     this.#flights.push({ number: batch.number, bytes, totalBytes: this.#flightBytes, ...transmission })
+    const to = this.recipients(this.#others())
     // While very few bytes are in flight, even the smallest window has room for them. Send the batch without a sequence
     // number, so that peers do not acknowledge it.
     if (this.#isDrained()) {
-      sendFrame(this.#modules, this.#others(), 'batch', { kind: 'batch', bytes: batch.bytes })
+      sendFrame(this.#modules, to, 'batch', { kind: 'batch', bytes: batch.bytes })
       return
     }
     const isProbe = wasDrained && this.#window.isProbeDue(transmission.sentMs)
     if (isProbe) this.#window.probed(transmission.sentMs)
-    this.#transmit(this.#others(), batch, transmission, isProbe)
+    this.#transmit(to, batch, transmission, isProbe)
   }
 
   /** Resends or forwards a batch, except to peers to which a copy is on its way. */
   forward(to: readonly ReplicaId[], batch: Batch): void {
     const lacking = to.filter((peer) => !this.isInTransit(peer, batch.digest))
-    this.#transmit(lacking, batch, this.#nextTransmission(), false)
+    this.#transmit(this.recipients(lacking), batch, this.#nextTransmission(), false)
+  }
+
+  /** Returns the peers to send a batch, a proposal or a vote to. Those that are catching up download blocks instead. */
+  recipients(peers: readonly ReplicaId[]): readonly ReplicaId[] {
+    const withheld = peers.filter((peer) => this.#modules.cores.core.withholdsFrom(peer))
+    if (withheld.length > 0) this.#watch.noteWithheld(withheld, this.#modules.clock.monotonicMs())
+    return peers.filter((peer) => !withheld.includes(peer))
   }
 
   /** Notes batches that were sent in reply to a member's fetch. */
@@ -142,8 +153,8 @@ export class Uplink {
     if (sequence <= link.acknowledged || sequence > this.#sequence) return false
     link.acknowledge(sequence, receivedMs, this.#modules.clock.monotonicMs())
     if (sequence < (this.#flights[0]?.sequence ?? Number.POSITIVE_INFINITY)) return true
-    const sequences = sortNumbers(this.#others().map((peer) => this.#linkTo(peer).acknowledged))
-    const delivered = sequences[sequences.length - this.#acknowledgementsNeeded()] ?? 0
+    const { links, needed } = this.#quorum()
+    const delivered = sortNumbers(links.map(({ acknowledged }) => acknowledged))[links.length - needed] ?? 0
     this.#land((flight) => flight.sequence <= delivered)
     return true
   }
@@ -185,7 +196,7 @@ export class Uplink {
 
   /** The send window's share for one peer, in bytes. Infinite if this replica needs no acknowledgements. */
   get windowBytes(): number {
-    return this.#acknowledgementsNeeded() <= 0 ? Number.POSITIVE_INFINITY : this.#window.bytes / this.#copies()
+    return this.#quorum().needed <= 0 ? Number.POSITIVE_INFINITY : this.#window.bytes / this.#copies()
   }
 
   /**
@@ -251,23 +262,25 @@ export class Uplink {
    * ignored, so faulty ones cannot throttle the lane by reporting high delays.
    */
   #queuedMs(sentMs: number): number | undefined {
-    const links = this.#others().map((peer) => this.#linkTo(peer))
+    const { links, needed } = this.#quorum()
     const recent = links.filter(({ measuredMs }) => measuredMs >= sentMs - DELAY_VALID_MS)
     const delays = sortNumbers(recent.map(({ queuedMs }) => queuedMs))
-    return delays[Math.min(this.#acknowledgementsNeeded(), delays.length) - 1]
+    return delays[Math.min(needed, delays.length) - 1]
   }
 
   /**
-   * Returns how many peers must acknowledge a batch. Peers on a release without acknowledgements are assumed to have
-   * received it. A replica that is not a member has no lane, so the result is 0.
+   * Returns the links whose acknowledgements and delays count, and how many of them must acknowledge a batch. A peer on
+   * a release up to 0.7.0, whose status has no `links`, is assumed to have received it, so its link is left out. A
+   * replica that is not a member has no lane, and needs no acknowledgements.
    */
-  #acknowledgementsNeeded(): number {
-    const { self, views } = this.#context
-    const { members } = views.current
-    if (!members.has(self)) return 0
-    let needed = quorumOf(members.size).votes - 1
-    for (const peer of this.#modules.peers.withoutFlowControl) if (members.has(peer)) needed -= 1
-    return needed
+  #quorum(): { readonly links: readonly PeerLink[]; readonly needed: number } {
+    const { members } = this.#context.views.current
+    const statuses = this.#modules.peers.all
+    const others = this.#others()
+    const current = others.filter((peer) => !statuses.has(peer) || statuses.get(peer)?.status.links !== undefined)
+    const holders = 1 + others.length - current.length
+    const needed = members.has(this.#context.self) ? quorumOf(members.size).votes - holders : 0
+    return { links: current.map((peer) => this.#linkTo(peer)), needed }
   }
 
   #isDrained(): boolean {

@@ -3,7 +3,7 @@ import { slabAllocator } from '../../base/slab.js'
 import type { Input } from '../../consensus/index.js'
 import type { CarriedMessage } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
-import type { ReplicaId, Signed } from '../../protocol/types/index.js'
+import type { Height, ReplicaId, Signed } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { OwnVotes } from '../ordering/own-votes.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
@@ -11,12 +11,10 @@ import { HighWaterMark } from './first-times.js'
 import type { Ingress } from './ingress.js'
 import type { PeerRequestsModules } from './peer-requests.js'
 
-/**
- * Maximum number of next-view envelopes kept per peer (rule V3). Further ones are dropped, and the peer resends them.
- */
-const NEXT_VIEW_ENVELOPES_MAX = 64
-/** Maximum bytes of next-view envelopes kept per peer. */
-const NEXT_VIEW_BYTES_MAX = 256 * 1024
+/** Maximum number of early envelopes kept per peer (rules V3 and L9). Further ones are dropped. */
+const EARLY_ENVELOPES_MAX = 256
+/** Maximum bytes of early envelopes kept per peer. */
+const EARLY_BYTES_MAX = 256 * 1024
 
 export interface PeerEnvelopesModules extends Pick<PeerRequestsModules, 'budgets' | 'chain' | 'cores' | 'report'> {
   readonly ingress: Ingress
@@ -33,8 +31,8 @@ const heightMarks = (_: ReplicaId): Record<'propose' | 'write' | 'accept', HighW
 /**
  * Verifies peers' signed consensus messages, and passes them to the core.
  *
- * Invariant: messages that arrive for the next view, or while the core is being replaced, are buffered up to a per-peer
- * limit, and verified only when they are replayed.
+ * Invariant: messages that arrive for the next view, while the core is being replaced, or ahead of a rejoining core are
+ * buffered up to a per-peer limit, and verified only when they are replayed.
  */
 export class PeerEnvelopes {
   readonly #context: ReplicaContext
@@ -42,6 +40,8 @@ export class PeerEnvelopes {
   readonly #votedHeights = memoize(heightMarks)
   readonly #relayedHeights = memoize(heightMarks)
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
+  /** The final height at which the core deferred a buffered message. The buffer is replayed once it grows. */
+  #deferredAt: Height | undefined
 
   constructor(context: ReplicaContext, modules: PeerEnvelopesModules) {
     this.#context = context
@@ -70,8 +70,9 @@ export class PeerEnvelopes {
     return isNear && marks[message.kind].advance(message.height)
   }
 
-  /** Processes the messages that arrived for the current view before this replica entered it. */
+  /** Processes the buffered messages. Those that are still early are buffered again. */
   replayEarly(): void {
+    this.#deferredAt = undefined
     const early = [...this.#early]
     this.#early.clear()
     for (const [from, { envelopes }] of early)
@@ -79,10 +80,16 @@ export class PeerEnvelopes {
   }
 
   take(from: ReplicaId, carried: CarriedMessage | undefined): void {
-    const { cores, ingress, ownVotes } = this.#modules
+    const { chain, cores, ingress, ownVotes } = this.#modules
+    if (this.#deferredAt !== undefined && chain.final > this.#deferredAt) this.replayEarly()
     this.#noteAccept(from, carried)
     if (cores.changing !== undefined) {
       if (carried !== undefined) this.#keepEarly(from, carried.signed.bytes)
+      return
+    }
+    if (carried !== undefined && cores.core.defers(carried.signed.message)) {
+      this.#deferredAt ??= chain.final
+      this.#keepEarly(from, carried.signed.bytes)
       return
     }
     const message = ingress.check(carried, {
@@ -134,7 +141,7 @@ export class PeerEnvelopes {
 
   #keepEarly(from: ReplicaId, bytes: Uint8Array): void {
     const early = this.#early.get(from) ?? { envelopes: [], bytes: 0 }
-    if (early.envelopes.length >= NEXT_VIEW_ENVELOPES_MAX || early.bytes + bytes.length > NEXT_VIEW_BYTES_MAX) return
+    if (early.envelopes.length >= EARLY_ENVELOPES_MAX || early.bytes + bytes.length > EARLY_BYTES_MAX) return
     early.envelopes.push(bytes)
     early.bytes += bytes.length
     this.#early.set(from, early)

@@ -237,7 +237,9 @@ export class EffectRunner {
     this.#modules.counters.add('signatures-made')
     const bytes = encodeEnvelope(message.kind, self, view.id, body, signature, proofs)
     const others = to === 'view' ? this.#others() : to.filter((replica) => replica !== self)
-    this.#post(others, 'consensus', { kind: 'envelope', bytes })
+    // A peer that is catching up would discard proposals and votes, but it takes part in leader changes (rule L9).
+    const recipients = 'height' in message ? this.#modules.uplink.recipients(others) : others
+    this.#post(recipients, 'consensus', { kind: 'envelope', bytes })
     if (to === 'view' || to.includes(self)) {
       const beside = proofs.length === 0 ? {} : { proofs }
       const signed = { sender: self, view: view.id, message, signature, bytes, ...beside }

@@ -13,12 +13,8 @@ export interface HeardStatus {
 /**
  * Holds each peer's latest status and its highest accepted height, for the components that track the peers' progress.
  * These are unverified claims.
- *
- * Invariant: `withoutFlowControl` contains exactly the peers whose stored status has no `links` field.
  */
 export class PeerStatuses {
-  /** Peers that run a release up to 0.7.0, which sends no acknowledgements (rule L9). */
-  readonly withoutFlowControl = new Set<ReplicaId>()
   readonly #heard = new Map<ReplicaId, HeardStatus>()
   readonly #accepted = new Map<ReplicaId, Height>()
 
@@ -26,11 +22,8 @@ export class PeerStatuses {
     if (!this.#heard.has(from) && this.#heard.size >= LIMITS.replicasMax) {
       // Evict stale entries. Each candidate for membership has a new id, so entries would otherwise accumulate.
       for (const peer of this.#heard.keys()) if (!this.isHeard(peer, atMs)) this.#heard.delete(peer)
-      for (const peer of this.withoutFlowControl) if (!this.#heard.has(peer)) this.withoutFlowControl.delete(peer)
     }
     this.#heard.set(from, { status, atMs })
-    if (status.links === undefined) this.withoutFlowControl.add(from)
-    else this.withoutFlowControl.delete(from)
   }
 
   /** Records a peer's ACCEPT, even if it arrived too late to be part of the certificate. */

@@ -106,6 +106,17 @@ export interface Round {
   readonly lost?: readonly Address[]
   readonly leftBehind?: LeftBehind
   readonly bridged?: Bridged
+  readonly loaded?: Loaded
+}
+
+/** A load on limited links after the heal, which flow control must cope with (flow-check.ts). */
+export interface Loaded {
+  /** With `restart`, the target restarts behind a limited downlink. With `upload`, its clients fill its uplink. */
+  readonly kind: 'restart' | 'upload'
+  /** A correct voter. */
+  readonly target: Address
+  /** The speed of the limited links, in Mbit/s. */
+  readonly mbit: number
 }
 
 /** A link that stays broken after the heal, while no voter can be spared (bridge-check.ts). */

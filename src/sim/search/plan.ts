@@ -4,7 +4,7 @@ import type { NetworkParameters, ReplicaId } from '../../protocol/types/index.js
 import type { LineSpeed } from '../adapters/bandwidth.js'
 import { DRAWN_STRATEGIES, type Strategy } from '../adversary/strategies.js'
 import type { SimSnapshots } from '../boot.js'
-import { type Fault, LASTING, type Round } from '../faults/fault.js'
+import { type Fault, LASTING, type Loaded, type Round } from '../faults/fault.js'
 import { type Address, GOOD_LINK, type LinkQuality } from '../network.js'
 import { Planner } from './planner.js'
 import { withRoutineEvents } from './routine.js'
@@ -84,6 +84,8 @@ const CODE_CHANCE = 0.2
 const LIMITED_LINKS_CHANCE = 0.25
 const LINE_MBIT = [1, 2, 10, 50] as const
 const CONGESTED_MBIT = [0.05, 0.25, 1, 2] as const
+/** Possible speeds of the limited link in the `flow-control` scenario, in Mbit/s. */
+const LOADED_MBIT = [0.75, 1] as const
 /** Possible numbers of large logbook entries that clients upload to each congested replica. */
 const UPLOADS = [0, 10, 40, 120] as const
 /**
@@ -128,6 +130,11 @@ export const SCENARIOS = [
   'view-ends',
   /** Operators vote, restore backups and rotate keys, a time server errs, and a link stays broken (routine.ts). */
   'routine',
+  /**
+   * A voter restarts under load behind a limited downlink, or fills its uplink while a Byzantine replica lies to the
+   * flow control (flow-check.ts).
+   */
+  'flow-control',
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
 /**
@@ -146,6 +153,7 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
     15: 'embedded',
     16: 'view-ends',
     17: 'botched-syncs',
+    19: 'flow-control',
   },
   dense: {
     0: 'amnesia',
@@ -233,6 +241,8 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     scenario === undefined
       ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
       : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, Math.ceil(endMs / changes))
+  // The limits of this scenario's checks leave no room for slow replicas or small replies.
+  if (scenario === 'flow-control') return attacked
   const full = withFullDisks(
     withFullReplicas(attacked, new Random(seed ^ FULL_REPLICAS_SALT)),
     new Random(seed ^ FULL_DISKS_SALT),
@@ -434,6 +444,15 @@ function withScenario(
       const growing = random.chance(0.25) ? { organizations: 7, changePauseMs: 4 * changePauseMs } : {}
       const routine = { ...plan, ...growing, rounds: rounds.map((round) => withRoutineEvents(round, n, random)) }
       return n >= 4 && random.chance(0.15) ? withAdversary(routine, random, random.pick(DRAWN_STRATEGIES)) : routine
+    }
+    case 'flow-control': {
+      const strategy = random.pick([undefined, undefined, 'feign-old-release', 'feign-catching-up'] as const)
+      const kind = strategy === undefined ? 'restart' : 'upload'
+      const loaded: Loaded = { kind, target: second, mbit: random.pick(LOADED_MBIT) }
+      const at = random.below(Math.min(2, rounds.length))
+      const adversaries = strategy === undefined ? {} : { adversaries: [{ target: first, strategy }] }
+      const checked = rounds.map((round, i) => (i === at ? { ...round, loaded } : round))
+      return { n, link: GOOD_LINK, rounds: checked, ...adversaries }
     }
     case 'embedded': {
       const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }

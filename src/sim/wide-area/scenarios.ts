@@ -62,7 +62,15 @@ export const WIDE_AREA_SCENARIOS = {
     atMost: { leaderChanges: 0 },
   },
   'catch-up': {
-    settings: { uplinkMbit: 10, rate: 150, payloadBytes: 4_000, late: [0], warmUpSeconds: 20, seconds: 40 },
+    settings: {
+      uplinkMbit: 10,
+      downlinkMbit: 10,
+      rate: 150,
+      payloadBytes: 4_000,
+      late: [0],
+      warmUpSeconds: 20,
+      seconds: 40,
+    },
     atMost: { ...STEADY, p99Ms: 500, blocksBehind: 16 },
   },
   'broken-link': { settings: { replicas: 7, rate: 20, cut: [[0, 1]], at: [0] }, atMost: { p50Ms: 250 } },

@@ -172,6 +172,7 @@ const status: fc.Arbitrary<Status> = fc
       finality,
       ping: regency,
       links: fc.record({ broken: fc.array(fc.record({ replica: u32, via: u32 }), { maxLength: 4 }) }),
+      catchingUp: fc.constant(true),
       witnessed: fc.array(
         fc.record({
           replica: u32,

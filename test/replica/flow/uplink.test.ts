@@ -20,7 +20,10 @@ class Line {
   isOpen = true
   frames = []
   warnings = []
+  notices = []
+  counts = new Map()
   oldPeers = new Set()
+  catchingUp = new Set()
   #busyUntilMs = 0
   #acknowledgements = []
   #number = 0
@@ -33,9 +36,10 @@ class Line {
       { self: 0, views },
       {
         clock: { monotonicMs: () => this.nowMs },
-        counters: { add: () => undefined },
-        logger: { warn: (_, text) => this.warnings.push(text) },
-        peers: { withoutFlowControl: this.oldPeers },
+        cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
+        counters: { add: (name, count) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
+        logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },
+        peers: { all: { has: (peer) => this.oldPeers.has(peer), get: () => ({ status: {} }) } },
         transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
       },
     )
@@ -97,6 +101,11 @@ describe('L9: the send window', () => {
     ],
     ['if a peer claims that there is no queue', { report: (peer, ms) => (peer === 1 ? 0 : ms) }],
     ['if one peer runs 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
+    [
+      'if a peer claims to run 0.7.0, and that there is no queue',
+      { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? 0 : ms) },
+    ],
+    ['if a peer is catching up', { catchingUp: new Set([1]) }],
   ])('fills the link and keeps the queue short %s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
 
   it.each([
@@ -174,6 +183,22 @@ describe('L9: acknowledgements', () => {
     expect(line.uplink.room(1)).toBeGreaterThan(0)
   })
 
+  it.each(['oldPeers', 'catchingUp'])('of a peer in %s cannot open the send window alone', (claim) => {
+    const line = new Line({ [claim]: new Set([1]) })
+    line.publish(100_000)
+    line.uplink.acknowledged(1, 1, 0)
+    expect(line.uplink.room(1)).toBe(0)
+    line.uplink.acknowledged(2, 1, 0)
+    expect(line.uplink.room(1)).toBeGreaterThan(0)
+  })
+
+  it('are still needed from Q - 1 peers if others claim to be catching up', () => {
+    const line = new Line({ catchingUp: new Set([1]) })
+    line.publish(100_000)
+    line.uplink.acknowledged(2, 1, 0)
+    expect(line.uplink.room(1)).toBe(0)
+  })
+
   it('are not needed once a batch is final, or if two of the three peers run 0.7.0', () => {
     const line = new Line()
     line.uplink.finalized(line.publish(100_000).number)
@@ -210,6 +235,25 @@ describe('L9: a batch is sent again', () => {
     const batch = line.publish(100_000)
     line.isOpen = true
     expect(resend(line, batch)).toEqual(PEERS)
+  })
+})
+
+describe('L9: a peer that is catching up', () => {
+  it('gets no batch, whether small, large or forwarded, which is counted and logged once', () => {
+    const line = new Line({ catchingUp: new Set([1]) })
+    line.publish(100)
+    line.uplink.forward([1], line.publish(100_000))
+    expect(line.frames.map(({ to }) => to)).toEqual([2, 3, 2, 3])
+    expect([line.counts.get('catch-up.frames-withheld'), line.notices]).toEqual([3, [{ peers: '1' }]])
+  })
+
+  it('can fetch a withheld batch at once, and is sent it again after it has caught up', () => {
+    const line = new Line({ catchingUp: new Set([1]) })
+    const batch = line.publish(100_000)
+    expect(line.uplink.isInTransit(1, batch.digest)).toBe(false)
+    line.catchingUp.clear()
+    line.uplink.forward(PEERS, batch)
+    expect(line.frames.map(({ to }) => to)).toEqual([2, 3, 1])
   })
 })
 

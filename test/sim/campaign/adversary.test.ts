@@ -76,6 +76,7 @@ describe('a Byzantine replica', () => {
       const kinds = rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind))
       expect(kinds.filter((kind) => LASTING.includes(kind))).toEqual([])
     }
-    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, 'collude', 'straddle-views', 'botch-sync'].sort())
+    const ofScenarios = ['collude', 'straddle-views', 'botch-sync', 'feign-old-release', 'feign-catching-up']
+    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, ...ofScenarios].sort())
   })
 })

@@ -1229,6 +1229,9 @@ export namespace etalon {
         /** Status witnessed. */
         witnessed: etalon.WitnessedMember.$Properties[];
 
+        /** Status catchingUp. */
+        catchingUp: boolean;
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1321,6 +1324,9 @@ export namespace etalon {
 
             /** Status witnessed */
             witnessed?: (etalon.WitnessedMember.$Properties[]|null);
+
+            /** Status catchingUp */
+            catchingUp?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -1847,6 +1847,7 @@ export const etalon = $root.etalon = (() => {
         Status.prototype.links = null;
         Status.prototype.diskHung = false;
         Status.prototype.witnessed = $util.emptyArray;
+        Status.prototype.catchingUp = false;
 
         Status.encode = function (message, writer, _depth) {
             if (!writer)
@@ -1905,6 +1906,8 @@ export const etalon = $root.etalon = (() => {
             if (message.witnessed != null && message.witnessed.length)
                 for (let i = 0; i < message.witnessed.length; ++i)
                     $root.etalon.WitnessedMember.encode(message.witnessed[i], writer.uint32(202).fork(), _depth + 1).ldelim();
+            if (message.catchingUp != null && $Object.hasOwnProperty.call(message, "catchingUp") && message.catchingUp !== false)
+                writer.uint32(208).bool(message.catchingUp);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2124,6 +2127,15 @@ export const etalon = $root.etalon = (() => {
                         if (!(message.witnessed && message.witnessed.length))
                             message.witnessed = [];
                         message.witnessed.push($root.etalon.WitnessedMember.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.catchingUp = value;
+                        else
+                            delete message.catchingUp;
                         continue;
                     }
                 }

@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest'
+import { Random } from '../../../../src/base/random.js'
+import { createWorld, runExperiment } from '../../../../src/sim/wide-area/experiment.js'
+import { Load } from '../../../../src/sim/wide-area/load.js'
+import { settingsOf } from '../../../../src/sim/wide-area/settings.js'
+
+const VOTER = 3
+
+/** Four voters under a load that fills 60 % of the last one's downlink. That voter has just restarted after 3 s. */
+async function restartedVoter() {
+  const settings = settingsOf({ slow: [VOTER], slowUplinkMbit: 2, slowDownlinkMbit: 2, payloadBytes: 4_000 })
+  const world = createWorld(settings)
+  const { scheduler } = world
+  const run = (ms: number, isDone?: () => boolean) => scheduler.runUntil(scheduler.nowMs + ms, isDone)
+  const seen = { withheld: 0, writes: 0 }
+  world.events = {
+    ...world.events,
+    counted: (_, name) => {
+      if (name === 'catch-up.frames-withheld') seen.withheld += 1
+    },
+  }
+  world.network.onConsensus = (from, frame) => {
+    if (from === VOTER) world.tap.heard(from, frame)
+  }
+  world.tap.listen((_, { message }) => {
+    if (message.kind === 'write') seen.writes += 1
+  })
+  for (const machine of world.machines) world.start(machine)
+  scheduler.after(1, () => undefined)
+  await run(3_000)
+  new Load(world, new Random(1), settings.payloadBytes).openLoop([0, 1], 36, 60_000)
+  await run(1_000)
+  world.kill(world.machine(VOTER))
+  await run(3_000)
+  expect(seen.withheld).toBe(0)
+  world.start(world.machine(VOTER))
+  seen.writes = 0
+  return { world, run, seen, height: (id: number) => world.machine(id).running.replica.finalHeight }
+}
+
+describe('L9: a voter that restarts at 60 % of its downlink', () => {
+  it('catches up, and then votes on every block with nothing withheld', async () => {
+    const { run, seen, height } = await restartedVoter()
+    await run(25_000, () => seen.writes > 0)
+    expect(Math.min(seen.writes, seen.withheld)).toBeGreaterThan(0)
+    await run(2_000)
+    Object.assign(seen, { withheld: 0, writes: 0 })
+    const before = height(0)
+    await run(12_000)
+    expect(seen.withheld).toBe(0)
+    expect(seen.writes).toBeGreaterThan(0.95 * (height(0) - before))
+    expect(height(0) - height(VOTER)).toBeLessThan(8)
+  })
+
+  it('completes the quorum if another voter dies meanwhile', async () => {
+    const { world, run, seen, height } = await restartedVoter()
+    await run(2_000)
+    expect(seen.withheld).toBeGreaterThan(0)
+    world.kill(world.machine(2))
+    await run(500)
+    const stalled = height(0)
+    await run(8_000, () => height(0) > stalled + 20)
+    expect(height(0)).toBeGreaterThan(stalled + 20)
+  })
+})
+
+it('L9: a leader that pretends to be catching up harms full uplinks no more than a dead one', async () => {
+  const settings = { uplinkMbit: 10, clients: 600, payloadBytes: 4_000, warmUpSeconds: 0, seconds: 6 }
+  const lying = await runExperiment({ ...settings, attack: 'feign-catching-up' })
+  const dead = await runExperiment({ ...settings, dead: 1 })
+  expect(lying.faultActions).toBeGreaterThan(0)
+  expect(lying.violation).toBeUndefined()
+  expect(lying.gapMs).toBeLessThanOrEqual(dead.gapMs)
+  expect(lying.leaderChanges).toBeLessThanOrEqual(dead.leaderChanges)
+})
