@@ -7,7 +7,7 @@ import { eligibleDigest } from './instances.js'
 import type { Effect, Input } from './interface.js'
 import { noteAbstainingPeer } from './propose.js'
 import { noteLinks } from './relay.js'
-import { repairRound } from './repair-turn.js'
+import { repairRound } from './repair-round.js'
 import { type CoreState, leader } from './state/index.js'
 import { isRejoining } from './withholding.js'
 

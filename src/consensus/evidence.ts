@@ -7,15 +7,15 @@ import { type CoreState, leader } from './state/index.js'
  * and neither does a repeat of the same PROPOSE.
  */
 export function contradicts(a: Message, b: Message): boolean {
-  if (a.kind === 'write' && b.kind === 'write') return samePlace(a, b) && a.digest !== b.digest
+  if (a.kind === 'write' && b.kind === 'write') return sameSlot(a, b) && a.digest !== b.digest
   if (a.kind === 'accept' && b.kind === 'accept') {
-    return samePlace(a, b) && (a.digest !== b.digest || a.header !== b.header)
+    return sameSlot(a, b) && (a.digest !== b.digest || a.header !== b.header)
   }
-  if (a.kind === 'propose' && b.kind === 'propose') return samePlace(a, b) && a.value.digest !== b.value.digest
+  if (a.kind === 'propose' && b.kind === 'propose') return sameSlot(a, b) && a.value.digest !== b.value.digest
   return false
 }
 
-const samePlace = (
+const sameSlot = (
   a: { readonly height: number; readonly regency: Regency },
   b: { readonly height: number; readonly regency: Regency },
 ): boolean => a.height === b.height && a.regency === b.regency

@@ -5,7 +5,7 @@ import { isNamed } from './instances.js'
 import type { Effect } from './interface.js'
 import { headOf } from './lanes.js'
 import type { PooledBatch } from './pool.js'
-import { repairRound } from './repair-turn.js'
+import { repairRound } from './repair-round.js'
 import { holds, lacking } from './standing.js'
 import { type CoreState, leader, others } from './state/index.js'
 
@@ -69,8 +69,8 @@ export function dropDead(state: CoreState, out: Effect[]): void {
   const digests = new Set(surplus(state).map(({ digest }) => digest))
   for (const batch of state.pool.all()) {
     if (state.time.nowMs - batch.receivedMs < dedupWindowMs) continue
-    const place = held.get(batch.lane)
-    if (place !== undefined && isBehind(place, batch) && !isBehind(headOf(state, batch.lane), batch)) continue
+    const position = held.get(batch.lane)
+    if (position !== undefined && isBehind(position, batch) && !isBehind(headOf(state, batch.lane), batch)) continue
     if (!isNamed(state, batch.digest)) digests.add(batch.digest)
   }
   if (digests.size === 0) return

@@ -32,7 +32,7 @@ export type Heads = ReadonlyMap<ReplicaId, LanePlace>
 interface Lane {
   readonly batches: Set<PooledBatch>
   /** Batches by incarnation and number. If an author reuses a position, the first batch wins. */
-  readonly places: Map<string, PooledBatch>
+  readonly slots: Map<string, PooledBatch>
 }
 
 const keyOf = ({ incarnation, number }: LanePlace): string => `${incarnation}/${number}`
@@ -87,7 +87,7 @@ export class BatchPool {
     if (this.#batches.has(batch.digest)) return true
     const isWanted = wanted(batch.digest)
     if (!isWanted && isBehind(head, batch)) return false
-    const lane = this.#lanes.get(batch.lane) ?? { batches: new Set(), places: new Map() }
+    const lane = this.#lanes.get(batch.lane) ?? { batches: new Set(), slots: new Map() }
     if (!isWanted && lane.batches.size >= this.#laneMax && !this.#makeRoom(lane, batch, head, wanted)) return false
     const { digest, incarnation, number } = batch
     const pooled: PooledBatch = {
@@ -109,7 +109,7 @@ export class BatchPool {
     }
     if (pooled.codeCost > 0) this.hasSeenCode = true
     lane.batches.add(pooled)
-    if (!lane.places.has(keyOf(pooled))) lane.places.set(keyOf(pooled), pooled)
+    if (!lane.slots.has(keyOf(pooled))) lane.slots.set(keyOf(pooled), pooled)
     this.#lanes.set(batch.lane, lane)
     this.#batches.set(digest, pooled)
     return true
@@ -163,8 +163,8 @@ export class BatchPool {
     const heir = [...lane.batches].find(
       ({ incarnation, number }) => number === batch.number && incarnation === batch.incarnation,
     )
-    if (heir === undefined) lane.places.delete(keyOf(batch))
-    else lane.places.set(keyOf(batch), heir)
+    if (heir === undefined) lane.slots.delete(keyOf(batch))
+    else lane.slots.set(keyOf(batch), heir)
     if (lane.batches.size === 0) this.#lanes.delete(batch.lane)
   }
 
@@ -179,7 +179,7 @@ export class BatchPool {
   next(lane: ReplicaId, head: LanePlace): PooledBatch | undefined {
     const held = this.#lanes.get(lane)
     if (held === undefined) return undefined
-    const next = held.places.get(keyOf({ incarnation: head.incarnation, number: head.number + 1 }))
+    const next = held.slots.get(keyOf({ incarnation: head.incarnation, number: head.number + 1 }))
     if (next !== undefined) return next
     let first: PooledBatch | undefined
     for (const batch of held.batches) {

@@ -120,7 +120,7 @@ export class ReplicaCore {
   }
 
   /** Returns the position up to which this replica holds a lane without gaps (rule L2). */
-  heldPlace(lane: ReplicaId): LanePlace {
+  heldPosition(lane: ReplicaId): LanePlace {
     return this.#state.pool.held(lane, headOf(this.#state, lane))
   }
 

@@ -4,7 +4,7 @@ import { resendAfterMs } from './clocks.js'
 import { acceptMessage } from './execution.js'
 import { eligibleDigest, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
-import { repairRound } from './repair-turn.js'
+import { repairRound } from './repair-round.js'
 import { type CoreState, type Instance, leads, others } from './state/index.js'
 import { scheduleFetch } from './write.js'
 

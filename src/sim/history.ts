@@ -55,7 +55,7 @@ const OPERATORS_MS_MAX = 2 * PATIENCE_MS_MAX
  * Time after which every transaction has expired and been dropped, in ms. It covers the validity period, the clock
  * drift and the sweep interval.
  */
-const LAST_REST_MS = 75_000
+const LAST_QUIET_MS = 75_000
 /**
  * Number of windows of heights after which a replica with lost votes must be voting again. Rule T2 makes it wait for
  * two, and the rest gives it time to catch up.
@@ -308,7 +308,7 @@ export class History {
     await this.#heal()
     await this.#awaitOperators()
     await this.#outlastAbstention()
-    await world.scheduler.runUntil(world.scheduler.nowMs + LAST_REST_MS, this.#failed)
+    await world.scheduler.runUntil(world.scheduler.nowMs + LAST_QUIET_MS, this.#failed)
     for (const { address } of this.#abstaining()) {
       world.violate('stuck', address, `it is still abstaining after ${ABSTAINING_WINDOWS_MAX} windows`)
     }
@@ -350,7 +350,7 @@ export class History {
     const adversaries = machines.filter(isByzantine)
     if (left.length > 0 && adversaries.length > 0) {
       for (const { process } of adversaries) process?.pause()
-      await scheduler.runUntil(scheduler.nowMs + LAST_REST_MS, this.#failed)
+      await scheduler.runUntil(scheduler.nowMs + LAST_QUIET_MS, this.#failed)
     }
     for (const { machine, before } of left) {
       const after = machine.running?.replica.status()

@@ -58,7 +58,7 @@ function intake() {
   const store = new BatchStore(context)
   const named = new Set<Digest>()
   const held = { incarnation: 0, number: 0 }
-  const core = { namesBatch: (digest: Digest) => named.has(digest), heldPlace: () => held } as ReplicaCore
+  const core = { namesBatch: (digest: Digest) => named.has(digest), heldPosition: () => held } as ReplicaCore
   const one = new BatchIntake(context, {
     budgets: { ban: () => undefined, charge: () => undefined },
     cores: { changing: undefined, core, wantsBatch: () => true },

@@ -166,7 +166,7 @@ export class BatchIntake {
   #isBehindGap(from: ReplicaId, batch: Batch): boolean {
     const { changing, core } = this.#modules.cores
     if (from !== batch.lane || changing !== undefined || core.namesBatch(batch.digest)) return false
-    return this.#gaps.isBehindGap(batch, core.heldPlace(batch.lane))
+    return this.#gaps.isBehindGap(batch, core.heldPosition(batch.lane))
   }
 
   #payer(from: ReplicaId, of: FrameClass, { lane, digest }: Batch, prepaidMs = 0): Incoming['pay'] {

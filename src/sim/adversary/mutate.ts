@@ -44,7 +44,7 @@ export const randomDigest = (random: Random): Digest =>
 export class Mutator {
   readonly #random: Random
   readonly #sha256: Sha256
-  readonly #turns = new Map<MessageKind, number>()
+  readonly #cursors = new Map<MessageKind, number>()
 
   constructor(random: Random, sha256: Sha256) {
     this.#random = random
@@ -57,9 +57,9 @@ export class Mutator {
    */
   nextField(kind: MessageKind): string {
     const fields = [...BODY_FIELDS[kind], ...ENVELOPE_FIELDS]
-    const turn = this.#turns.get(kind) ?? this.#random.below(fields.length)
-    this.#turns.set(kind, turn + 1)
-    return fields[turn % fields.length] as string
+    const cursor = this.#cursors.get(kind) ?? this.#random.below(fields.length)
+    this.#cursors.set(kind, cursor + 1)
+    return fields[cursor % fields.length] as string
   }
 
   mutate({ message, proofs = [] }: Signed, field: string): Mutation {

@@ -65,23 +65,23 @@ export class Agreement {
  * Checks that each transaction id occurs at only one position in the chain. The same block may be checked many times.
  */
 export class ExactlyOnce {
-  readonly #places = new Map<Digest, string>()
+  readonly #positions = new Map<Digest, string>()
 
   has(id: Digest): boolean {
-    return this.#places.has(id)
+    return this.#positions.has(id)
   }
 
   /** Forgets the blocks above `base`, which a recovery has abandoned. */
   rewind(base: Height): void {
-    for (const [id, place] of this.#places) if (Number.parseInt(place, 10) > base) this.#places.delete(id)
+    for (const [id, position] of this.#positions) if (Number.parseInt(position, 10) > base) this.#positions.delete(id)
   }
 
   check(height: Height, transactions: readonly Digest[]): Problem {
     for (const [index, id] of transactions.entries()) {
-      const place = `${height}/${index}`
-      const known = this.#places.get(id)
-      if (known === undefined) this.#places.set(id, place)
-      else if (known !== place) return `transaction ${id} appears at ${known} and at ${place}`
+      const position = `${height}/${index}`
+      const known = this.#positions.get(id)
+      if (known === undefined) this.#positions.set(id, position)
+      else if (known !== position) return `transaction ${id} appears at ${known} and at ${position}`
     }
     return undefined
   }

@@ -101,13 +101,13 @@ export function viewProblem({ view, message }: Signed, orders: (height: Height) 
  * Checks that a replica sends only one distinct message per slot (see `Said.words`), and no new message for a regency
  * below that of its latest STOPDATA.
  */
-function wordProblem(said: Said, place: string, word: string, regency: Regency): Problem {
-  const before = said.words.get(place)
+function wordProblem(said: Said, slot: string, word: string, regency: Regency): Problem {
+  const before = said.words.get(slot)
   // Resending the same message is allowed.
   if (before === word) return undefined
-  if (before !== undefined) return `${place}: ${word} after ${before}`
-  if (regency < said.left) return `${place} after its STOPDATA of regency ${said.left}`
-  remember(said.words, place, word)
+  if (before !== undefined) return `${slot}: ${word} after ${before}`
+  if (regency < said.left) return `${slot} after its STOPDATA of regency ${said.left}`
+  remember(said.words, slot, word)
   return undefined
 }
 
@@ -124,20 +124,20 @@ function stopProblem(said: Said, { regency, reason, start, number }: Stop): Prob
 
 function stopDataProblem(said: Said, { regency, base, locks }: StopData, window: number): Problem {
   said.left = Math.max(said.left, regency)
-  const place = `STOPDATA of regency ${regency} from ${base.height}`
+  const slot = `STOPDATA of regency ${regency} from ${base.height}`
   let below = base.height
   for (const { height, regency: prepared } of locks) {
-    if (height <= below || height > base.height + window) return `${place} names a lock of ${height}`
-    if (prepared >= regency) return `${place} names a lock of ${height}@${prepared}`
+    if (height <= below || height > base.height + window) return `${slot} names a lock of ${height}`
+    if (prepared >= regency) return `${slot} names a lock of ${height}@${prepared}`
     below = height
   }
   for (const [accepted, highest] of said.accepted) {
     if (accepted >= regency) continue
     for (let height = base.height + 1; height <= highest; height++) {
       const lock = locks.find((one) => one.height === height)
-      if (lock === undefined || lock.regency < accepted) return `${place} lacks the lock of ${height}@${accepted}`
+      if (lock === undefined || lock.regency < accepted) return `${slot} lacks the lock of ${height}@${accepted}`
       const other = lock.regency === accepted && isOther(said.words.get(`accept ${height}@${accepted}`), lock.digest)
-      if (other) return `${place} names another lock of ${height}@${accepted}`
+      if (other) return `${slot} names another lock of ${height}@${accepted}`
     }
   }
   return undefined
@@ -146,8 +146,8 @@ function stopDataProblem(said: Said, { regency, base, locks }: StopData, window:
 const isOther = (word: string | undefined, digest: Digest): boolean =>
   word !== undefined && !word.startsWith(`${digest} `)
 
-function remember(words: Map<string, string>, place: string, word: string): void {
-  words.set(place, word)
+function remember(words: Map<string, string>, slot: string, word: string): void {
+  words.set(slot, word)
   if (words.size <= 4 * INSTANCES_MAX) return
   for (const oldest of [...words.keys()].slice(0, INSTANCES_MAX)) words.delete(oldest)
 }

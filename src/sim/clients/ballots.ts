@@ -22,10 +22,10 @@ export class Ballots {
     { height, regency, digest, header }: Accept,
     votes: number,
   ): Digest | undefined {
-    const place = `${view} ${height}@${regency} ${digest} ${header}`
-    const known = this.#voters.get(place) ?? { height, replicas: new Set() }
+    const key = `${view} ${height}@${regency} ${digest} ${header}`
+    const known = this.#voters.get(key) ?? { height, replicas: new Set() }
     if (known.replicas.has(sender)) return undefined
-    this.#voters.set(place, known)
+    this.#voters.set(key, known)
     known.replicas.add(sender)
     this.#forget(height)
     return known.replicas.size === votes ? header : undefined
@@ -36,8 +36,8 @@ export class Ballots {
     this.#newest = newest
     // Only prune once the map has grown large.
     if (this.#voters.size < 4 * HEIGHTS_MAX) return
-    for (const [place, { height }] of this.#voters) {
-      if (height < newest - HEIGHTS_MAX) this.#voters.delete(place)
+    for (const [key, { height }] of this.#voters) {
+      if (height < newest - HEIGHTS_MAX) this.#voters.delete(key)
     }
   }
 }

@@ -148,14 +148,14 @@ export class Programs {
     this.#pending.add(pending)
     const submitter = made.client === undefined ? {} : { client: made.client }
     process.run(() => {
-      const place = replica.enqueue({ caller: who, submitter, validUntilMs }, () => this.#pending.delete(pending))
+      const slot = replica.enqueue({ caller: who, submitter, validUntilMs }, () => this.#pending.delete(pending))
       const withdraw = (): void => {
-        call.isWithdrawn = place.withdraw()
+        call.isWithdrawn = slot.withdraw()
         if (call.isWithdrawn) this.#pending.delete(pending)
         this.#world.count(call.isWithdrawn ? 'programs.withdrawn' : 'programs.abandoned')
       }
       // Add a random signing delay, because real signers can finish in any order.
-      this.#later(running, who === 'client' ? SIGNING_MS_SPREAD : 1, () => place.fill(made.bytes))
+      this.#later(running, who === 'client' ? SIGNING_MS_SPREAD : 1, () => slot.fill(made.bytes))
       if (this.#random.chance(WITHDRAW_CHANCE)) this.#later(running, 2 * SIGNING_MS_SPREAD, withdraw)
     })
   }

@@ -50,8 +50,8 @@ export interface Plan {
   readonly rounds: readonly Round[]
 }
 
-const REST_MS_SPREAD = 800_000
-const REST_MS_DENSE = 10_000
+const QUIET_MS_SPREAD = 800_000
+const QUIET_MS_DENSE = 10_000
 
 /** Share of histories in which disks fill up, and the possible free space when the fault begins, in bytes. */
 const FULL_DISKS_CHANCE = 0.1
@@ -219,7 +219,7 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const link = { ...GOOD_LINK, delayMs: random.pick([1, 2, 5, 20, 60, 150]), jitterMs: random.pick([0, 1, 3, 10]) }
   const rounds: Round[] = []
   const endMs = hours * 3_600_000
-  const planner = new Planner(random, n, dense ? REST_MS_DENSE : REST_MS_SPREAD)
+  const planner = new Planner(random, n, dense ? QUIET_MS_DENSE : QUIET_MS_SPREAD)
   for (let atMs = 0; atMs < endMs; ) {
     const round = planner.round()
     rounds.push(round)
@@ -277,7 +277,7 @@ function withLimitedLinks(plan: Plan, random: Random, { dense = false, limitedLi
 
 /** Adds observers, which suffer their own repairable faults in every round. */
 function withObservers(plan: Plan, random: Random, observers: number): Plan {
-  const planner = new Planner(random, observers, REST_MS_DENSE)
+  const planner = new Planner(random, observers, QUIET_MS_DENSE)
   const rounds = plan.rounds.map((round): Round => {
     const own = planner
       .mixedFaults(round.lastsMs)
@@ -430,13 +430,13 @@ function withScenario(
       return { ...plan, rounds: rounds.map((round, i) => (recovers(i) ? { ...round, leftBehind } : round)) }
     }
     case 'amnesia': {
-      const planner = new Planner(random, n, REST_MS_DENSE)
+      const planner = new Planner(random, n, QUIET_MS_DENSE)
       const parameters = { ...plan.parameters, window: random.pick([1, 2, 2, 4]) }
       const struck = rounds.map((round) => ({ ...steered(round), faults: planner.amnesia(second) }))
       return { ...plan, parameters, rounds: struck }
     }
     case 'botched-syncs': {
-      const planner = new Planner(random, n, REST_MS_DENSE)
+      const planner = new Planner(random, n, QUIET_MS_DENSE)
       const ambushed = rounds.map((round) => ({ ...steered(round), faults: planner.ambushes(STEERED_MS) }))
       return { ...plan, rounds: ambushed, adversaries: [{ target: first, strategy: 'botch-sync' }] }
     }

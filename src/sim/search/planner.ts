@@ -6,7 +6,7 @@ import type { SimMs } from '../scheduler.js'
 
 const ROUND_MS_MIN = 10_000
 const ROUND_MS_SPREAD = 70_000
-const REST_MS_MIN = 1_000
+const QUIET_MS_MIN = 1_000
 /** Minimum duration of a fault, in ms. It also bounds the random delay before a sequence of faults starts. */
 const FAULT_MS_MIN = 300
 
@@ -82,7 +82,7 @@ export class Planner {
   round(): Round {
     const random = this.#random
     const lastsMs = ROUND_MS_MIN + random.below(ROUND_MS_SPREAD)
-    const restMs = REST_MS_MIN + random.below(this.#restMsSpread)
+    const restMs = QUIET_MS_MIN + random.below(this.#restMsSpread)
     const served = random.chance(SERVED_CHANCE) ? { served: random.pick(SERVED) } : {}
     return { lastsMs, restMs, faults: this.#faults(lastsMs), ...served }
   }
@@ -91,7 +91,7 @@ export class Planner {
     const random = this.#random
     if (this.#n >= 4) {
       if (random.chance(AMBUSHES_CHANCE)) return this.ambushes(lastsMs)
-      if (random.chance(BLACKOUTS_CHANCE)) return this.#inTurn(lastsMs, (at) => this.#blackout(at))
+      if (random.chance(BLACKOUTS_CHANCE)) return this.#inSequence(lastsMs, (at) => this.#blackout(at))
       if (random.chance(ROLLING_CHANCE)) return this.#rolling(lastsMs)
     }
     return this.mixedFaults(lastsMs)
@@ -103,7 +103,7 @@ export class Planner {
     return faults.sort((a, b) => a.at - b.at)
   }
 
-  #inTurn(lastsMs: SimMs, next: (at: SimMs) => Fault): readonly Fault[] {
+  #inSequence(lastsMs: SimMs, next: (at: SimMs) => Fault): readonly Fault[] {
     const faults: Fault[] = []
     for (let at = this.#random.below(FAULT_MS_MIN); at < lastsMs - FAULT_MS_MIN; at = faults.at(-1)?.until ?? lastsMs) {
       const fault = next(at)
@@ -114,7 +114,7 @@ export class Planner {
 
   /** Draws a round of ambushes, which leave locks of several regencies. */
   ambushes(lastsMs: SimMs): readonly Fault[] {
-    return this.#inTurn(lastsMs, (at) => this.#ambush(at))
+    return this.#inSequence(lastsMs, (at) => this.#ambush(at))
   }
 
   /**
@@ -169,8 +169,8 @@ export class Planner {
   #rolling(lastsMs: SimMs): readonly Fault[] {
     const random = this.#random
     const each = Math.floor(lastsMs / this.#n)
-    return this.#shuffled().map((target, turn): Fault => {
-      const at = turn * each + random.below(FAULT_MS_MIN)
+    return this.#shuffled().map((target, index): Fault => {
+      const at = index * each + random.below(FAULT_MS_MIN)
       const until = Math.min(lastsMs, at + RESTART_MS_MIN + random.below(RESTART_MS_SPREAD))
       return { kind: 'restart', at, until, targets: [target], parameters: {} }
     })

@@ -37,7 +37,7 @@ it.each([
   ['restart', undefined],
   ['upload', 'feign-old-release'],
   ['upload', 'feign-catching-up'],
-] as const)('L9: flow control copes with a %s on a limited link (Byzantine strategy: %s)', async (kind, strategy) => {
+] as const)('L9: flow control copes with a limited link in the case `%s` (Byzantine strategy: %s)', async (kind, strategy) => {
   const adversaries = strategy === undefined ? [] : [{ target: 2, strategy }]
   const { violations, counts } = await run({ adversaries }, { loaded: { kind, target: 0, mbit: 1 } })
   expect(violations).toEqual([])

@@ -34,15 +34,16 @@ async function restartedVoter() {
   await run(3_000)
   expect(seen.withheld).toBe(0)
   world.start(world.machine(VOTER))
-  seen.writes = 0
   return { world, run, seen, height: (id: number) => world.machine(id).running.replica.finalHeight }
 }
 
 describe('L9: a voter that restarts at 60 % of its downlink', () => {
   it('catches up, and then votes on every block with nothing withheld', async () => {
     const { run, seen, height } = await restartedVoter()
-    await run(25_000, () => seen.writes > 0)
-    expect(Math.min(seen.writes, seen.withheld)).toBeGreaterThan(0)
+    await run(1_000)
+    await run(25_000, () => height(0) - height(VOTER) <= 1)
+    expect(height(0) - height(VOTER)).toBeLessThanOrEqual(1)
+    expect(seen.withheld).toBeGreaterThan(0)
     await run(2_000)
     Object.assign(seen, { withheld: 0, writes: 0 })
     const before = height(0)
