@@ -40,7 +40,7 @@ export class PeerEnvelopes {
   readonly #votedHeights = memoize(heightMarks)
   readonly #relayedHeights = memoize(heightMarks)
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
-  /** The final height at which the core deferred a buffered message. The buffer is replayed once it grows. */
+  /** The final height at which the core deferred a buffered message. */
   #deferredAt: Height | undefined
 
   constructor(context: ReplicaContext, modules: PeerEnvelopesModules) {
@@ -79,9 +79,13 @@ export class PeerEnvelopes {
       for (const bytes of envelopes) this.take(from, this.#modules.ingress.open(bytes))
   }
 
+  /** Offers the core the messages that it deferred, if a block has become final since (rule L9). */
+  replayDeferred(): void {
+    if (this.#deferredAt !== undefined && this.#modules.chain.final > this.#deferredAt) this.replayEarly()
+  }
+
   take(from: ReplicaId, carried: CarriedMessage | undefined): void {
     const { chain, cores, ingress, ownVotes } = this.#modules
-    if (this.#deferredAt !== undefined && chain.final > this.#deferredAt) this.replayEarly()
     this.#noteAccept(from, carried)
     if (cores.changing !== undefined) {
       if (carried !== undefined) this.#keepEarly(from, carried.signed.bytes)

@@ -142,6 +142,8 @@ export class PeerFrames {
   take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
     const { budgets, roles, time } = this.#modules
     if (budgets.isBanned(from)) return
+    // Replay first, so that this peer is not charged for verifying the others' messages.
+    this.#envelopes.replayDeferred()
     const elapsedMs = time.stopwatch()
     const decoded = decodeFrame(this.#context.sha256, bytes)
     const frame = decoded && (READING_FRAMES.has(decoded.kind) || !roles.onlyReads(from)) ? decoded : undefined

@@ -37,12 +37,15 @@ it.each([
   ['restart', undefined],
   ['upload', 'feign-old-release'],
   ['upload', 'feign-catching-up'],
-] as const)('L9: flow control copes with a limited link in the case `%s` (Byzantine strategy: %s)', async (kind, strategy) => {
-  const adversaries = strategy === undefined ? [] : [{ target: 2, strategy }]
-  const { violations, counts } = await run({ adversaries }, { loaded: { kind, target: 0, mbit: 1 } })
-  expect(violations).toEqual([])
-  expect(counts.get(`flow-checked.${kind}`)).toBe(1)
-})
+] as const)(
+  'L9: flow control copes with a limited link in the case `%s` (Byzantine strategy: %s)',
+  async (kind, strategy) => {
+    const adversaries = strategy === undefined ? [] : [{ target: 2, strategy }]
+    const { violations, counts } = await run({ adversaries }, { loaded: { kind, target: 0, mbit: 1 } })
+    expect(violations).toEqual([])
+    expect(counts.get(`flow-checked.${kind}`)).toBe(1)
+  },
+)
 
 it('V3: a view change is safe even if the leader votes in both the old and the new view', async () => {
   const adversaries = [{ target: 1, strategy: 'straddle-views' as const }]
