@@ -8,6 +8,8 @@ import { statusOf, testGenesis } from '../support/in-process.js'
 
 const genesis = testGenesis(4)
 const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
+const READER = 7
+const roles = { onlyReads: (id: number) => id === READER }
 const PRUNED = statusOf({ final: 61, snapshot: 61, oldest: 62 })
 const FAR = statusOf({ final: 9_000, snapshot: 9_000, oldest: 1 })
 
@@ -18,7 +20,7 @@ function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[],
     recoveries: () => [{ sealed: { header: { height: base } } }],
   }
   const statuses = new PeerStatuses()
-  const modules = { ledger: ledger as unknown as Ledger, peers: statuses, roles: { onlyReads: () => false } }
+  const modules = { ledger: ledger as unknown as Ledger, peers: statuses, roles }
   const peers = new SnapshotPeers(context, modules, prunes)
   return [0, 30_000, 60_000].some((nowMs) => {
     for (const id of ids) statuses.note(id, claim, nowMs)
@@ -46,4 +48,14 @@ describe('a replica', () => {
   it('ignores reports from peers outside the view when it decides whether it needs a snapshot', () => {
     for (const prunes of [false, true]) expect(isConvinced(prunes, PRUNED, [3, 8, 9])).toBe(false)
   })
+})
+
+it('O1: never fetches a snapshot from a peer that only reads, and keeps a source whose statuses are queued behind its replies', () => {
+  const statuses = new PeerStatuses()
+  const peers = new SnapshotPeers(context, { ledger: {} as Ledger, peers: statuses, roles }, false)
+  const sourcesAt = (nowMs: number) => peers.recent(nowMs).map(([id]) => id)
+  for (const id of [1, 2, READER]) statuses.note(id, FAR, 0)
+  expect(sourcesAt(0)).toEqual([1, 2])
+  peers.replied(2, 20_000)
+  expect(sourcesAt(20_000)).toEqual([2])
 })
