@@ -12,14 +12,16 @@ import { type CoreState, leader, others } from './state/index.js'
 const BEHIND_WINDOWS = 4
 /**
  * Time after the end of a report in which no new one starts, in ms. A rejoining replica briefly falls behind again,
- * because it downloads the last withheld blocks while new batches already arrive.
+ * because it downloads the last withheld blocks while new batches already arrive. It has rejoined once it has stayed
+ * within a window of its peers for this long.
  */
 const REJOIN_MS = 10_000
 /** How long a peer's report that it is catching up remains valid, in ms. It spans two of the longest status periods. */
 const REPORT_VALID_MS = 5_000
 
-/** Returns whether this replica has recently stopped reporting that it is catching up. */
-export const isRejoining = ({ heights, time }: CoreState): boolean => time.nowMs - heights.caughtUpMs < REJOIN_MS
+/** Returns whether this replica has stopped reporting that it is catching up, but does not keep pace steadily yet. */
+export const isRejoining = ({ heights, time }: CoreState): boolean =>
+  !heights.isCatchingUp && time.nowMs - heights.trailedMs < REJOIN_MS
 
 /**
  * Returns whether a proposal or vote is too far ahead to be stored yet, but should be offered again. If a rejoining
@@ -33,15 +35,19 @@ export const defers = (state: CoreState, message: Message): boolean =>
  * behind the peers, and ends within a window of them.
  */
 export function reviewCatchingUp(state: CoreState): void {
-  const { heights, options, peers, quorum, time } = state
-  if (isRejoining(state)) return
-  const top = heights.executedFinal + (heights.isCatchingUp ? 1 : BEHIND_WINDOWS) * options.window
-  const ahead = others(state).filter((id) => (peers.statuses.get(id)?.final ?? 0) > top)
-  // With f + 1 members ahead, one of them is correct, so liars cannot cut a voter off from its batches.
-  const isCatchingUp = !heights.followsVotes && ahead.length > quorum.f
+  const { heights, peers, time } = state
+  if (isRejoining(state) && isBehindBy(state, 1)) heights.noteTrailing(time.nowMs)
+  if (time.nowMs - heights.caughtUpMs < REJOIN_MS) return
+  const isCatchingUp = !heights.followsVotes && isBehindBy(state, heights.isCatchingUp ? 1 : BEHIND_WINDOWS)
   if (isCatchingUp === heights.isCatchingUp) return
   heights.noteCatchingUp(isCatchingUp, time.nowMs)
   peers.hurryStatus()
+}
+
+/** Returns whether f + 1 members claim to be more than so many windows ahead, so that at least one is correct. */
+function isBehindBy(state: CoreState, windows: number): boolean {
+  const top = state.heights.executedFinal + windows * state.options.window
+  return others(state).filter((id) => (state.peers.statuses.get(id)?.final ?? 0) > top).length > state.quorum.f
 }
 
 /**

@@ -84,6 +84,19 @@ it('L9: only a rejoining replica defers votes, and only those that it cannot sto
   expect(defers(top + 1)).toBe(false)
 })
 
+it('L9: a replica keeps rejoining for as long as it trails by more than a window', () => {
+  const one = new OneReplica(2)
+  const vote = { kind: 'write', height: 90, regency: 1, digest: digestOf('value') } as const
+  reports(one, 40)
+  download(one, 40)
+  one.wait(tickMs)
+  reports(one, 41 + one.options.window, [0, 3], 15_000)
+  expect(one.core.defers(vote)).toBe(true)
+  download(one, 41)
+  one.wait(10_000)
+  expect(one.core.defers(vote)).toBe(false)
+})
+
 it('L9: only a rejoining replica wants the votes below a known certificate', () => {
   const one = new OneReplica(2)
   const message = { kind: 'write', height: 41, regency: 1, digest: digestOf('value') } as const

@@ -32,6 +32,8 @@ export class Heights {
   /** Whether this replica reports that it is catching up, and when its last such report ended (rule L9). */
   isCatchingUp = false
   caughtUpMs = Number.NEGATIVE_INFINITY
+  /** When this replica last trailed its peers while catching up or rejoining. */
+  trailedMs = Number.NEGATIVE_INFINITY
   final: Height
   /** The newest known certificate. Absent at the start of a view. */
   certificate: FinalityCertificate | undefined
@@ -85,7 +87,12 @@ export class Heights {
 
   noteCatchingUp(isCatchingUp: boolean, nowMs: number): void {
     this.isCatchingUp = isCatchingUp
+    this.trailedMs = nowMs
     if (!isCatchingUp) this.caughtUpMs = nowMs
+  }
+
+  noteTrailing(nowMs: number): void {
+    this.trailedMs = nowMs
   }
 
   contradict(): void {

@@ -8,8 +8,11 @@ import { newestOf } from './newest.js'
 const PAYLOAD = 'x'.repeat(4_000)
 /** Time for the replicas to forget the round's faults, in ms. Their round-trip samples last 30 s. */
 const SETTLE_MS = 40_000
-/** Share of the restarted voter's downlink that the payloads fill. */
-const LOAD_SHARE = 0.6
+/**
+ * Share of the restarted voter's downlink that the payloads fill. Votes and statuses take another third, because each
+ * transaction gets its own block on these short links.
+ */
+const LOAD_SHARE = 0.5
 const STOPPED_MS = 5_000
 /** Time allowed for the restarted voter to catch up and vote, in ms. */
 const REJOIN_MS_MAX = 90_000

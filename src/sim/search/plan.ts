@@ -85,7 +85,7 @@ const LIMITED_LINKS_CHANCE = 0.25
 const LINE_MBIT = [1, 2, 10, 50] as const
 const CONGESTED_MBIT = [0.05, 0.25, 1, 2] as const
 /** Possible speeds of the limited link in the `flow-control` scenario, in Mbit/s. */
-const LOADED_MBIT = [0.75, 1] as const
+const LOADED_MBIT = [1, 1.5] as const
 /** Possible numbers of large logbook entries that clients upload to each congested replica. */
 const UPLOADS = [0, 10, 40, 120] as const
 /**
