@@ -13,9 +13,10 @@ const SETTLE_MS = 40_000
  * transaction gets its own block on these short links.
  */
 const LOAD_SHARE = 0.5
-const STOPPED_MS = 5_000
+/** Long enough that the batches pushed during the download would overflow the pool, and so be sent twice. */
+const STOPPED_MS = 20_000
 /** Time allowed for the restarted voter to catch up and vote, in ms. */
-const REJOIN_MS_MAX = 90_000
+const REJOIN_MS_MAX = 120_000
 /** Time that the uplink needs to carry an upload, in ms. */
 const UPLOAD_MS = 8_000
 /** The send window may hold what the uplink carries in this time, in ms. */

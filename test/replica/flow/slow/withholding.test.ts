@@ -6,9 +6,9 @@ import { settingsOf } from '../../../../src/sim/wide-area/settings.js'
 
 const VOTER = 3
 
-/** Four voters under a load that fills 60 % of the last one's downlink. That voter has just restarted after 3 s. */
-async function restartedVoter() {
-  const settings = settingsOf({ slow: [VOTER], slowUplinkMbit: 2, slowDownlinkMbit: 2, payloadBytes: 4_000 })
+/** Voters under a load that fills 60 % of one voter's downlink. That voter has just restarted after 3 s. */
+async function restartedVoter(replicas = 4) {
+  const settings = settingsOf({ replicas, slow: [VOTER], slowUplinkMbit: 2, slowDownlinkMbit: 2, payloadBytes: 4_000 })
   const world = createWorld(settings)
   const { scheduler } = world
   const run = (ms: number, isDone?: () => boolean) => scheduler.runUntil(scheduler.nowMs + ms, isDone)
@@ -38,8 +38,8 @@ async function restartedVoter() {
 }
 
 describe('L9: a voter that restarts at 60 % of its downlink', () => {
-  it('catches up, and then votes on every block with nothing withheld', async () => {
-    const { run, seen, height } = await restartedVoter()
+  it.each([4, 7])('catches up, and then votes on every block with nothing withheld, among %i voters', async (n) => {
+    const { run, seen, height } = await restartedVoter(n)
     await run(1_000)
     await run(25_000, () => height(0) - height(VOTER) <= 1)
     expect(height(0) - height(VOTER)).toBeLessThanOrEqual(1)
