@@ -39,7 +39,7 @@ import { decodeBatch, decodeTransaction, encodeBatch, encodeBatchBody } from '..
 import { type Batch, type Genesis, LIMITS, ROLES, type Transaction } from '../src/protocol/types/index.js'
 import { Executor } from '../src/replica/execution/executor.js'
 import { contextOf } from '../src/replica/index.js'
-import { Measures } from '../src/replica/ordering/measures.js'
+import { Measures } from '../src/replica/peering/measures.js'
 import type { Measure } from './measure.js'
 import { instrumentPublicKey, pkiCases } from './micro-pki.js'
 import { benchTransport } from './micro-transport.js'

@@ -1,6 +1,6 @@
 import { processUsage } from '../src/apps/benchmark/process-usage.js'
 import type { ClusterReplica } from '../src/node/local-cluster.js'
-import { WASTE_MS_PER_SECOND } from '../src/replica/intake/peer-time.js'
+import { WASTE_MS_PER_SECOND } from '../src/replica/peering/peer-time.js'
 
 export const NOTHING = {
   cpu: 0,

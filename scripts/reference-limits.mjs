@@ -7,7 +7,7 @@ import * as units from '../dist/src/base/units.js'
 import { newestVersions } from '../dist/src/contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS } from '../dist/src/contracts/index.js'
 import { DEFAULT_PARAMETERS } from '../dist/src/protocol/codec/genesis.js'
-import { defaultBudgets } from '../dist/src/replica/intake/peer-budgets.js'
+import { defaultBudgets } from '../dist/src/replica/peering/peer-budgets.js'
 
 const SOURCES = new URL('../src/', import.meta.url)
 

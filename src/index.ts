@@ -49,10 +49,10 @@ export type {
   HistoryHolder,
   HistoryStatus,
   PruneWaitStatus,
-} from './replica/history/history-status.js'
+} from './replica/sync/history/history-status.js'
 export type { OnOutcome, Outcome, Refusal, ReplicaInterface, ReplicaStatus, Submitter } from './replica/interface.js'
-export type { HealthState } from './replica/status/health.js'
-export type { Latency } from './replica/status/latencies.js'
+export type { HealthState } from './replica/host/health.js'
+export type { Latency } from './replica/intake/latencies.js'
 export type { LeaderChange } from './replica/status/leader-changes.js'
-export type { ForwardingTarget, ObserverStatus, ObserverSummary } from './replica/status/observer-status.js'
-export type * from './replica/status/status-types.js'
+export type { ForwardingTarget, ObserverStatus, ObserverSummary } from './replica/ordering/observer-status.js'
+export type * from './replica/common/status-types.js'

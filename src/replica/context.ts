@@ -16,7 +16,7 @@ import type {
 } from '../protocol/ports.js'
 import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import type { Forwarder } from './interface.js'
-import { ViewSchedule } from './ordering/view-schedule.js'
+import { ViewSchedule } from './common/view-schedule.js'
 
 /** Adapters that a replica needs. The composition root creates them. */
 export interface ReplicaModules {

@@ -1,6 +1,6 @@
 import type { CoreTimings } from '../consensus/index.js'
 import type { Digest } from '../protocol/types/index.js'
-import type { DivergenceStore } from './audit/divergence-file.js'
+import type { DivergenceStore } from './execution/audit/divergence-file.js'
 import type { ReplicaEvent } from './events.js'
 import type { DayCount } from './intake/day-count.js'
 

@@ -13,31 +13,31 @@ import type {
   View,
   ViewId,
 } from '../protocol/types/index.js'
-import { EVIDENCE_SAVED } from './audit/auditor.js'
+import { EVIDENCE_SAVED } from './execution/audit/auditor.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
 import { Diverged } from './execution/executor.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 import type { CallSlot, OrderedCall } from './intake/ordered-calls.js'
-import type { PeerTime } from './intake/peer-time.js'
-import { diskFull, halted } from './intake/refusals.js'
+import type { PeerTime } from './peering/peer-time.js'
+import { diskFull, halted } from './common/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
-import { expiredCall } from './maintenance/governance-call.js'
-import { Housekeeping } from './maintenance/housekeeping.js'
+import { expiredCall } from './intake/governance/governance-call.js'
+import { Housekeeping } from './housekeeping.js'
 import type { ReplicaOptions } from './options.js'
 import { concernsPeers } from './ordering/admitted-peers.js'
 import type { NewestVotes } from './ordering/newest-votes.js'
-import { stopParts } from './ordering/orderly-stop.js'
+import { stopParts } from './orderly-stop.js'
 import { type RestoredLog, readLog } from './ordering/restored-log.js'
 import { startCore } from './ordering/start.js'
 import { enterNextView } from './ordering/view-change.js'
-import type { OnFresh } from './reads/fresh-reads.js'
-import { replaceView } from './recovery/replace-view.js'
+import type { OnFresh } from './intake/fresh-reads.js'
+import { replaceView } from './ordering/replace-view.js'
 import { reportAbstention } from './status/abstention-report.js'
 import { awaitedVotes } from './status/awaited-votes.js'
 import { peersOf } from './status/peer-summary.js'
-import { changedError, problemText } from './status/problem-text.js'
+import { changedError, problemText } from './common/problem-text.js'
 import { releasesOf } from './status/releases.js'
 import { networkOf, statusOf } from './status/replica-status.js'
 import type {
@@ -47,8 +47,8 @@ import type {
   PeerSummary,
   Releases,
   SnapshotSummary,
-} from './status/status-types.js'
-import { adoptSnapshot } from './transfer/adopt-snapshot.js'
+} from './common/status-types.js'
+import { adoptSnapshot } from './sync/transfer/adopt-snapshot.js'
 import { type ReplicaParts, wire } from './wiring.js'
 
 /**

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { hasClique, type Pair } from '../../src/apps/operations/clique.js'
 import type { ReplicaState, Row } from '../../src/apps/operations/replica-states.js'
 import { StopCheck, type StopVerdict } from '../../src/apps/operations/stop-check.js'
-import type { PeerSummary } from '../../src/replica/status/status-types.js'
+import type { PeerSummary } from '../../src/replica/common/status-types.js'
 import { stateOf } from './states.js'
 
 const ids = (n: number): number[] => Array.from({ length: n }, (_, id) => id)

@@ -6,7 +6,7 @@ import { DamageMarks } from '../../src/ledger/damage/marks.js'
 import { notesOf } from '../../src/ledger/damage/notes.js'
 import { heightKey, stateKey } from '../../src/ledger/keyspaces.js'
 import { heightsFrom } from '../../src/protocol/types/index.js'
-import { ownClaim } from '../../src/replica/history/claims.js'
+import { ownClaim } from '../../src/replica/sync/history/claims.js'
 import { appendBlocks, memoryDatabase, openWith } from './support.js'
 
 async function written(blocks = 40) {

@@ -5,7 +5,7 @@ import { shieldLogger } from '../../src/node/monitoring/logger.js'
 import { sinkOf } from '../../src/node/monitoring/standard-streams.js'
 import type { LogFields } from '../../src/protocol/ports.js'
 import type { Outcome } from '../../src/replica/index.js'
-import { Ingress } from '../../src/replica/intake/ingress.js'
+import { Ingress } from '../../src/replica/peering/ingress.js'
 import { silent } from '../support/in-process.js'
 import { RealNode } from '../support/real-node.js'
 

@@ -3,9 +3,9 @@ import type { ReplicaCore } from '../../src/consensus/index.js'
 import type { Batch, Digest, Evidence, Verified } from '../../src/protocol/types/index.js'
 import { markVerified } from '../../src/protocol/types/verified.js'
 import type { ReplicaContext } from '../../src/replica/context.js'
-import { BatchIntake } from '../../src/replica/intake/batch-intake.js'
-import { BatchStore } from '../../src/replica/intake/batch-store.js'
-import type { Ingress } from '../../src/replica/intake/ingress.js'
+import { BatchIntake } from '../../src/replica/ordering/batch-intake.js'
+import { BatchStore } from '../../src/replica/execution/batch-store.js'
+import type { Ingress } from '../../src/replica/peering/ingress.js'
 import { testBatch } from '../consensus/cluster.js'
 
 const FULL = 512

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { decodeBatch, encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
-import { BatchStore } from '../../src/replica/intake/batch-store.js'
+import { BatchStore } from '../../src/replica/execution/batch-store.js'
 import { CONTEXT, encodedTransaction } from '../protocol/codec/samples.js'
 
 it('N1a: the batch store keeps 16 full batches per lane in decoded form, and decodes further ones on demand', () => {

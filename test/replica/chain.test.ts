@@ -14,9 +14,9 @@ import { type Below, Diverged, type Executor, type Proposed } from '../../src/re
 import type { StagedBlock } from '../../src/replica/execution/staged-block.js'
 import { Chain } from '../../src/replica/execution/staged-chain.js'
 import { contextOf } from '../../src/replica/index.js'
-import { BatchStore } from '../../src/replica/intake/batch-store.js'
-import { Measures } from '../../src/replica/ordering/measures.js'
-import type { CarriedBlock } from '../../src/replica/transfer/block-transfer.js'
+import { BatchStore } from '../../src/replica/execution/batch-store.js'
+import { Measures } from '../../src/replica/peering/measures.js'
+import type { CarriedBlock } from '../../src/replica/execution/block-transfer.js'
 import { certificateOf, memoryDatabase, openWith, sha256, watched } from '../ledger/support.js'
 import { testGenesis, until } from '../support/in-process.js'
 

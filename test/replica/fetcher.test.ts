@@ -12,11 +12,11 @@ import {
 } from '../../src/protocol/codec/download.js'
 import { decodeFrame, type SnapshotReply } from '../../src/protocol/codec/frame.js'
 import type { BlockRecord, ReplicaId } from '../../src/protocol/types/index.js'
-import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
-import type { Demand, Failure, Verdict, Wanted } from '../../src/replica/transfer/fetch-job.js'
-import { Fetcher } from '../../src/replica/transfer/fetcher.js'
-import { PeerSpeeds } from '../../src/replica/transfer/peer-speeds.js'
-import { LATE_MS_MIN, LOST_MS } from '../../src/replica/transfer/timing.js'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
+import type { Demand, Failure, Verdict, Wanted } from '../../src/replica/sync/fetch-job.js'
+import { Fetcher } from '../../src/replica/sync/fetcher.js'
+import { PeerSpeeds } from '../../src/replica/sync/transfer/peer-speeds.js'
+import { LATE_MS_MIN, LOST_MS } from '../../src/replica/sync/timing.js'
 import { ManualClock } from '../support/manual-clock.js'
 
 const BLOCKS = { fromHeight: 1, toHeight: 4 }

@@ -5,7 +5,7 @@ import { GOVERNANCE, usedKeyKey } from '../../src/contracts/governance/records.j
 import { governanceKeys } from '../../src/contracts/index.js'
 import { decodeTransaction } from '../../src/protocol/codec/transaction.js'
 import { contextOf } from '../../src/replica/index.js'
-import { KEY_REPLACEMENTS_MAX, KeyAnnouncer } from '../../src/replica/maintenance/key-announcer.js'
+import { KEY_REPLACEMENTS_MAX, KeyAnnouncer } from '../../src/replica/intake/governance/key-announcer.js'
 import { SimCrypto } from '../../src/sim/adapters/crypto.js'
 import { SimKeyRing } from '../../src/sim/adapters/key-ring.js'
 import { silent, testGenesis } from '../support/in-process.js'

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { stateRootOf } from '../../src/ledger/state/state-tree.js'
-import { PartialState } from '../../src/replica/audit/partial-state.js'
+import { PartialState } from '../../src/replica/execution/audit/partial-state.js'
 import { appendBlocks, memoryDatabase, openWith } from '../ledger/support.js'
 
 const { sha256 } = nativeSuite

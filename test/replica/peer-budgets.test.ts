@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { defaultBudgets, PeerBudgets } from '../../src/replica/intake/peer-budgets.js'
+import { defaultBudgets, PeerBudgets } from '../../src/replica/peering/peer-budgets.js'
 import { silent } from '../support/in-process.js'
 
 it.each(['checks', 'bytes'] as const)(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { HighWaterMark, ServedParts } from '../../src/replica/intake/first-times.js'
-import { PeerTime } from '../../src/replica/intake/peer-time.js'
+import { HighWaterMark, ServedParts } from '../../src/replica/peering/first-times.js'
+import { PeerTime } from '../../src/replica/peering/peer-time.js'
 import { testBatch } from '../consensus/cluster.js'
 import { silent } from '../support/in-process.js'
 

@@ -3,7 +3,7 @@ import { nativeSuite } from '../../src/base/crypto/native.js'
 import { MIB } from '../../src/base/units.js'
 import type { ReplicaId } from '../../src/protocol/types/index.js'
 import { contextOf } from '../../src/replica/index.js'
-import { ReplyPacer } from '../../src/replica/transfer/reply-pacer.js'
+import { ReplyPacer } from '../../src/replica/sync/transfer/reply-pacer.js'
 import { silent, testGenesis } from '../support/in-process.js'
 import { ManualClock } from '../support/manual-clock.js'
 

@@ -4,7 +4,7 @@ import { DAY_MS } from '../../src/base/units.js'
 import { scrubLines } from '../../src/cli/status/scrub-text.js'
 import { scrubGauges } from '../../src/node/api/scrub-metrics.js'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { Scrub } from '../../src/replica/maintenance/scrub.js'
+import { Scrub } from '../../src/replica/sync/history/scrub.js'
 import { silent } from '../support/in-process.js'
 
 const RUN_MS = 200_000

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import type { Ledger } from '../../src/protocol/ports.js'
 import { contextOf } from '../../src/replica/index.js'
-import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
-import { SnapshotPeers } from '../../src/replica/transfer/snapshot-peers.js'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
+import { SnapshotPeers } from '../../src/replica/sync/transfer/snapshot-peers.js'
 import { statusOf, testGenesis } from '../support/in-process.js'
 
 const genesis = testGenesis(4)

@@ -287,7 +287,7 @@ const ADDITIONS: readonly Plant[] = [
   ['node/monitoring/logger.d.ts', /(function createLogger\([^)]+)\)/, '$1, planted?: string)'],
   ['client/calls/verified-receipt.d.ts', 'export interface ReceiptFacts {', '$& readonly planted?: string;'],
   ['replica/interface.d.ts', 'readonly heldBytes: number;', '$& readonly planted: string;'],
-  ['replica/status/health.d.ts', "'halted'", "$& | 'planted'"],
+  ['replica/host/health.d.ts', "'halted'", "$& | 'planted'"],
   ['cli/commands/org/propose.js', "proposing('expel')", "$&.option('--planted', 'x')"],
   ['node/api/node-status.js', 'peers: replica.peers(),', '$& planted: 1,'],
   ['node/api/reads.js', 'const EntriesQuerySchema = Type.Object({', '$& planted: Type.Optional(Type.String()),'],

@@ -6,7 +6,7 @@ const SMALL_QUORUM = { in: 'FreshReads.check', find: 'quorumOf($N).votes', repla
 
 export const load: LoadHook = async (url, context, next) => {
   const loaded = await next(url, context)
-  if (!url.endsWith('/replica/reads/fresh-reads.js')) return loaded
+  if (!url.endsWith('/replica/intake/fresh-reads.js')) return loaded
   const variants = variantsOf(String(loaded.source), SMALL_QUORUM)
   if (variants.length !== 1) throw new Error(`the planted bug fits ${variants.length} places, not one`)
   return { ...loaded, source: variants[0] }

@@ -1,4 +1,4 @@
-import type { HistoryStatus } from '../../../src/replica/history/history-status.js'
+import type { HistoryStatus } from '../../../src/replica/sync/history/history-status.js'
 import { formatNumber } from '../format.js'
 import { nameOf } from '../names.js'
 import { t } from '../texts.js'

@@ -2,7 +2,7 @@ import type { EtalonError } from '../../base/errors.js'
 import { askReplica } from '../../client/transport/ask.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
-import type { Releases } from '../../replica/status/status-types.js'
+import type { Releases } from '../../replica/common/status-types.js'
 import { isStatus } from './status-shape.js'
 
 /** The status of a replica of any release. The first release did not report its contracts. */

@@ -5,7 +5,7 @@ import { type Change, GOVERNANCE, type ProposalRecord } from '../../contracts/go
 import { versionsBefore } from '../../contracts/governance/switches.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../contracts/index.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
-import type { LackingMember, MissingVersion, Releases } from '../../replica/status/status-types.js'
+import type { LackingMember, MissingVersion, Releases } from '../../replica/common/status-types.js'
 import type { Say } from '../progress.js'
 import { runsGovernance } from './governance.js'
 import { type ReplicaState, statesIn, statusOf } from './replica-states.js'

@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from 'prom-client'
-import type { UplinkStatus } from '../../replica/status/status-types.js'
+import type { UplinkStatus } from '../../replica/common/status-types.js'
 import type { ApiModules } from './modules.js'
 
 /** Registers the gauges for the uplink, whose flow control paces this replica's batches. */

@@ -1,7 +1,7 @@
 declare const verified: unique symbol
 
 /**
- * A value whose size and signatures, nested ones included, this replica has verified. Only replica/intake/ingress.ts
+ * A value whose size and signatures, nested ones included, this replica has verified. Only replica/peering/ingress.ts
  * creates such values. The project's import rules enforce that.
  */
 export type Verified<T> = T & { readonly [verified]: true }

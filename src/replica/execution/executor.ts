@@ -19,8 +19,8 @@ import type {
   Value,
 } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Measures } from '../ordering/measures.js'
-import { mergeChanges, recoveryChanges, withChanges } from '../recovery/recovery-changes.js'
+import type { Measures } from '../peering/measures.js'
+import { mergeChanges, recoveryChanges, withChanges } from './recovery-changes.js'
 import { addedBytes, ownBytes } from './added-bytes.js'
 import { DedupWindow } from './dedup-window.js'
 import { FirstStage } from './first-stage.js'

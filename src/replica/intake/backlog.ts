@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.js'
 import type { ReplicaModules } from '../context.js'
-import type { Uplink } from '../flow/uplink.js'
+import type { Uplink } from '../ordering/flow/uplink.js'
 import type { OnEachOutcome, Submitter } from '../interface.js'
 import type { Admission } from './admission.js'
 import { FairQueue } from './fair-queue.js'

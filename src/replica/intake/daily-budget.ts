@@ -8,7 +8,7 @@ import {
 } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { BudgetStatus } from '../status/status-types.js'
+import type { BudgetStatus } from '../common/status-types.js'
 import { DayCount, endOfDay } from './day-count.js'
 import { isExempt, Reserves } from './exempt-calls.js'
 

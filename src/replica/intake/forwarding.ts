@@ -2,8 +2,8 @@ import { assert } from '../../base/assert.js'
 import type { Digest, Transaction } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { Refusal } from '../interface.js'
-import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
-import { problemText } from '../status/problem-text.js'
+import { OBSERVER_LAG_MS_MAX } from '../ordering/observing.js'
+import { problemText } from '../common/problem-text.js'
 
 /**
  * Maximum total size of the forwarded transactions whose outcome an observer awaits.

@@ -15,7 +15,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import { readHead } from '../execution/lane-heads.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { Uplink } from '../flow/uplink.js'
+import type { Uplink } from '../ordering/flow/uplink.js'
 import type { LaneOptions } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 

@@ -3,7 +3,7 @@ import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.j
 import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { OnOutcome, Refusal, Submitter } from '../interface.js'
-import { badSignature, busy } from './refusals.js'
+import { badSignature, busy } from '../common/refusals.js'
 import { type SignatureCheckModules, SignatureChecks } from './signature-checks.js'
 import type { Submissions } from './submissions.js'
 

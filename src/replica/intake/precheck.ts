@@ -3,10 +3,10 @@ import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Submitter } from '../interface.js'
-import type { DiskWatch } from '../maintenance/disk-watch.js'
+import type { DiskWatch } from '../host/disk-watch.js'
 import type { CurrentCore } from '../ordering/current-core.js'
-import type { Observing } from '../status/observing.js'
-import { busy, diskFull, type OwnRefusal, RETRY_AFTER_MS } from './refusals.js'
+import type { Observing } from '../ordering/observing.js'
+import { busy, diskFull, type OwnRefusal, RETRY_AFTER_MS } from '../common/refusals.js'
 
 export interface PrecheckModules extends Pick<ReplicaModules, 'forwarder' | 'ledger'> {
   readonly chain: Pick<Chain, 'pauseAt'>

@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.js'
 import type { Transaction } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
-import type { Ingress } from './ingress.js'
+import type { Ingress } from '../peering/ingress.js'
 
 export interface SignatureCheckModules extends Pick<ReplicaModules, 'clock'> {
   readonly ingress: Pick<Ingress, 'verifyTransactions'>

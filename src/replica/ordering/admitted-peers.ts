@@ -10,8 +10,8 @@ import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext } from '../context.js'
-import { expulsionOf } from '../expulsion.js'
-import { readRecord } from './view-schedule.js'
+import { expulsionOf } from '../common/expulsion.js'
+import { readRecord } from '../common/view-schedule.js'
 
 /**
  * Maximum number of former members that a replica still serves.

@@ -1,6 +1,6 @@
 import { type CandidatesRecord, governanceKeys } from '../../contracts/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import { tipRecord } from '../maintenance/tip-record.js'
+import { tipRecord } from '../common/tip-record.js'
 
 interface KeyParts extends Pick<ReplicaModules, 'keys' | 'ledger'> {
   readonly context: ReplicaContext

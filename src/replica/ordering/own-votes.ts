@@ -3,8 +3,8 @@ import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensu
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Accept, ReplicaId, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Ingress } from '../intake/ingress.js'
-import { trySendFrame } from '../send-frame.js'
+import type { Ingress } from '../peering/ingress.js'
+import { trySendFrame } from '../common/send-frame.js'
 import { NewestVotes } from './newest-votes.js'
 
 /** Maximum number of responses that each peer is sent per second. */

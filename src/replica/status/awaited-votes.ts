@@ -4,7 +4,7 @@ import { governanceState } from '../../contracts/governance/wanted-versions.js'
 import type { Logger, StateReader } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import { orNone } from './releases.js'
-import type { AwaitedVote } from './status-types.js'
+import type { AwaitedVote } from '../common/status-types.js'
 
 /** A proposal that still awaits the vote this long before it expires is logged a second time. */
 export const REMINDER_MS = 24 * 3_600_000

@@ -1,7 +1,7 @@
 import { quorumOf } from '../../consensus/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { ClockWatch } from '../maintenance/clock-watch.js'
-import type { Measures } from '../ordering/measures.js'
+import type { ClockWatch } from '../peering/clock-watch.js'
+import type { Measures } from '../peering/measures.js'
 import { aheadText, BLOCK_TIME_AHEAD_MS_MAX, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.js'
 
 interface BlockTimeModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {

@@ -4,9 +4,9 @@ import type { Clock } from '../../protocol/ports.js'
 import type { Height, PeerStatus, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { TwinWatch } from '../ordering/twin-watch.js'
+import type { TwinWatch } from '../peering/twin-watch.js'
 import { hears } from './link-watch.js'
-import { type PeerStatuses, STATUS_MS_MAX } from './peer-statuses.js'
+import { type PeerStatuses, STATUS_MS_MAX } from '../peering/peer-statuses.js'
 
 /** What is known about a member that this replica does not hear, and the peer that does hear it. */
 export interface Bridged extends WitnessedMember {

@@ -1,11 +1,11 @@
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
-import { expulsionOf } from '../expulsion.js'
-import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
+import { expulsionOf } from '../common/expulsion.js'
+import type { DiskWatchdog } from '../host/disk-watchdog.js'
 import type { CurrentCore } from '../ordering/current-core.js'
-import type { Observing } from './observing.js'
-import type { PeerStatuses } from './peer-statuses.js'
+import type { Observing } from '../ordering/observing.js'
+import type { PeerStatuses } from '../peering/peer-statuses.js'
 import type { QuorumWatch } from './quorum-watch.js'
 
 interface FollowingParts {

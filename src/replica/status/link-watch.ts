@@ -1,8 +1,8 @@
 import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { OperatedReplica, ReplicaId, View } from '../../protocol/types/index.js'
-import type { PeerStatuses } from './peer-statuses.js'
-import type { MissingLinks } from './status-types.js'
+import type { PeerStatuses } from '../peering/peer-statuses.js'
+import type { MissingLinks } from '../common/status-types.js'
 
 /**
  * A link is reported as missing only after this many seconds, because statuses disagree briefly whenever a voter starts

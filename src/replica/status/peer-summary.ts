@@ -1,7 +1,7 @@
 import { defined } from '../../base/defined.js'
 import type { ReplicaParts } from '../wiring.js'
 import { releaseIn } from './releases.js'
-import type { PeerSummary } from './status-types.js'
+import type { PeerSummary } from '../common/status-types.js'
 
 export function peersOf({ context, measures, peers, transport }: ReplicaParts): readonly PeerSummary[] {
   const connected = transport.connected()

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-import type { NetworkView } from './status-types.js'
+import type { NetworkView } from '../common/status-types.js'
 
 /** Grace period after startup, during which some peers' first statuses may still be missing, in ms. */
 export const FIRST_STATUSES_MS = 10_000

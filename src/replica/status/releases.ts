@@ -8,8 +8,8 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { ContractVersion, Height } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { HeardStatus, PeerStatuses } from './peer-statuses.js'
-import type { LackingMember, Releases } from './status-types.js'
+import type { HeardStatus, PeerStatuses } from '../peering/peer-statuses.js'
+import type { LackingMember, Releases } from '../common/status-types.js'
 
 interface ReleasesInput {
   readonly context: ReplicaContext

@@ -2,12 +2,12 @@ import { defined } from '../../base/defined.js'
 import type { Writable } from '../../base/writable.js'
 import { differenceText } from '../execution/block-difference.js'
 import type { ReplicaStatus } from '../interface.js'
-import { DISK_HUNG } from '../maintenance/disk-watchdog.js'
+import { DISK_HUNG } from '../host/disk-watchdog.js'
 import type { ReplicaParts } from '../wiring.js'
 import { followingText } from './following.js'
 import { networkView } from './network-view.js'
-import { problemText } from './problem-text.js'
-import type { NetworkView } from './status-types.js'
+import { problemText } from '../common/problem-text.js'
+import type { NetworkView } from '../common/status-types.js'
 
 export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const {

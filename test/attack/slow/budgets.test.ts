@@ -11,7 +11,7 @@ import {
   type StopData,
 } from '../../../src/protocol/types/index.js'
 import type { FrameClass, PeerBudgetOptions } from '../../../src/replica/index.js'
-import { defaultBudgets } from '../../../src/replica/intake/peer-budgets.js'
+import { defaultBudgets } from '../../../src/replica/peering/peer-budgets.js'
 import { ByzantineMember, replicaSigner } from '../../support/byzantine.js'
 import { InProcessNetwork, testSeed, until } from '../../support/in-process.js'
 import { skippingClock } from '../../support/skipping-clock.js'

@@ -10,7 +10,7 @@ import type { ViewSource } from '../../../src/p2p/view-stream.js'
 import type { Clock } from '../../../src/protocol/ports.js'
 import type { View } from '../../../src/protocol/types/index.js'
 import { contextOf } from '../../../src/replica/index.js'
-import { PeerTime } from '../../../src/replica/intake/peer-time.js'
+import { PeerTime } from '../../../src/replica/peering/peer-time.js'
 import { Scheduler } from '../../../src/sim/scheduler.js'
 import { type InProcessNetwork, silent, testReplica } from '../../support/in-process.js'
 

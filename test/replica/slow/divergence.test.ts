@@ -7,7 +7,7 @@ import { decodeHeader, encodeBlockBody, makeValue, sealHeader } from '../../../s
 import { encodeFrame } from '../../../src/protocol/codec/frame.js'
 import { batchDigest, statementBytes } from '../../../src/protocol/codec/statements.js'
 import { encodeBatch, encodeBatchBody } from '../../../src/protocol/codec/transaction.js'
-import type { DivergenceDocument } from '../../../src/replica/audit/divergence-file.js'
+import type { DivergenceDocument } from '../../../src/replica/execution/audit/divergence-file.js'
 import { type InProcessNetwork, testGenesis, testSigner, until } from '../../support/in-process.js'
 import {
   addObserver,

@@ -8,9 +8,9 @@ import { DEFAULT_LIMITS } from '../../../src/p2p/limits.js'
 import { encodeFrame } from '../../../src/protocol/codec/frame.js'
 import { encodeBlockPart, type WholeBlock } from '../../../src/protocol/codec/snapshot.js'
 import { contextOf } from '../../../src/replica/index.js'
-import { Ingress } from '../../../src/replica/intake/ingress.js'
-import { BlockAssembler, wholeOrHead } from '../../../src/replica/transfer/block-parts.js'
-import { adoptReplies, snapshotReplies } from '../../../src/replica/transfer/carried-snapshot.js'
+import { Ingress } from '../../../src/replica/peering/ingress.js'
+import { BlockAssembler, wholeOrHead } from '../../../src/replica/sync/transfer/block-parts.js'
+import { adoptReplies, snapshotReplies } from '../../../src/replica/sync/transfer/carried-snapshot.js'
 import { InProcessNetwork, silent, testReplica, until } from '../../support/in-process.js'
 
 /** A receipt of 5.9 MB. */

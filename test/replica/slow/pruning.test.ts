@@ -6,7 +6,7 @@ import type { Ledger } from '../../../src/protocol/ports.js'
 import type { Height } from '../../../src/protocol/types/index.js'
 import type { ReplicaEvent } from '../../../src/replica/events.js'
 import { contextOf } from '../../../src/replica/index.js'
-import { Pruning } from '../../../src/replica/maintenance/pruning.js'
+import { Pruning } from '../../../src/replica/sync/history/pruning.js'
 import { appendBlocks, memoryDatabase, nextRun, openWith } from '../../ledger/support.js'
 import { testGenesis } from '../../support/in-process.js'
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { CounterMap } from '../../../src/node/monitoring/counters.js'
-import { TwinWatch } from '../../../src/replica/ordering/twin-watch.js'
+import { TwinWatch } from '../../../src/replica/peering/twin-watch.js'
 import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.js'
 import { RealNetwork } from '../../support/real-network.js'
 

@@ -1,0 +1,44 @@
+import { assert } from '../../../base/assert.js'
+import { utf8 } from '../../../base/bytes.js'
+import { validityMs } from '../../../protocol/codec/genesis.js'
+import { taggedHash } from '../../../protocol/codec/statements.js'
+import {
+  decodeTransaction,
+  encodeTransaction,
+  encodeTransactionBody,
+  isRefused,
+} from '../../../protocol/codec/transaction.js'
+import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../../protocol/types/index.js'
+import type { ReplicaContext } from '../../context.js'
+
+const VALIDITY_MS = 30_000
+
+/**
+ * Encodes a `governance` call that this replica submits and vouches for itself.
+ * @param nowMs the network time
+ */
+export function governanceCall(
+  { networkId, organization, sha256, genesis }: ReplicaContext,
+  nowMs: TimeMs,
+  method: 'announceKey' | 'ready' | 'retireKeys',
+  args: object,
+): Uint8Array {
+  const text = JSON.stringify(args)
+  const body = encodeTransactionBody(networkId, {
+    organization,
+    authentication: { mode: 'vouched', client: REPLICA_CLIENT },
+    contract: 'governance',
+    method,
+    args: utf8(text),
+    validUntilMs: nowMs + validityMs(genesis.parameters, VALIDITY_MS),
+    nonce: taggedHash(sha256, 'etalon/announcement/1', utf8(`${text} ${nowMs}`)).subarray(0, 12),
+  })
+  return encodeTransaction(body, new Uint8Array(0))
+}
+
+/** Returns a transaction that expired in 1970. It can be ordered, but never executes. */
+export function expiredCall(context: ReplicaContext): Transaction {
+  const transaction = decodeTransaction(context, governanceCall(context, 0, 'ready', {}))
+  assert(!isRefused(transaction), "a replica's own call must be well-formed")
+  return transaction
+}

@@ -1,0 +1,112 @@
+import { assert } from '../../../base/assert.js'
+import { toHex, utf8 } from '../../../base/bytes.js'
+import { GOVERNANCE, usedKeyKey } from '../../../contracts/governance/records.js'
+import { governanceKeys, type RegisterRecord } from '../../../contracts/index.js'
+import { keyStatement } from '../../../protocol/codec/key-statement.js'
+import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../../context.js'
+import type { Report } from '../../events.js'
+import type { Submissions } from '../submissions.js'
+import type { CurrentCore } from '../../ordering/current-core.js'
+import { governanceCall } from './governance-call.js'
+import { tipRecord } from '../../common/tip-record.js'
+
+/**
+ * Maximum number of announced keys that one process replaces. Without it, two processes with the same identity would
+ * keep replacing each other's keys until their key files overflowed.
+ * @limit keys. Beyond the limit: `etalon doctor` reports the missing key until the replica restarts.
+ */
+export const KEY_REPLACEMENTS_MAX = 4
+
+interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger' | 'logger'> {
+  readonly cores: Pick<CurrentCore, 'signer'>
+  readonly report: Report
+  readonly submissions: Submissions
+}
+
+/**
+ * Announces this replica's key for the next view while a proposal is open, so that the current key can be erased when
+ * the view ends. If the view changes first, the current key stays in use.
+ *
+ * An announcement outlives its proposal, so a key file from a backup may lack the announced key. The replica then
+ * announces another one immediately, because it could not vote in the next view (rule V3).
+ *
+ * Invariants: at most one announcement is in flight, and a key is stored in the key ring before it is announced.
+ */
+export class KeyAnnouncer {
+  readonly #context: ReplicaContext
+  readonly #modules: KeyAnnouncerModules
+  readonly #register: () => RegisterRecord | undefined
+  readonly #readAnnounced: () => string | undefined
+  #announced: string | undefined
+  /** The keys that this process has announced in place of a missing one. */
+  readonly #replacements = new Set<string>()
+  #waiting = false
+
+  constructor(context: ReplicaContext, modules: KeyAnnouncerModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#register = tipRecord(modules.ledger, governanceKeys.register)
+    this.#readAnnounced = tipRecord(modules.ledger, governanceKeys.nextKey(context.self))
+  }
+
+  /** The key that the ledger named as this voter's next one at the last check. */
+  get announced(): string | undefined {
+    return this.#announced
+  }
+
+  /** Announces a key if needed. Called after governance changes, and periodically to retry a failed submission. */
+  check(): void {
+    const { cores, keys } = this.#modules
+    const announced = cores.signer === undefined ? undefined : this.#readAnnounced()
+    this.#announced = announced
+    if (this.#waiting || cores.signer === undefined) return
+    if (announced === undefined) {
+      if (this.#register()?.open.length) this.#announce(this.#nextKey())
+    } else if (keys.signer(announced) === undefined) this.#replace(announced)
+  }
+
+  #replace(missing: string): void {
+    const { logger } = this.#modules
+    // Once the limit is reached, only the last replacement may still be retried.
+    const isSpent = [...this.#replacements].every((key) => this.#isSpent(key))
+    if (this.#replacements.size >= KEY_REPLACEMENTS_MAX && isSpent) return
+    const key = this.#nextKey()
+    if (key !== undefined && !this.#replacements.has(key)) {
+      this.#replacements.add(key)
+      logger.warn({ missing, key }, 'the key file lacks the key announced for the next view; announcing another')
+    }
+    this.#announce(key)
+  }
+
+  #announce(consensusKey: string | undefined): void {
+    const { self } = this.#context
+    const { keys, submissions } = this.#modules
+    if (consensusKey === undefined) return
+    const signer = keys.signer(consensusKey)
+    assert(signer !== undefined, 'the key ring must hold its next key')
+    const signature = toHex(signer.sign(utf8(keyStatement(self, consensusKey))))
+    this.#waiting = true
+    const call = governanceCall(this.#context, submissions.timeMs, 'announceKey', { consensusKey, signature })
+    submissions.submit(call, { client: REPLICA_CLIENT }, () => {
+      this.#waiting = false
+    })
+  }
+
+  /** Returns the key to announce. If the key cannot be stored, halts the replica and returns `undefined`. */
+  #nextKey(): string | undefined {
+    const { keys, report } = this.#modules
+    try {
+      // Skip keys that the ledger has already seen, because a key cannot be announced twice. A rotation or a recovery
+      // may have replaced a key that was announced earlier.
+      return keys.next((key) => this.#isSpent(key))
+    } catch (error) {
+      report({ kind: 'failed', error })
+      return undefined
+    }
+  }
+
+  #isSpent(key: string): boolean {
+    return this.#modules.ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined
+  }
+}

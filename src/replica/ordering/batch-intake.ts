@@ -1,0 +1,277 @@
+import { evictOldest } from '../../base/evict-oldest.js'
+import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { Report } from '../events.js'
+import type { FrameClass } from '../options.js'
+import type { CurrentCore } from './current-core.js'
+import type { EvidenceLog } from './evidence-log.js'
+import type { BatchStore } from '../execution/batch-store.js'
+import type { Ingress } from '../peering/ingress.js'
+import { LaneGaps } from './lane-gaps.js'
+import type { PeerBudgets } from '../peering/peer-budgets.js'
+import { type PeerTime, signaturesMs, transportMs } from '../peering/peer-time.js'
+
+/**
+ * No further batch starts verification while this many transactions are being verified. That is enough to keep several
+ * workers busy, but few enough that other lanes wait only briefly.
+ */
+const VERIFYING_MAX = 4_096
+/** Like `VERIFYING_MAX`, but for a single lane. It equals two full batches. */
+const LANE_VERIFYING_MAX = 1_024
+/** Bytes of unverified batches per lane at which this replica pauses reading from the lane's author (rule P2). */
+const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
+/**
+ * Fraction of the CPU cost that a peer is charged for forwarding another author's batch (rule P3). The forwarder
+ * charges the author the full cost, so it throttles a faulty author before that author can use up the forwarder's
+ * budget at this replica.
+ */
+const FORWARDER_SHARE = 0.5
+/** Maximum number of batches whose verdict is remembered. */
+const VERDICTS_MAX = 4_096
+/**
+ * A batch that follows a gap in its lane is skipped if verifying its signatures would cost at least this much, in ms.
+ * Cheaper batches are kept, which saves a correct author a round trip after a lost frame.
+ */
+const COSTLY_MS = 10
+
+export interface BatchIntakeModules {
+  readonly budgets: Pick<PeerBudgets, 'ban' | 'charge'>
+  readonly cores: Pick<CurrentCore, 'changing' | 'core' | 'wantsBatch'>
+  readonly evidence: Pick<EvidenceLog, 'add'>
+  readonly ingress: Ingress
+  readonly report: Report
+  readonly store: BatchStore
+  readonly time: Pick<PeerTime, 'charge' | 'chargeCopy' | 'deposit' | 'stopwatch'>
+}
+
+interface Incoming {
+  readonly batch: Batch
+  /** View in which the batch arrived. */
+  readonly view: ViewId
+  readonly from: ReplicaId
+  /** Charges the sender for CPU time, in ms. The charge is refunded if the batch becomes final. */
+  readonly pay: (ms: number) => void
+}
+
+/** Unverified batches of one author. */
+interface IncomingLane {
+  /** Sorted in lane order: by incarnation, then by number. */
+  readonly waiting: Incoming[]
+  waitingBytes: number
+  verifying: number
+  /** Callbacks that resume reading from the paused author. */
+  readers: (() => void)[]
+}
+
+/**
+ * Verifies the client signatures in peers' batches (rule P2). Lanes are served round-robin, and each lane has its
+ * own limit, so one author cannot starve the others however much it sends.
+ *
+ * Invariants:
+ * - A batch is reported only after it has been verified, and only in the view in which it arrived.
+ * - A batch is never queued twice at the same time.
+ * - A lane's backlog pauses only its own author.
+ */
+export class BatchIntake {
+  readonly #context: ReplicaContext
+  readonly #modules: BatchIntakeModules
+  /** Digests of the batches that are queued or being verified. */
+  readonly #digests = new Set<Digest>()
+  readonly #lanes = new Map<ReplicaId, IncomingLane>()
+  readonly #verdicts = new Map<Digest, boolean>()
+  readonly #gaps = new LaneGaps()
+  /**
+   * CPU time already charged to the author for each skipped batch, in ms. Each resend adds to the amount, and the total
+   * is refunded if the batch becomes final.
+   */
+  readonly #skipped = new Map<Digest, number>()
+  #verifying = 0
+  /** The lane that was served last. */
+  #turn: ReplicaId = -1
+
+  constructor(context: ReplicaContext, modules: BatchIntakeModules) {
+    this.#context = context
+    this.#modules = modules
+  }
+
+  /** Returns whether a batch is queued or being verified, in which case there is no need to fetch it. */
+  isUnderWay(digest: Digest): boolean {
+    return this.#digests.has(digest)
+  }
+
+  /**
+   * Queues a peer's batch for verification.
+   * @returns a promise if the peer is the author and its backlog is too large. Reading from it must pause until the
+   * promise settles
+   */
+  take(from: ReplicaId, bytes: Uint8Array, of: FrameClass = 'batches'): void | Promise<void> {
+    const { budgets, ingress, time } = this.#modules
+    const elapsedMs = time.stopwatch()
+    let copy: Batch | undefined
+    const batch = ingress.openBatch(bytes, {
+      wants: (one) => {
+        if (one.lane === from) this.#gaps.note(one)
+        if (!this.#isNew(one)) copy = one
+        return copy === undefined
+      },
+      forged: (author) => {
+        if (author === from) budgets.ban(from)
+      },
+    })
+    const openedMs = elapsedMs(bytes.length) + transportMs(bytes.length)
+    if (copy?.lane === from) return time.chargeCopy(copy, of, openedMs)
+    if (batch === undefined || !this.#hasRoom(from, batch)) return time.charge(from, of, openedMs)
+    const prepaidMs = from === batch.lane ? this.#skipped.get(batch.digest) : undefined
+    const pay = this.#payer(from, of, batch, prepaidMs)
+    const incoming = { batch, from, view: this.#context.views.current.view.id, pay }
+    incoming.pay(openedMs)
+    if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
+    const lane = this.#lane(batch.lane)
+    const priceMs = signaturesMs(batch)
+    const isSkipped = priceMs >= COSTLY_MS && this.#isBehindGap(from, batch)
+    // Charge for the signatures when a batch is first skipped, and again when it is actually verified. If the first
+    // charge were enough, an author could prepay unlimited work with skipped batches, and then trigger it all at once.
+    if (!isSkipped || prepaidMs === undefined) pay(priceMs)
+    if (isSkipped) return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
+    this.#skipped.delete(batch.digest)
+    budgets.charge(from, 'batches', { checks: ingress.signaturesOf(batch) })
+    this.#digests.add(batch.digest)
+    insert(lane.waiting, incoming)
+    lane.waitingBytes += batch.bytes.length
+    this.#pump()
+    if (from !== batch.lane || lane.waitingBytes < LANE_AHEAD_BYTES_MAX) return
+    return new Promise((resolve) => lane.readers.push(resolve))
+  }
+
+  /** Resumes reading from all authors. */
+  release(): void {
+    for (const { readers } of this.#lanes.values()) for (const proceed of readers.splice(0)) proceed()
+  }
+
+  /**
+   * Returns whether to queue a batch. If a lane is backlogged, forwarded copies are dropped rather than pausing the
+   * forwarder, unless a proposal needs them. They will be resent or fetched.
+   */
+  #hasRoom(from: ReplicaId, { lane, digest }: Batch): boolean {
+    const { waiting, waitingBytes } = this.#lane(lane)
+    if (from === lane || waitingBytes < LANE_AHEAD_BYTES_MAX || this.#verdicts.has(digest)) return true
+    const forwarded = waiting.reduce((sum, one) => sum + (one.from === from ? one.batch.bytes.length : 0), 0)
+    return forwarded < 2 * LANE_AHEAD_BYTES_MAX && this.#modules.cores.core.namesBatch(digest)
+  }
+
+  /**
+   * Returns whether an author's batch follows a gap in its lane, and so can be skipped. It will be resent once the gap
+   * closes, or fetched if it is proposed.
+   */
+  #isBehindGap(from: ReplicaId, batch: Batch): boolean {
+    const { changing, core } = this.#modules.cores
+    if (from !== batch.lane || changing !== undefined || core.namesBatch(batch.digest)) return false
+    return this.#gaps.isBehindGap(batch, core.heldPosition(batch.lane))
+  }
+
+  #payer(from: ReplicaId, of: FrameClass, { lane, digest }: Batch, prepaidMs = 0): Incoming['pay'] {
+    const { time } = this.#modules
+    const share = from === lane ? 1 : FORWARDER_SHARE
+    let paidMs = prepaidMs
+    return (ms) => {
+      paidMs += share * ms
+      time.charge(from, of, share * ms)
+      time.deposit(from, of, digest, paidMs)
+    }
+  }
+
+  #isNew(batch: Batch): boolean {
+    const { digest } = batch
+    const { cores, store } = this.#modules
+    if (store.has(digest) || this.#digests.has(digest) || this.#verdicts.get(digest) === false) return false
+    return cores.wantsBatch(batch)
+  }
+
+  #lane(author: ReplicaId): IncomingLane {
+    const known = this.#lanes.get(author)
+    if (known !== undefined) return known
+    const lane: IncomingLane = { waiting: [], waitingBytes: 0, verifying: 0, readers: [] }
+    this.#lanes.set(author, lane)
+    return lane
+  }
+
+  /** Starts verifications up to the limit. */
+  #pump(): void {
+    while (this.#verifying < VERIFYING_MAX) {
+      const next = this.#next()
+      if (next === undefined) return
+      const [author, lane] = next
+      this.#turn = author
+      const incoming = lane.waiting.shift()
+      if (incoming === undefined) return
+      lane.waitingBytes -= incoming.batch.bytes.length
+      if (lane.waitingBytes < LANE_AHEAD_BYTES_MAX) for (const proceed of lane.readers.splice(0)) proceed()
+      this.#verify(incoming, lane)
+    }
+  }
+
+  /** Returns the next lane, in round-robin order, that has a queued batch and is below its limit. */
+  #next(): readonly [ReplicaId, IncomingLane] | undefined {
+    const ready = [...this.#lanes]
+      .filter(([, { waiting, verifying }]) => waiting.length > 0 && verifying < LANE_VERIFYING_MAX)
+      .sort(([a], [b]) => a - b)
+    return ready.find(([author]) => author > this.#turn) ?? ready[0]
+  }
+
+  #verify(incoming: Incoming, lane: IncomingLane): void {
+    const { batch } = incoming
+    const { length } = batch.transactions
+    this.#verifying += length
+    lane.verifying += length
+    this.#modules.ingress
+      .verifyBatch(batch)
+      .then((verified) => {
+        this.#verifying -= length
+        lane.verifying -= length
+        this.#digests.delete(batch.digest)
+        remember(this.#verdicts, batch.digest, verified !== undefined)
+        this.#judge(incoming, verified)
+        this.#pump()
+      })
+      .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
+  }
+
+  #judge({ batch, from, view, pay }: Incoming, verified: Verified<Batch> | undefined): void {
+    const { budgets, cores, evidence, ingress, report, time } = this.#modules
+    if (verified === undefined) {
+      const { lane } = batch
+      this.#forget(lane)
+      evidence.add({ replica: lane, reason: 'bad-batch', messages: [new Uint8Array(batch.bytes)] })
+      budgets.ban(lane)
+      return
+    }
+    const ended = cores.changing !== undefined || this.#context.views.current.view.id !== view
+    const elapsedMs = time.stopwatch()
+    if (ended) ingress.reject('ended-view')
+    else report({ kind: 'batch-verified', batch: verified, from })
+    pay(elapsedMs(0))
+  }
+
+  /**
+   * Drops the waiting batches of an author that signed an invalid batch. If any of the dropped batches is valid, other
+   * replicas can still provide it.
+   */
+  #forget(author: ReplicaId): void {
+    const lane = this.#lane(author)
+    for (const { batch } of lane.waiting.splice(0)) this.#digests.delete(batch.digest)
+    lane.waitingBytes = 0
+    for (const proceed of lane.readers.splice(0)) proceed()
+  }
+}
+
+function remember<T>(byBatch: Map<Digest, T>, digest: Digest, value: T): void {
+  byBatch.set(digest, value)
+  evictOldest(byBatch, VERDICTS_MAX)
+}
+
+function insert(waiting: Incoming[], incoming: Incoming): void {
+  const { incarnation, number } = incoming.batch
+  const isBefore = ({ batch }: Incoming): boolean =>
+    batch.incarnation < incarnation || (batch.incarnation === incarnation && batch.number <= number)
+  waiting.splice(waiting.findLastIndex(isBefore) + 1, 0, incoming)
+}

@@ -1,0 +1,67 @@
+import { sortNumbers } from '../../../base/sort-numbers.js'
+import type { ReplicaId } from '../../../protocol/types/index.js'
+import type { ReplicaModules } from '../../context.js'
+import type { Delivery } from './send-window.js'
+
+/**
+ * Length of the sliding window for uplink statistics, in ms. While transactions are waiting, it is extended to twice
+ * the latest round-trip time, if that is longer.
+ */
+const RECENT_MS = 2_000
+/** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, in ms. */
+const LIMITED_AFTER_MS = 1_000
+const WARNING_INTERVAL_MS = 60_000
+
+/**
+ * Summarizes recent batch deliveries for the status and the timeouts, and reports when the uplink is the bottleneck or
+ * frames are withheld.
+ *
+ * Invariant: the public fields change only in `check`, so they all describe the same period.
+ */
+export class UplinkWatch {
+  /**
+   * Whether the uplink is the bottleneck: batches are reaching a quorum, yet transactions keep waiting for the send
+   * window.
+   */
+  isLimited = false
+  bytesPerS = 0
+  /** Median round-trip time and queueing delay of the recent deliveries, in ms, or 0 if there are none. */
+  roundTripMs = 0
+  queuedMs = 0
+  readonly #modules: Pick<ReplicaModules, 'counters' | 'logger'>
+  #recent: (Delivery & { readonly atMs: number })[] = []
+  #warnedMs = Number.NEGATIVE_INFINITY
+  #withheldLoggedMs = Number.NEGATIVE_INFINITY
+
+  constructor(modules: Pick<ReplicaModules, 'counters' | 'logger'>) {
+    this.#modules = modules
+  }
+
+  note(delivery: Delivery, atMs: number): void {
+    this.#recent.push({ atMs, ...delivery })
+  }
+
+  noteWithheld(peers: readonly ReplicaId[], nowMs: number): void {
+    this.#modules.counters.add('catch-up.frames-withheld', peers.length)
+    if (nowMs - this.#withheldLoggedMs < WARNING_INTERVAL_MS) return
+    this.#withheldLoggedMs = nowMs
+    this.#modules.logger.info({ peers: peers.join(', ') }, 'withheld batches and votes from peers that are catching up')
+  }
+
+  /** Called periodically. @param blockedMs how long transactions have been waiting for the window without a break */
+  check(blockedMs: number, nowMs: number): void {
+    const lastMs = blockedMs > 0 ? (this.#recent.at(-1)?.roundTripMs ?? 0) : 0
+    const periodMs = Math.max(RECENT_MS, 2 * lastMs)
+    const recent = this.#recent.filter(({ atMs }) => nowMs - atMs < periodMs)
+    this.#recent = recent
+    this.bytesPerS = Math.round((1_000 * recent.reduce((sum, { arrivedBytes }) => sum + arrivedBytes, 0)) / periodMs)
+    this.roundTripMs = median(recent.map(({ roundTripMs }) => roundTripMs))
+    this.queuedMs = median(recent.map(({ queuedMs }) => queuedMs))
+    this.isLimited = blockedMs >= LIMITED_AFTER_MS && recent.length > 0
+    if (!this.isLimited || nowMs - this.#warnedMs < WARNING_INTERVAL_MS) return
+    this.#warnedMs = nowMs
+    this.#modules.logger.warn({ bytesPerS: this.bytesPerS }, 'the uplink is the bottleneck, so transactions wait')
+  }
+}
+
+const median = (values: number[]): number => Math.round(sortNumbers(values)[values.length >> 1] ?? 0)

@@ -1,0 +1,22 @@
+import type { RecoveryLink } from '../../protocol/chain/index.js'
+import { startOver } from './view-change.js'
+import { leftBehindError } from '../common/view-schedule.js'
+import type { ReplicaParts } from '../wiring.js'
+
+/**
+ * Stores a recovery statement that replaces the current view, and restarts the core (rule T3). The replica enters the
+ * new view once it has caught up to the recovery's base.
+ * @throws EtalonError `replica/left-behind` if it has final blocks above the base
+ */
+export async function replaceView(parts: ReplicaParts, link: RecoveryLink): Promise<void> {
+  const { chain, cores, ledger, logger, runner } = parts
+  cores.beginChange('recovery')
+  await runner.reset()
+  await chain.stop()
+  const base = link.sealed.header.height
+  const height = Math.max(ledger.tip().header.height, chain.final)
+  if (height > base) throw leftBehindError(height, link)
+  await ledger.recover(link)
+  logger.warn({ view: link.view.id, base, reason: link.recovery.reason }, 'view replaced by a recovery')
+  await startOver(parts)
+}

@@ -1,0 +1,335 @@
+import { type Input, quorumOf } from '../consensus/index.js'
+import type { CarriedMessage } from '../protocol/codec/consensus.js'
+import { decodeFrame, encodeFrame, type Frame } from '../protocol/codec/frame.js'
+import type { Status } from '../protocol/codec/peer-status.js'
+import type { TrafficClass } from '../protocol/ports.js'
+import { type Digest, LIMITS, type ReplicaId } from '../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from './context.js'
+import type { HeaderComparison } from './status/header-comparison.js'
+import type { ClockWatch } from './peering/clock-watch.js'
+import type { Readiness } from './intake/governance/readiness.js'
+import type { FrameClass } from './options.js'
+import type { Measures } from './peering/measures.js'
+import type { OwnVotes } from './ordering/own-votes.js'
+import type { TwinWatch } from './peering/twin-watch.js'
+import type { FreshReads } from './intake/fresh-reads.js'
+import type { Recoveries } from './ordering/recoveries.js'
+import { sendFrame } from './common/send-frame.js'
+import type { PeerStatuses } from './peering/peer-statuses.js'
+import type { Fetcher } from './sync/fetcher.js'
+import { isProbe } from './sync/transfer/reply-pacer.js'
+import type { BatchIntake } from './ordering/batch-intake.js'
+import type { Ingress } from './peering/ingress.js'
+import type { Lane } from './intake/lane.js'
+import { PeerEnvelopes } from './ordering/peer-envelopes.js'
+import { takeReply } from './sync/peer-replies.js'
+import { PeerRequests, type PeerRequestsModules } from './sync/peer-requests.js'
+import { transportMs } from './peering/peer-time.js'
+
+/**
+ * Fixed CPU charge for each frame from a non-voter, in ms. It covers waking the event loop, which the stopwatch misses.
+ */
+const NON_VOTER_FRAME_MS = 0.1
+/** The only frame kinds that read-only peers may send (see `PeerRoles.onlyReads`). */
+const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
+  'status',
+  'pong',
+  'fetch',
+  'snapshot-request',
+  'compare',
+  'read-question',
+])
+
+export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
+  readonly clocks: ClockWatch
+  readonly fetcher: Fetcher
+  readonly ingress: Ingress
+  readonly intake: BatchIntake
+  readonly lane: Lane
+  readonly recoveries: Recoveries
+  readonly measures: Measures
+  readonly ownVotes: OwnVotes
+  readonly twins: TwinWatch
+  readonly readiness: Readiness
+  readonly reads: FreshReads
+  readonly comparison: HeaderComparison
+  readonly peers: PeerStatuses
+}
+
+/**
+ * Budget class of each kind of frame. An envelope's class depends on the message inside it, and a malformed frame's
+ * class on the stream that carried it.
+ */
+const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> = {
+  batch: 'batches',
+  acknowledgement: 'votes',
+  status: 'status',
+  pong: 'status',
+  fetch: 'pulls',
+  reply: 'pulls',
+  'snapshot-request': 'pulls',
+  'snapshot-reply': 'pulls',
+  certificate: 'proofs',
+  installation: 'proofs',
+  evidence: 'proofs',
+  ask: 'pulls',
+  told: 'proofs',
+  recovery: 'proofs',
+  compare: 'pulls',
+  compared: 'pulls',
+  'read-question': 'pulls',
+  'read-index': 'pulls',
+}
+const CLASSES_OF_STREAMS: Readonly<Record<TrafficClass, FrameClass>> = {
+  consensus: 'votes',
+  batch: 'batches',
+  transfer: 'pulls',
+}
+
+/** A decoded frame, with the information needed to charge its sender for CPU time (rule P3). */
+interface Arrival {
+  readonly from: ReplicaId
+  readonly traffic: TrafficClass
+  readonly of: FrameClass
+  readonly bytes: number
+  readonly frame: Frame | undefined
+  readonly carried: CarriedMessage | undefined
+  readonly decodedMs: number
+  /**
+   * Whether the handling time is exempt from the usual charge, because it is useful first-time work or is charged
+   * elsewhere.
+   */
+  isFirst: boolean
+  /** Whether the whole frame is exempt from the charge, because it is a requested reply that its job takes for free. */
+  isFree: boolean
+  /**
+   * Header hash of the frame's newest block, if it is above the final height. The charge is refunded if that block is
+   * adopted.
+   */
+  brought: Digest | undefined
+}
+
+/**
+ * Decodes incoming frames, charges them to their sender's budgets, and routes them to the right component.
+ *
+ * Invariants: no frame is handled while its sender is banned or over budget for its class, and read-only peers are
+ * limited to `READING_FRAMES`.
+ */
+export class PeerFrames {
+  readonly #context: ReplicaContext
+  readonly #modules: PeerFramesModules
+  readonly #requests: PeerRequests
+  readonly #envelopes: PeerEnvelopes
+
+  /** @param answerBytesMax maximum size of the blocks in a reply to a peer, in bytes */
+  constructor(context: ReplicaContext, modules: PeerFramesModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
+    this.#context = context
+    this.#modules = modules
+    this.#requests = new PeerRequests(context, modules, answerBytesMax)
+    this.#envelopes = new PeerEnvelopes(context, modules)
+  }
+
+  /** Processes the messages that arrived for the current view before this replica entered it. */
+  replayEarly(): void {
+    this.#envelopes.replayEarly()
+  }
+
+  /**
+   * Handles a frame from a peer. It is delayed if the peer is over its rate budget (rule P1) or its CPU budget (rule
+   * P3).
+   * @returns a promise if reading from the peer must pause until it settles
+   */
+  take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
+    const { budgets, roles, time } = this.#modules
+    if (budgets.isBanned(from)) return
+    // Replay first, so that this peer is not charged for verifying the others' messages.
+    this.#envelopes.replayDeferred()
+    const elapsedMs = time.stopwatch()
+    const decoded = decodeFrame(this.#context.sha256, bytes)
+    const frame = decoded && (READING_FRAMES.has(decoded.kind) || !roles.onlyReads(from)) ? decoded : undefined
+    const carried = frame?.kind === 'envelope' ? this.#envelopes.open(frame.bytes) : undefined
+    const of = classOf(frame, carried, traffic)
+    const decodedMs = elapsedMs(bytes.length)
+    return this.#admit({
+      from,
+      traffic,
+      of,
+      bytes: bytes.length,
+      frame,
+      carried,
+      decodedMs,
+      isFirst: false,
+      isFree: false,
+      brought: undefined,
+    })
+  }
+
+  #admit(arrival: Arrival): void | Promise<void> {
+    const { budgets, ingress, time } = this.#modules
+    const { from, of, bytes, frame } = arrival
+    if (budgets.isBanned(from)) return
+    const wait = budgets.hold(from, of)?.then(() => true) ?? time.hold(from, of)
+    if (wait !== undefined) return wait.then((goesOn) => (goesOn ? this.#admit(arrival) : undefined))
+    const { checks, forgeries } = ingress
+    const elapsedMs = time.stopwatch()
+    const pending = this.#handle(arrival)
+    const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
+    const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
+    const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
+    if (!arrival.isFree) time.charge(from, of, ms)
+    if (time.sharesBudget(from))
+      time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst && of === 'votes' ? elapsedMs(bytes) : 0))
+    if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
+    const taking = this.#takeBatches(arrival, batches)
+    budgets.chargeFrame(from, of, bytes, ingress.checks - checks, ingress.forgeries - forgeries)
+    return pending ?? taking
+  }
+
+  /**
+   * Queues a frame's batches one at a time. A single reply can contain seconds of work, so the peer's budget is checked
+   * after each.
+   */
+  #takeBatches(arrival: Arrival, [first, ...rest]: readonly Uint8Array[]): void | Promise<void> {
+    const { budgets, intake, time } = this.#modules
+    const { from, of } = arrival
+    if (first === undefined || budgets.isBanned(from)) return
+    const ahead = intake.take(from, first, of)
+    if (rest.length === 0) return ahead
+    const overdrawn = time.hold(from, of)
+    if (ahead === undefined && overdrawn === undefined) return this.#takeBatches(arrival, rest)
+    return Promise.all([overdrawn, ahead]).then(([goesOn = true]) =>
+      goesOn ? this.#takeBatches(arrival, rest) : undefined,
+    )
+  }
+
+  /** Handles a frame's contents, except for its batches, which `#takeBatches` queues. */
+  #handle(arrival: Arrival): void | Promise<void> {
+    const { from, frame, carried } = arrival
+    const { budgets, comparison, fetcher, health, ingress, ownVotes, recoveries } = this.#modules
+    if (frame === undefined) return ingress.reject('malformed-frame')
+    switch (frame.kind) {
+      case 'envelope':
+        arrival.isFirst = this.#envelopes.noteVote(from, carried)
+        return this.#envelopes.take(from, carried)
+      case 'batch':
+        return this.#acknowledge(from, frame)
+      case 'acknowledgement':
+        arrival.isFirst = this.#modules.uplink.acknowledged(from, frame.sequence, frame.receivedMs)
+        if (arrival.isFirst) this.#modules.lane.resume()
+        return
+      case 'status':
+        return this.#onStatus(from, frame.status)
+      case 'fetch':
+        // The request is charged later, when it is served.
+        arrival.isFirst = true
+        return this.#requests.fetch(from, arrival.traffic, frame)
+      case 'reply':
+        arrival.brought = takeReply(this.#context, this.#modules, arrival, frame.reply)
+        return
+      case 'certificate': {
+        const certificate = ingress.certificate(frame.certificate)
+        if (certificate !== undefined) this.#feed({ kind: 'certificate', certificate })
+        return
+      }
+      case 'installation':
+        return this.#envelopes.takeInstallation(from, frame)
+      case 'evidence':
+        return this.#envelopes.takeEvidence(frame)
+      case 'recovery':
+        return recoveries.take(from, frame.link)
+      case 'pong':
+        if (!isProbe(frame.ping)) return this.#onPong(from, frame)
+        // If this pong releases a queued reply, that reply is charged separately.
+        arrival.isFirst = this.#modules.pacer.onPong(from, frame.ping)
+        return
+      case 'ask':
+        return ownVotes.answer(from, frame.view)
+      case 'compare':
+        return budgets.charge(from, 'pulls', { bytes: comparison.answer(from, frame) })
+      case 'compared': {
+        const wasWanted = comparison.take(from, frame)
+        if (!wasWanted) ingress.reject('unwanted-reply')
+        return
+      }
+      case 'read-question':
+        return budgets.charge(from, 'pulls', { bytes: this.#modules.reads.answer(from, frame) })
+      case 'read-index':
+        return this.#modules.reads.take(from, frame)
+      case 'told': {
+        const told = ownVotes.open(from, frame)
+        return told && this.#feed(told)
+      }
+      case 'snapshot-request':
+        if (this.#modules.roles.lastHeightFor(from) !== undefined) return
+        // The request is charged later, when it is served.
+        arrival.isFirst = true
+        return this.#requests.snapshot(from, frame)
+      case 'snapshot-reply': {
+        if (!health.isRunning) return
+        const { isFree = false, reading } = fetcher.onReply(from, frame, arrival.bytes)
+        arrival.isFree = isFree
+        return reading
+      }
+    }
+  }
+
+  #feed(input: Input): void {
+    this.#modules.report({ kind: 'input', input })
+  }
+
+  /** Confirms the arrival of a batch, not its validity (rule L9). */
+  #acknowledge(from: ReplicaId, { sequence }: Extract<Frame, { kind: 'batch' }>): void {
+    if (sequence === undefined || !this.#context.views.isVoter(from)) return
+    const receivedMs = Math.round(this.#modules.clock.monotonicMs())
+    sendFrame(this.#modules, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
+  }
+
+  /**
+   * Records clock and round-trip samples, but only from voters. Otherwise one organization could run enough candidate
+   * replicas to control the medians.
+   */
+  #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
+    const { clocks, measures, uplink } = this.#modules
+    if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs)
+    if (!this.#context.views.current.members.has(from)) return
+    measures.pong(from, ping)
+    uplink.pong(from, ping)
+  }
+
+  /**
+   * Returns whether a peer votes in the newest proven view. Only those voters' clocks and reports of twins count,
+   * because the ledger's older view may be too small to tolerate a liar (rule V5).
+   */
+  #isNewestVoter(peer: ReplicaId): boolean {
+    return this.#context.views.newest.replicas.some(({ id }) => id === peer)
+  }
+
+  #onStatus(from: ReplicaId, status: Status): void {
+    const { clock, ingress, measures, peers, readiness, recoveries, roles, transport, twins } = this.#modules
+    if (status.ping !== undefined) {
+      const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: clock.nowMs() })
+      transport.send(from, 'transfer', pong)
+    }
+    const atMs = measures.nowMs()
+    peers.note(from, status, atMs)
+    recoveries.onStatus(from, status)
+    if (roles.onlyReads(from)) return
+    const { views } = this.#context
+    if (this.#isNewestVoter(from)) twins.note(from, status, atMs)
+    // Believe that another process uses this replica's key once f + 1 voters report it. At least one of them is
+    // correct, and a correct member never mistakes a restart for a second process (rule T5).
+    const reporters = twins.reporters({ has: (peer) => this.#isNewestVoter(peer) }, atMs)
+    if (reporters >= quorumOf(views.newest.replicas.length).join) this.#feed({ kind: 'twin' })
+    if (status.ready !== undefined) readiness.heard(from, status.ready)
+    const finality = status.finality && ingress.finality(status.finality)
+    const votesLater = views.isVoter(from) && !views.current.members.has(from)
+    this.#feed({ kind: 'status', from, status, votesLater, ...(finality === undefined ? {} : { finality }) })
+  }
+}
+
+function classOf(frame: Frame | undefined, carried: CarriedMessage | undefined, traffic: TrafficClass): FrameClass {
+  if (frame !== undefined && frame.kind !== 'envelope') return CLASSES[frame.kind]
+  const kind = carried?.signed.message.kind
+  if (frame === undefined || kind === undefined) return CLASSES_OF_STREAMS[traffic]
+  return kind === 'stop-data' || kind === 'sync' ? 'proofs' : 'votes'
+}

@@ -1,0 +1,150 @@
+import { EtalonError } from '../../base/errors.js'
+import { sortNumbers } from '../../base/sort-numbers.js'
+import { timeText } from '../../base/time-text.js'
+import { DAY_MS, MINUTE_MS } from '../../base/units.js'
+import type { Counters, Logger } from '../../protocol/ports.js'
+import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import type { ClockJump, GuardedClock } from '../host/guarded-clock.js'
+
+/**
+ * Maximum difference between a replica's clock and the clocks of most of its peers.
+ * @limit ms. Beyond the limit: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
+ */
+export const CLOCK_WARN_MS = 1_000
+/** How long a clock sample remains valid, in ms. */
+const CLOCK_SAMPLE_MS = 30_000
+
+interface ClockWatchModules {
+  readonly clock: GuardedClock
+  readonly counters: Counters
+  readonly logger: Logger
+}
+
+/**
+ * Estimates the offset between this replica's clock and its peers', so that transactions expire by network time rather
+ * than by this machine's clock. It uses the median, so a minority of wrong clocks cannot move the estimate outside the
+ * range of the correct ones.
+ *
+ * Invariant: the reported offset never exceeds what f + 1 peers' recent samples confirm.
+ */
+export class ClockWatch {
+  readonly #modules: ClockWatchModules
+  readonly #driftMsMax: number
+  readonly #faultyMax: () => number
+  readonly #samples = new Map<ReplicaId, { readonly aheadMs: number; readonly atMs: number }>()
+  #isWarned = false
+  #hasJumped = false
+
+  /**
+   * @param driftMsMax the clock offset at which peers start rejecting this replica's proposals
+   * @param faultyMax returns how many peers may lie
+   */
+  constructor(modules: ClockWatchModules, driftMsMax: number, faultyMax: () => number) {
+    this.#faultyMax = faultyMax
+    this.#modules = modules
+    this.#driftMsMax = driftMsMax
+  }
+
+  /** Records a clock sample from a pong, assuming that the peer read its clock halfway through the round trip. */
+  pong(from: ReplicaId, ping: number, peerMs: TimeMs): void {
+    const { clock } = this.#modules
+    const atMs = clock.monotonicMs()
+    const roundTripMs = atMs - ping
+    if (roundTripMs < 0 || roundTripMs > CLOCK_SAMPLE_MS) return
+    this.#samples.set(from, { aheadMs: clock.nowMs() - roundTripMs / 2 - peerMs, atMs })
+  }
+
+  /**
+   * How far this clock is ahead of most peers, in ms. Negative if it is behind, and 0 unless at least f + 1 peers have
+   * recent samples.
+   */
+  get aheadMs(): number {
+    const nowMs = this.#modules.clock.monotonicMs()
+    const recent: number[] = []
+    for (const { aheadMs, atMs } of this.#samples.values()) if (nowMs - atMs <= CLOCK_SAMPLE_MS) recent.push(aheadMs)
+    const f = this.#faultyMax()
+    if (recent.length <= f) return 0
+    sortNumbers(recent)
+    const lower = recent[(recent.length - 1) >> 1] as number
+    const upper = recent[recent.length >> 1] as number
+    // With an even number of samples, use whichever of the two middle ones is closer to the local clock.
+    const median = Math.abs(lower) <= Math.abs(upper) ? lower : upper
+    // If only a few peers respond, most of them could be lying. Clamp the offset to what f + 1 of them confirm.
+    const least = Math.min(0, recent[f] as number)
+    const most = Math.max(0, recent.at(-1 - f) as number)
+    // `|| 0` normalizes -0, which would not survive JSON encoding.
+    return Math.round(Math.min(most, Math.max(least, median))) || 0
+  }
+
+  /** How far the machine's clock has jumped ahead of the time that this replica uses, in ms. Normally 0. */
+  get jumpMs(): number {
+    return this.#jump()?.aheadMs ?? 0
+  }
+
+  /** Returns the network time: the local time, corrected if it differs significantly from most peers'. */
+  networkMs(): TimeMs {
+    const { aheadMs } = this
+    return this.#modules.clock.nowMs() - (Math.abs(aheadMs) < CLOCK_WARN_MS ? 0 : aheadMs)
+  }
+
+  /** Warns once when the clock jumps or becomes wrong. Called periodically. */
+  check(): void {
+    this.#checkJump()
+    this.#checkOffset()
+  }
+
+  #checkJump(): void {
+    const { counters, logger } = this.#modules
+    const jump = this.#jump()
+    if ((jump !== undefined) === this.#hasJumped) return
+    this.#hasJumped = jump !== undefined
+    if (jump === undefined) {
+      logger.warn({ clock: timeText(this.#modules.clock.nowMs()) }, "the replica trusts this machine's clock again")
+      return
+    }
+    counters.add('clock-wrong')
+    logger.warn({ aheadMs: jump.aheadMs }, jumpText(jump))
+  }
+
+  #jump(): ClockJump | undefined {
+    const { clock } = this.#modules
+    clock.nowMs()
+    return clock.jump
+  }
+
+  #checkOffset(): void {
+    const { counters, logger } = this.#modules
+    const { aheadMs } = this
+    const isWrong = Math.abs(aheadMs) >= CLOCK_WARN_MS
+    if (isWrong === this.#isWarned) return
+    this.#isWarned = isWrong
+    if (!isWrong) {
+      logger.info({ aheadMs }, 'the clock agrees with the other replicas again')
+      return
+    }
+    counters.add('clock-wrong')
+    logger.warn({ aheadMs }, `this machine's clock is ${differenceText(aheadMs)} the other replicas' clocks`)
+  }
+
+  /** An error if the clock has jumped, or is so far off that peers reject this replica's proposals. */
+  get problem(): EtalonError | undefined {
+    const jump = this.#jump()
+    if (jump !== undefined) return new EtalonError('replica/clock-wrong', jumpText(jump), { remedy: JUMP_REMEDY })
+    const { aheadMs } = this
+    if (Math.abs(aheadMs) < this.#driftMsMax) return undefined
+    const text = `This machine's clock is ${differenceText(aheadMs)} the other replicas' clocks, so they reject its proposals.`
+    return new EtalonError('replica/clock-wrong', text)
+  }
+}
+
+const JUMP_REMEDY =
+  'Correct the clock, and do not restart the replica before that. If the new time is right, wait, or restart the replica.'
+
+function jumpText({ aheadMs, leftMs }: ClockJump): string {
+  const days = (aheadMs / DAY_MS).toFixed(1)
+  const minutes = Math.ceil(leftMs / MINUTE_MS)
+  return `This machine's clock jumped ${days} days ahead. The replica proposes no blocks and rejects the new time until the clock returns, for at most ${minutes} min.`
+}
+
+const differenceText = (aheadMs: number): string =>
+  `${(Math.abs(aheadMs) / 1_000).toFixed(1)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`

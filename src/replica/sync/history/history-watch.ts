@@ -1,0 +1,131 @@
+import { defined } from '../../../base/defined.js'
+import { quorumOf } from '../../../consensus/index.js'
+import type { HistoryClaim } from '../../../protocol/codec/peer-status.js'
+import { complement, type TimeMs } from '../../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../../context.js'
+import type { PeerRoles } from '../../ordering/peer-roles.js'
+import { type PeerStatuses, STATUS_MS_MAX } from '../../peering/peer-statuses.js'
+import type { Backfill } from './backfill.js'
+import { claimants, claimOf, ownClaim } from './claims.js'
+import type { HistoryHolder, HistoryStatus } from './history-status.js'
+import type { PruneWait } from './prune-wait.js'
+
+/** Maximum number of blocks by which a replica may lag and still count as holding the whole history. */
+const HOLDER_LAG_BLOCKS_MAX = 1_000
+
+export interface HistoryWatchModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
+  readonly backfill: Pick<Backfill, 'state'>
+  readonly isFull: boolean
+  readonly peers: PeerStatuses
+  readonly pruneWait: Pick<PruneWait, 'status'>
+  readonly roles: Pick<PeerRoles, 'observers' | 'onlyReads'>
+}
+
+type Claimant = HistoryHolder & { readonly claim: HistoryClaim }
+
+/**
+ * Counts the replicas that claim to hold the whole history, and warns when there are too few.
+ *
+ * Invariant: the count is always recomputed from recent statuses. The last warning is kept only so that each change is
+ * logged once.
+ */
+export class HistoryWatch {
+  readonly #context: ReplicaContext
+  readonly #modules: HistoryWatchModules
+  readonly #startedMs: TimeMs
+  #warning: string | undefined
+
+  constructor(context: ReplicaContext, modules: HistoryWatchModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#startedMs = modules.clock.monotonicMs()
+  }
+
+  /** Returns the history that this replica advertises to its peers. */
+  claim(): HistoryClaim {
+    return ownClaim(this.#modules.ledger, this.#modules.isFull)
+  }
+
+  status(): HistoryStatus {
+    const { backfill, clock, isFull, ledger, pruneWait, roles } = this.#modules
+    const needed = quorumOf(this.#context.views.newest.replicas.length).f + 1
+    const others = claimants(this.#context, roles)
+    const heard = this.#heard()
+    const holders = this.#holders(heard, needed)
+    const isStarting = heard.length <= others.length && clock.monotonicMs() - this.#startedMs < STATUS_MS_MAX
+    return {
+      full: isFull,
+      gaps: complement(ledger.held()),
+      holders,
+      needed,
+      ...defined({
+        damaged: ledger.damaged().length > 0 ? ledger.damaged() : undefined,
+        floor: isFull && ledger.floor() > 1 ? ledger.floor() : undefined,
+        backfill: backfill.state,
+        pruneWait: pruneWait.status(),
+        warning: isStarting ? undefined : historyWarning(holders, needed, others.length + 1),
+      }),
+    }
+  }
+
+  /** Logs changes of the warning. Called periodically. */
+  check(): void {
+    const { logger } = this.#modules
+    const { warning } = this.status()
+    if (warning === this.#warning) return
+    this.#warning = warning
+    if (warning === undefined) logger.info({}, 'enough replicas hold the whole history again')
+    else logger.warn({ problem: warning }, 'too few replicas hold the whole history')
+  }
+
+  /** Returns the claims of this replica and of the peers with a recent status. */
+  #heard(): readonly Claimant[] {
+    const { clock, peers, roles } = this.#modules
+    const { self, organization } = this.#context
+    const others = claimants(this.#context, roles).flatMap(({ id, organization }) => {
+      const status = peers.isHeard(id, clock.monotonicMs()) ? peers.all.get(id)?.status : undefined
+      return status === undefined ? [] : { replica: id, organization, claim: claimOf(status) }
+    })
+    return [{ replica: self, organization, claim: this.claim() }, ...others].sort((a, b) => a.replica - b.replica)
+  }
+
+  /**
+   * Returns the replicas that hold the whole history. A replica without gaps is still excluded if f + 1 replicas are
+   * far ahead of it, or have pruned the next block that it needs.
+   */
+  #holders(heard: readonly Claimant[], needed: number): readonly HistoryHolder[] {
+    const { clock, peers, roles } = this.#modules
+    // Include peers outside the current view, because a replica that is catching up may only know an old one.
+    const ofPeers = [...peers.all].filter(([id]) => !roles.onlyReads(id) && peers.isHeard(id, clock.monotonicMs()))
+    const claims = [this.claim(), ...ofPeers.map(([, { status }]) => claimOf(status))]
+    const isAhead = (one: HistoryClaim, { written }: HistoryClaim): boolean =>
+      one.written > written + HOLDER_LAG_BLOCKS_MAX || (one.gaps.at(-1)?.to ?? 0) > written
+    const isBehind = (claim: HistoryClaim): boolean => claims.filter((one) => isAhead(one, claim)).length >= needed
+    const isUnjoined = ofPeers.length === 0 && !this.#context.views.current.members.has(this.#context.self)
+    if (isUnjoined && this.claim().written === 0) return []
+    return heard
+      .filter(({ claim }) => claim.gaps.length === 0 && !isBehind(claim))
+      .map(({ replica, organization }) => ({ replica, organization }))
+  }
+}
+
+/**
+ * Returns a warning if fewer than f + 1 organizations hold the whole history, or if the network has several replicas
+ * and only one of them holds it.
+ * @param replicas number of voters and observers
+ */
+export function historyWarning(
+  holders: readonly HistoryHolder[],
+  needed: number,
+  replicas: number,
+): string | undefined {
+  const organizations = [...new Set(holders.map(({ organization }) => organization))]
+  const names = organizations.join(', ')
+  const advice = 'Run more replicas without retainBlocks'
+  if (holders.length === 0)
+    return `No reachable replica holds the whole history. ${advice}, or restore old blocks with \`etalon ledger import\`.`
+  if (holders.length === 1 && replicas > 1)
+    return `Only one reachable replica (${names}) holds the whole history. ${advice}.`
+  if (organizations.length >= needed) return undefined
+  return `The whole history is held only by ${names}, but at least ${needed} organizations should hold it. ${advice}.`
+}

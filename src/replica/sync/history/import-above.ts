@@ -1,0 +1,173 @@
+import { EtalonError } from '../../../base/errors.js'
+import type { Runtime } from '../../../contracts/index.js'
+import { isCertificateOf, isRecovery, recoveryProblem } from '../../../protocol/chain/index.js'
+import type { NewBlock, StateReader } from '../../../protocol/ports.js'
+import { type Digest, type Height, hasHeight, LIMITS } from '../../../protocol/types/index.js'
+import type { ReplicaContext } from '../../context.js'
+import { DedupWindow, pausedError } from '../../execution/dedup-window.js'
+import { Diverged, executeBlock } from '../../execution/executor.js'
+import { leftBehindError } from '../../common/view-schedule.js'
+import { recoveryChecks } from '../../ordering/recoveries.js'
+import { type CarriedBlock, openBlock } from '../../execution/block-transfer.js'
+import {
+  forkError,
+  IMPORT_WRITE_BYTES,
+  type ImportModules,
+  invalidSource,
+  lastUsable,
+  sourceBlock,
+} from './import-source.js'
+
+/**
+ * Number of executed blocks at which an import writes to the ledger, unless `IMPORT_WRITE_BYTES` or the end of the view
+ * comes first. A run continues past this until it reaches a certificate.
+ */
+const RUN_BLOCKS = 256
+
+/**
+ * Imports the source's blocks above the ledger tip, verifying and executing them as an observer would (rule H4).
+ *
+ * Invariants:
+ * - A block is executed only after a certificate has proven it final, and kept only if its header matches.
+ * - `#changes` and `#executed` reflect exactly the blocks in `#run`.
+ */
+export class ForwardImporter {
+  readonly #context: ReplicaContext
+  readonly #modules: ImportModules & { readonly runtime: Runtime }
+  readonly #window: DedupWindow
+  /** The blocks executed but not yet written. The next two fields hold their state changes and transaction ids. */
+  #run: NewBlock[] = []
+  readonly #changes = new Map<string, Uint8Array | undefined>()
+  readonly #executed = new Set<Digest>()
+  readonly #state: StateReader = {
+    get: (key) => (this.#changes.has(key) ? this.#changes.get(key) : this.#modules.ledger.get(key)),
+  }
+
+  constructor(context: ReplicaContext, modules: ImportModules & { readonly runtime: Runtime }) {
+    this.#context = context
+    this.#modules = modules
+    this.#window = new DedupWindow(modules.ledger, context.genesis.parameters.dedupWindowMs)
+  }
+
+  /**
+   * Imports as many blocks as possible. If a block fails, the certified blocks before it are kept.
+   * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`,
+   * `runtime/contract-missing`
+   */
+  async run(): Promise<void> {
+    for (;;) {
+      await this.#enterView()
+      const last = lastUsable(this.#modules)
+      if (this.#next > last) return
+      try {
+        await this.#executeRun(last)
+      } finally {
+        await this.#write()
+      }
+    }
+  }
+
+  get #next(): Height {
+    return this.#modules.ledger.tip().header.height + this.#run.length + 1
+  }
+
+  /** Enters the view of the next height, and learns from the source whether a recovery ended that view (rule T3). */
+  async #enterView(): Promise<void> {
+    const { ingress, ledger, source } = this.#modules
+    const { views } = this.#context
+    views.load(ledger, this.#next, ledger.recoveries())
+    const { current } = views
+    const link = source.recoveries().find(({ view }) => view.id === current.view.id + 1)
+    if (link === undefined || !isRecovery(link) || views.isLeftBehind) return
+    const below = ledger.header(current.from - 1)?.hash
+    const checks = recoveryChecks(this.#context, ingress, link.view.id)
+    if (recoveryProblem(link, { ...current, ...(below && { below }) }, checks) !== undefined)
+      throw invalidSource(`the recovery that begins view ${link.view.id}`)
+    const { height } = ledger.tip().header
+    if (height > link.sealed.header.height) throw leftBehindError(height, link)
+    await ledger.recover(link)
+    await this.#enterView()
+  }
+
+  /** Executes blocks until their view ends, or until there are enough for one write. */
+  async #executeRun(last: Height): Promise<void> {
+    const { views } = this.#context
+    for (let bytes = 0; this.#next <= last; ) {
+      for (const block of this.#nextSegment(last)) bytes += await this.#execute(block)
+      const endsView =
+        this.#run.at(-1)?.sealed.header.view !== views.current.hash || views.at(this.#next) !== views.current
+      if (endsView || bytes >= IMPORT_WRITE_BYTES || this.#run.length >= RUN_BLOCKS) return
+    }
+  }
+
+  /** Returns the next blocks up to a certificate. They are proven final before anything is executed. */
+  #nextSegment(last: Height): readonly CarriedBlock[] {
+    const { ingress, ledger } = this.#modules
+    const { current } = this.#context.views
+    const segment: CarriedBlock[] = []
+    for (let height = this.#next; height <= last && segment.length <= LIMITS.windowMax; height++) {
+      const block = this.#open(height)
+      const below = segment.at(-1)?.sealed
+      if (below !== undefined && (block.sealed.header.previous !== below.hash || below.header.view !== current.hash))
+        break
+      segment.push(block)
+      if (block.certificate === undefined) continue
+      if (block.certificate.view !== current.view.id || ingress.finality(block.certificate) === undefined) break
+      if (segment[0]?.sealed.header.previous === (this.#run.at(-1)?.sealed ?? ledger.tip()).hash) return segment
+      throw forkError(this.#next)
+    }
+    throw invalidSource(`block ${this.#next}, or the certificate that covers it,`)
+  }
+
+  #open(height: Height): CarriedBlock {
+    const { ingress, ledger, source } = this.#modules
+    if (!hasHeight(source.held(), height)) {
+      throw new EtalonError('block/pruned', `the source has newer blocks, but lacks block ${height}`, {
+        remedy:
+          'Import a copy that has this block first, or start the replica so that it catches up from its peers. To skip the missing blocks, move the data folder aside, run `etalon snapshot export` on the source and `etalon snapshot import` here, and then import the old folder.',
+      })
+    }
+    const record = sourceBlock(this.#modules, height)?.record
+    const block = record?.sealed.header.height === height ? openBlock(this.#context, ingress, record) : undefined
+    if (block === undefined) throw invalidSource(`block ${height}`)
+    // For a recovery's base block, use the recovery's certificate. The source may cover that block only with a later
+    // certificate, which the recovery voided.
+    const base = ledger.recoveries().find(({ certificate }) => isCertificateOf(certificate, block.sealed))
+    return base === undefined ? block : { ...block, certificate: base.certificate }
+  }
+
+  /** @returns the size of the block, in bytes */
+  async #execute({ sealed, value, batches, certificate }: CarriedBlock): Promise<number> {
+    const { ingress, ledger } = this.#modules
+    const { height } = sealed.header
+    for (const batch of batches) {
+      if ((await ingress.verifyBatch(batch)) === undefined)
+        throw new EtalonError(Diverged.code, `A quorum certified a forged transaction at height ${height}.`)
+    }
+    const top = this.#run.at(-1)
+    const damaged = this.#window.missingAt(sealed.header.timeMs)
+    if (damaged !== undefined) throw pausedError(damaged)
+    const isExecuted = (id: Digest): boolean => this.#executed.has(id) || this.#window.locate(id) !== undefined
+    const below = { sealed: top?.sealed ?? ledger.tip(), staged: top?.staged, state: this.#state, isExecuted }
+    const block = await executeBlock(this.#context, this.#modules, { height, value, batches }, below)
+    if (block.sealed.hash !== sealed.hash) throw new Diverged(block, sealed)
+    const { body, receipts, staged, transactions } = block
+    for (const { key, value } of block.changes) this.#changes.set(key, value)
+    for (const id of transactions) this.#executed.add(id)
+    this.#run.push({ sealed, body, receipts, staged, transactions, ...(certificate && { certificate }) })
+    return body.length
+  }
+
+  /** Writes the executed blocks up to the last certificate, and forgets the others. */
+  async #write(): Promise<void> {
+    const { ledger, onProgress } = this.#modules
+    const run = this.#run.slice(0, this.#run.findLastIndex(({ certificate }) => certificate !== undefined) + 1)
+    this.#run = []
+    this.#changes.clear()
+    this.#executed.clear()
+    if (run.length === 0) return
+    await ledger.append(run)
+    for (const { transactions, sealed } of run) this.#window.add(transactions, sealed.header.timeMs)
+    onProgress(ledger.tip().header.height)
+  }
+}

@@ -1,0 +1,34 @@
+import { decodeValue } from '../../protocol/codec/block.js'
+import type { FetchReply } from '../../protocol/codec/frame.js'
+import type { Digest, ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { Fetcher } from './fetcher.js'
+import type { Ingress } from '../peering/ingress.js'
+import type { PeerRequestsModules } from './peer-requests.js'
+
+export interface PeerRepliesModules extends Pick<PeerRequestsModules, 'chain' | 'cores' | 'report'> {
+  readonly fetcher: Fetcher
+  readonly ingress: Ingress
+}
+
+/**
+ * Passes a fetch reply's values to the core, and its blocks to the fetcher.
+ * @returns the header hash of its newest block, if that is above the final height
+ */
+export function takeReply(
+  { sha256 }: ReplicaContext,
+  { chain, cores, fetcher, ingress, report }: PeerRepliesModules,
+  { from, bytes: frameBytes }: { readonly from: ReplicaId; readonly bytes: number },
+  reply: FetchReply,
+): Digest | undefined {
+  for (const bytes of reply.values) {
+    const value = decodeValue(sha256, bytes)
+    if (value === undefined || !cores.core.namesValue(value.digest)) ingress.reject('unwanted-reply')
+    else report({ kind: 'input', input: { kind: 'value', value } })
+  }
+  const newest = reply.blocks.at(-1)?.sealed
+  if (newest === undefined) return undefined
+  fetcher.onReply(from, { kind: 'reply', reply }, frameBytes)
+  report({ kind: 'input', input: { kind: 'sent-blocks' } })
+  return newest.header.height > chain.final ? newest.hash : undefined
+}

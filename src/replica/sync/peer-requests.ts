@@ -1,0 +1,159 @@
+import { memoize } from '../../base/memoize.js'
+import { purposeOf } from '../../protocol/codec/download.js'
+import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
+import type { TrafficClass } from '../../protocol/ports.js'
+import type { Digest, ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
+import type { Chain } from '../execution/staged-chain.js'
+import type { Uplink } from '../ordering/flow/uplink.js'
+import type { CurrentCore } from '../ordering/current-core.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
+import type { Health } from '../host/health.js'
+import type { StatusSender } from '../status/status-sender.js'
+import { answerFetch } from './transfer/answer-fetch.js'
+import type { ReplyPacer } from './transfer/reply-pacer.js'
+import type { SnapshotLeases } from './transfer/snapshot-leases.js'
+import type { SnapshotServer } from './transfer/snapshot-server.js'
+import type { BatchStore } from '../execution/batch-store.js'
+import { HighWaterMark, ServedParts } from '../peering/first-times.js'
+import type { PeerBudgets } from '../peering/peer-budgets.js'
+import { type PeerTime, transportMs } from '../peering/peer-time.js'
+
+/**
+ * Maximum size of the blocks in a reply to a non-voter. Smaller replies block the voter's main thread for less time
+ * (rule O3).
+ */
+const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
+
+export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
+  readonly budgets: PeerBudgets
+  readonly cores: CurrentCore
+  readonly chain: Chain
+  readonly leases: SnapshotLeases
+  readonly pacer: ReplyPacer
+  readonly report: Report
+  readonly roles: PeerRoles
+  readonly statuses: StatusSender
+  readonly store: BatchStore
+  readonly time: PeerTime
+  readonly uplink: Uplink
+  readonly health: Health
+  readonly snapshots: SnapshotServer
+}
+
+/**
+ * Serves peers' requests for batches, blocks and snapshots, and charges each peer for its replies.
+ *
+ * Invariant: blocks and snapshots always go through the pacer, while a voter's requests for only batches and values
+ * never do.
+ */
+export class PeerRequests {
+  readonly #context: ReplicaContext
+  readonly #modules: PeerRequestsModules
+  readonly #answerBytesMax: number
+  readonly #servedBlocks = memoize((_: ReplicaId) => new HighWaterMark())
+  readonly #servedParts = memoize((_: ReplicaId) => new ServedParts())
+
+  constructor(context: ReplicaContext, modules: PeerRequestsModules, answerBytesMax: number) {
+    this.#context = context
+    this.#modules = modules
+    this.#answerBytesMax = answerBytesMax
+  }
+
+  fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): void {
+    const serve = (bytesMax: number): number => this.#serveFetch(from, traffic, request, bytesMax)
+    // Serve a voter's request for batches and values immediately, because the voter may need them before it can vote.
+    if (request.fromHeight === 0 && !this.#modules.roles.onlyReads(from)) serve(0)
+    else this.#modules.pacer.submit(from, 'catch-up', serve)
+  }
+
+  /**
+   * Serves a fetch. A voter is not charged CPU time for blocks that it receives for the first time (rule P3).
+   * @returns the size of the reply, in bytes
+   */
+  #serveFetch(from: ReplicaId, traffic: TrafficClass, request: FetchRequest, pacedBytes: number): number {
+    const { budgets, cores, chain, report, roles, statuses, store, time, transport } = this.#modules
+    const elapsedMs = time.stopwatch()
+    const lastHeight = roles.lastHeightFor(from)
+    const allowed =
+      lastHeight === undefined
+        ? { ...request, batches: this.#batchesToSend(from, request.batches) }
+        : { ...request, batches: [], values: [], toHeight: Math.min(request.toHeight, lastHeight) }
+    const bytesMax = Math.min(
+      pacedBytes,
+      this.#answerBytesMax,
+      time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity,
+    )
+    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
+    if (request.batches.length > 0)
+      report({ kind: 'input', input: { kind: 'fetched', from, batches: request.batches } })
+    if (answered === undefined) {
+      time.charge(from, 'pulls', elapsedMs(0))
+      return 0
+    }
+    const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
+    const handled = Math.max(bytes.length, answered.readBytes)
+    budgets.charge(from, 'pulls', { bytes: handled })
+    const { batches, blocks } = answered.reply
+    const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
+    const isFirst =
+      last !== undefined && batches.length === 0 && this.#servedBlocks(from).advance(request.fromHeight, last)
+    const ms = elapsedMs(handled) + transportMs(handled)
+    if (isFirst) time.chargeUseful(from, ms)
+    else time.charge(from, 'pulls', ms)
+    const isSent = transport.send(from, traffic, bytes)
+    if (isSent) this.#modules.uplink.served(from, allowed.batches.slice(0, batches.length))
+    if (last !== undefined) statuses.served(from, last)
+    return bytes.length
+  }
+
+  /** Returns the requested batches that this replica holds, except those already in transit to the peer (rule L9). */
+  #batchesToSend(peer: ReplicaId, requested: readonly Digest[]): readonly Digest[] {
+    const { store, uplink } = this.#modules
+    return [...new Set(requested)].filter(
+      (digest) => store.encoded(digest) !== undefined && !uplink.isInTransit(peer, digest),
+    )
+  }
+
+  /**
+   * Queues a snapshot request. Reading from a voter continues meanwhile, because the snapshot server limits its
+   * concurrent replies. Reading from a non-voter pauses, so that the non-voter cannot occupy all of the server's reply
+   * slots before it is charged. Manifest requests never pause reading, because they can take too long.
+   */
+  snapshot(from: ReplicaId, frame: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
+    const { leases, pacer, report, snapshots, time } = this.#modules
+    const { request } = frame
+    const purpose = purposeOf(frame)
+    let answering: Promise<number> | undefined
+    pacer.submit(from, purpose === 'repair' ? `repair ${request.toHeight}` : purpose, (bytesMax) => {
+      // Renew before answering, because a snapshot can be superseded while its manifest is being built.
+      if (purpose === 'snapshot') leases.renew(from, request.height === 0 ? snapshots.newest() : request.height)
+      answering = this.#serveSnapshot(from, request, bytesMax).catch((error: unknown) => {
+        report({ kind: 'failed', error })
+        return 0
+      })
+      return answering
+    })
+    const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
+    return time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
+  }
+
+  /** @returns the size of the reply in bytes, or 0 if there is no reply */
+  async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
+    const { budgets, chain, health, snapshots, time, transport } = this.#modules
+    const elapsedMs = time.stopwatch()
+    const reply = await snapshots.answer(request, bytesMax)
+    if (reply === undefined || !health.isRunning) return 0
+    const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
+    budgets.charge(from, 'pulls', { bytes: bytes.length })
+    const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
+    const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
+    const isFirst = this.#servedParts(from).add(snapshots.newest(), parts)
+    const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
+    if (isFirst) time.chargeUseful(from, ms)
+    else time.charge(from, 'pulls', ms)
+    transport.send(from, 'transfer', bytes)
+    return bytes.length
+  }
+}

@@ -1,0 +1,84 @@
+import { quorumOf, UNWRITTEN_MAX } from '../../../consensus/index.js'
+import type { BlockRecord, Height, ReplicaId } from '../../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../../context.js'
+import type { Chain } from '../../execution/staged-chain.js'
+import type { BatchStore } from '../../execution/batch-store.js'
+import type { Ingress } from '../../peering/ingress.js'
+import type { PeerBudgets } from '../../peering/peer-budgets.js'
+import type { CurrentCore } from '../../ordering/current-core.js'
+import type { Health } from '../../host/health.js'
+import { cutAtCertificates, openChain } from '../../execution/block-transfer.js'
+import { LongRun } from './long-run.js'
+
+export interface BlockAdopterModules extends Pick<ReplicaModules, 'ledger'> {
+  readonly budgets: PeerBudgets
+  readonly chain: Chain
+  readonly cores: CurrentCore
+  readonly health: Health
+  readonly ingress: Ingress
+  readonly store: BatchStore
+}
+
+/**
+ * Validates downloaded blocks, and queues them for execution.
+ *
+ * Invariant: every queued segment is a hash chain that ends with a certificate. `Chain` verifies that certificate
+ * before it executes the segment.
+ */
+export class BlockAdopter {
+  readonly #context: ReplicaContext
+  readonly #modules: BlockAdopterModules
+  readonly #longRun: LongRun
+  /**
+   * The queued run that `isReady` waits for, kept until the chain has executed or rejected it. `to` is the run's last
+   * height. `provenTo` is the same height if the run's certificate has already been verified, and 0 otherwise.
+   */
+  #queued: { readonly to: Height; readonly provenTo: Height } | undefined
+
+  constructor(context: ReplicaContext, modules: BlockAdopterModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#longRun = new LongRun(context, modules.ingress)
+  }
+
+  /**
+   * Height of the next block to download: the first that is neither final at this replica nor already received under a
+   * verified certificate (see `LongRun`).
+   */
+  get next(): Height {
+    return Math.max(this.#longRun.next(this.#modules.chain.final), (this.#queued?.provenTo ?? 0) + 1)
+  }
+
+  /**
+   * Whether more blocks can be queued: the replica and its core are running, the previous run is done, and not too many
+   * final blocks are waiting to be written.
+   */
+  get isReady(): boolean {
+    const { chain, cores, health, ledger } = this.#modules
+    if (!health.isRunning || cores.changing !== undefined) return false
+    return chain.final >= (this.#queued?.to ?? 0) && chain.final < ledger.tip().header.height + UNWRITTEN_MAX
+  }
+
+  adopt(from: ReplicaId, all: readonly BlockRecord[]): void {
+    const { budgets, chain, cores, ingress, store } = this.#modules
+    const { genesis, views } = this.#context
+    const records = all.filter(({ sealed }) => sealed.header.height > chain.final)
+    if (records.length === 0 || cores.changing !== undefined) return
+    const opened = openChain(this.#context, ingress, records, (digest) => store.get(digest))
+    const long = this.#longRun.take(records, opened, chain.final)
+    const segments = long === undefined ? cutAtCertificates(opened, genesis.parameters.window) : [long]
+    const newest = segments.at(-1)?.certificate
+    if (newest === undefined) return
+    // Charge the peer for the certificates now, although they are verified only when the blocks are executed.
+    budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
+    chain.adopt({ segments })
+    // If an earlier run is still queued, keep tracking that one. Blocks that a peer sent unrequested must not change
+    // how long `isReady` waits for the earlier run.
+    if (chain.final < (this.#queued?.to ?? 0)) return
+    const queued = { to: newest.cid, provenTo: long?.certificate.cid ?? 0 }
+    this.#queued = queued
+    void chain.idle().then(() => {
+      if (this.#queued === queued) this.#queued = undefined
+    })
+  }
+}
