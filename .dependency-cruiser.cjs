@@ -74,12 +74,40 @@ const sideways = LAYERS.flatMap((folders) =>
   }),
 )
 
+/** The replica's subsystems, from the bottom up. `common/` holds what they share. */
+const SUBSYSTEMS = [['common'], ['host'], ['peering'], ['execution'], ['ordering'], ['intake', 'sync'], ['status']]
+
+/** These files name the subsystems' types, and every subsystem imports them, so they cannot go through an index. */
+const REPLICA_VOCABULARY = '^src/replica/(context|events|interface|options|index)\\.ts$'
+
+const subsystemRules = SUBSYSTEMS.flatMap((names, layer) =>
+  names.flatMap((name) => {
+    const inside = `^src/replica/${name}/`
+    const notBelow = SUBSYSTEMS.slice(layer).flat()
+    const forbidden = notBelow.filter((other) => other !== name).map((other) => `^src/replica/${other}/`)
+    const onlyBelow = {
+      name: `replica/${name}-knows-only-subsystems-below`,
+      severity: 'error',
+      from: { path: inside },
+      to: { path: [...forbidden, '^src/replica/[^/]+\\.ts$'], pathNot: '^src/replica/(context|events|interface|options)\\.ts$' },
+    }
+    const throughIndex = {
+      name: `replica/${name}-is-used-through-its-index`,
+      severity: 'error',
+      from: { path: '^src/replica/', pathNot: [inside, REPLICA_VOCABULARY] },
+      to: { path: inside, pathNot: `${inside}(index|timing)\\.ts$` },
+    }
+    return name === 'common' ? [onlyBelow] : [onlyBelow, throughIndex]
+  }),
+)
+
 const PURE = ['base', 'sealed', 'protocol/types', 'protocol/chain', 'metrology', 'consensus', 'contracts'].map(folder)
 
 module.exports = {
   forbidden: [
     ...upwards,
     ...sideways,
+    ...subsystemRules,
     {
       name: 'only-the-command-line-knows-the-applications',
       severity: 'error',

@@ -1,6 +1,4 @@
 import type { Effect, Input, ReplicaCore } from '../consensus/index.js'
-import type { RecoveryLink } from '../protocol/chain/index.js'
-import type { SnapshotManifest } from '../protocol/codec/snapshot.js'
 import type { Batch, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
@@ -18,6 +16,7 @@ export type ForwardedEffect = Extract<
       | 'final'
       | 'misbehaviour'
       | 'regency-installed'
+      | 'send-status'
       | 'unknown-vote'
   }
 >
@@ -39,25 +38,23 @@ export type ReplicaEvent =
    * previous tip.
    */
   | { readonly kind: 'written'; readonly certificate: FinalityCertificate; readonly before: Height }
-  /** The ledger was replaced by a snapshot of a peer. */
-  | { readonly kind: 'adopted' }
+  /** The ledger was replaced by a peer's snapshot at `height`, unless ordinary catch-up got there first. */
+  | { readonly kind: 'adopted'; readonly height: Height | undefined }
+  /** The core lacks final blocks that these peers have. */
+  | { readonly kind: 'blocks-wanted'; readonly from: readonly ReplicaId[] }
+  /** A peer has fetched the blocks up to this height. */
+  | { readonly kind: 'blocks-served'; readonly peer: ReplicaId; readonly height: Height }
+  /** A reply waits until the peer has answered a status with this ping (rule O3). */
+  | { readonly kind: 'probe-wanted'; readonly peer: ReplicaId; readonly ping: number }
   /** The replica has stopped, and is about to close its ledger. */
   | { readonly kind: 'closing' }
   /** The last height of the view is written. */
   | { readonly kind: 'view-ended' }
+  /** The log of a new view is durable, and its core has not started yet. */
+  | { readonly kind: 'view-begun' }
   /** The ledger must be reopened to replace a damaged table. */
   | { readonly kind: 'table-damaged' }
   /** This replica cannot continue: a failed or full disk, damage, or a divergence. */
   | { readonly kind: 'failed'; readonly error: unknown }
 
 export type Report = (event: ReplicaEvent) => void
-
-/** A new starting point from which the replica rebuilds its in-memory state. */
-export type NewBase =
-  /** A fetched and verified snapshot. `first` is the height of the lowest block that came with it. */
-  | { readonly kind: 'snapshot'; readonly manifest: SnapshotManifest; readonly first: Height }
-  /** A valid recovery statement, which replaces the current view (rule T3). */
-  | { readonly kind: 'recovery'; readonly link: RecoveryLink }
-
-/** Rebuilds the replica from a new starting point. Settles once the replica has resumed. */
-export type Rebase = (base: NewBase) => Promise<void>

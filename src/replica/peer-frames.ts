@@ -3,27 +3,12 @@ import type { CarriedMessage } from '../protocol/codec/consensus.js'
 import { decodeFrame, encodeFrame, type Frame } from '../protocol/codec/frame.js'
 import type { Status } from '../protocol/codec/peer-status.js'
 import type { TrafficClass } from '../protocol/ports.js'
-import { type Digest, LIMITS, type ReplicaId } from '../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from './context.js'
-import type { HeaderComparison } from './status/header-comparison.js'
-import type { ClockWatch } from './peering/clock-watch.js'
-import type { Readiness } from './intake/governance/readiness.js'
+import { type Digest, type ReplicaId } from '../protocol/types/index.js'
+import type { Environment } from './common/subsystem.js'
+import type { Subsystems } from './subsystems.js'
 import type { FrameClass } from './options.js'
-import type { Measures } from './peering/measures.js'
-import type { OwnVotes } from './ordering/own-votes.js'
-import type { TwinWatch } from './peering/twin-watch.js'
-import type { FreshReads } from './intake/fresh-reads.js'
-import type { Recoveries } from './ordering/recoveries.js'
 import { sendFrame } from './common/send-frame.js'
-import type { PeerStatuses } from './peering/peer-statuses.js'
-import type { Fetcher } from './sync/fetcher.js'
 import { isProbe } from './sync/transfer/reply-pacer.js'
-import type { BatchIntake } from './ordering/batch-intake.js'
-import type { Ingress } from './peering/ingress.js'
-import type { Lane } from './intake/lane.js'
-import { PeerEnvelopes } from './ordering/peer-envelopes.js'
-import { takeReply } from './sync/peer-replies.js'
-import { PeerRequests, type PeerRequestsModules } from './sync/peer-requests.js'
 import { transportMs } from './peering/peer-time.js'
 
 /**
@@ -39,22 +24,6 @@ const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
   'compare',
   'read-question',
 ])
-
-export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
-  readonly clocks: ClockWatch
-  readonly fetcher: Fetcher
-  readonly ingress: Ingress
-  readonly intake: BatchIntake
-  readonly lane: Lane
-  readonly recoveries: Recoveries
-  readonly measures: Measures
-  readonly ownVotes: OwnVotes
-  readonly twins: TwinWatch
-  readonly readiness: Readiness
-  readonly reads: FreshReads
-  readonly comparison: HeaderComparison
-  readonly peers: PeerStatuses
-}
 
 /**
  * Budget class of each kind of frame. An envelope's class depends on the message inside it, and a malformed frame's
@@ -116,22 +85,12 @@ interface Arrival {
  * limited to `READING_FRAMES`.
  */
 export class PeerFrames {
-  readonly #context: ReplicaContext
-  readonly #modules: PeerFramesModules
-  readonly #requests: PeerRequests
-  readonly #envelopes: PeerEnvelopes
+  readonly #environment: Environment
+  readonly #subsystems: Subsystems
 
-  /** @param answerBytesMax maximum size of the blocks in a reply to a peer, in bytes */
-  constructor(context: ReplicaContext, modules: PeerFramesModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
-    this.#context = context
-    this.#modules = modules
-    this.#requests = new PeerRequests(context, modules, answerBytesMax)
-    this.#envelopes = new PeerEnvelopes(context, modules)
-  }
-
-  /** Processes the messages that arrived for the current view before this replica entered it. */
-  replayEarly(): void {
-    this.#envelopes.replayEarly()
+  constructor(environment: Environment, subsystems: Subsystems) {
+    this.#environment = environment
+    this.#subsystems = subsystems
   }
 
   /**
@@ -140,14 +99,15 @@ export class PeerFrames {
    * @returns a promise if reading from the peer must pause until it settles
    */
   take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
-    const { budgets, roles, time } = this.#modules
+    const { budgets, time } = this.#subsystems.peering
+    const { envelopes, roles } = this.#subsystems.ordering
     if (budgets.isBanned(from)) return
     // Replay first, so that this peer is not charged for verifying the others' messages.
-    this.#envelopes.replayDeferred()
+    envelopes.replayDeferred()
     const elapsedMs = time.stopwatch()
-    const decoded = decodeFrame(this.#context.sha256, bytes)
+    const decoded = decodeFrame(this.#environment.context.sha256, bytes)
     const frame = decoded && (READING_FRAMES.has(decoded.kind) || !roles.onlyReads(from)) ? decoded : undefined
-    const carried = frame?.kind === 'envelope' ? this.#envelopes.open(frame.bytes) : undefined
+    const carried = frame?.kind === 'envelope' ? envelopes.open(frame.bytes) : undefined
     const of = classOf(frame, carried, traffic)
     const decodedMs = elapsedMs(bytes.length)
     return this.#admit({
@@ -165,7 +125,7 @@ export class PeerFrames {
   }
 
   #admit(arrival: Arrival): void | Promise<void> {
-    const { budgets, ingress, time } = this.#modules
+    const { budgets, ingress, time } = this.#subsystems.peering
     const { from, of, bytes, frame } = arrival
     if (budgets.isBanned(from)) return
     const wait = budgets.hold(from, of)?.then(() => true) ?? time.hold(from, of)
@@ -190,10 +150,10 @@ export class PeerFrames {
    * after each.
    */
   #takeBatches(arrival: Arrival, [first, ...rest]: readonly Uint8Array[]): void | Promise<void> {
-    const { budgets, intake, time } = this.#modules
+    const { budgets, time } = this.#subsystems.peering
     const { from, of } = arrival
     if (first === undefined || budgets.isBanned(from)) return
-    const ahead = intake.take(from, first, of)
+    const ahead = this.#subsystems.ordering.batchIntake.take(from, first, of)
     if (rest.length === 0) return ahead
     const overdrawn = time.hold(from, of)
     if (ahead === undefined && overdrawn === undefined) return this.#takeBatches(arrival, rest)
@@ -205,26 +165,27 @@ export class PeerFrames {
   /** Handles a frame's contents, except for its batches, which `#takeBatches` queues. */
   #handle(arrival: Arrival): void | Promise<void> {
     const { from, frame, carried } = arrival
-    const { budgets, comparison, fetcher, health, ingress, ownVotes, recoveries } = this.#modules
+    const { host, peering, ordering, intake, sync, status } = this.#subsystems
+    const { budgets, ingress } = peering
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
       case 'envelope':
-        arrival.isFirst = this.#envelopes.noteVote(from, carried)
-        return this.#envelopes.take(from, carried)
+        arrival.isFirst = ordering.envelopes.noteVote(from, carried)
+        return ordering.envelopes.take(from, carried)
       case 'batch':
         return this.#acknowledge(from, frame)
       case 'acknowledgement':
-        arrival.isFirst = this.#modules.uplink.acknowledged(from, frame.sequence, frame.receivedMs)
-        if (arrival.isFirst) this.#modules.lane.resume()
+        arrival.isFirst = ordering.uplink.acknowledged(from, frame.sequence, frame.receivedMs)
+        if (arrival.isFirst) intake.lane.resume()
         return
       case 'status':
         return this.#onStatus(from, frame.status)
       case 'fetch':
         // The request is charged later, when it is served.
         arrival.isFirst = true
-        return this.#requests.fetch(from, arrival.traffic, frame)
+        return sync.requests.fetch(from, arrival.traffic, frame)
       case 'reply':
-        arrival.brought = takeReply(this.#context, this.#modules, arrival, frame.reply)
+        arrival.brought = sync.onReply(arrival, frame.reply)
         return
       case 'certificate': {
         const certificate = ingress.certificate(frame.certificate)
@@ -232,41 +193,41 @@ export class PeerFrames {
         return
       }
       case 'installation':
-        return this.#envelopes.takeInstallation(from, frame)
+        return ordering.envelopes.takeInstallation(from, frame)
       case 'evidence':
-        return this.#envelopes.takeEvidence(frame)
+        return ordering.envelopes.takeEvidence(frame)
       case 'recovery':
-        return recoveries.take(from, frame.link)
+        return ordering.recoveries.take(from, frame.link)
       case 'pong':
         if (!isProbe(frame.ping)) return this.#onPong(from, frame)
         // If this pong releases a queued reply, that reply is charged separately.
-        arrival.isFirst = this.#modules.pacer.onPong(from, frame.ping)
+        arrival.isFirst = sync.pacer.onPong(from, frame.ping)
         return
       case 'ask':
-        return ownVotes.answer(from, frame.view)
+        return ordering.ownVotes.answer(from, frame.view)
       case 'compare':
-        return budgets.charge(from, 'pulls', { bytes: comparison.answer(from, frame) })
+        return budgets.charge(from, 'pulls', { bytes: status.comparison.answer(from, frame) })
       case 'compared': {
-        const wasWanted = comparison.take(from, frame)
+        const wasWanted = status.comparison.take(from, frame)
         if (!wasWanted) ingress.reject('unwanted-reply')
         return
       }
       case 'read-question':
-        return budgets.charge(from, 'pulls', { bytes: this.#modules.reads.answer(from, frame) })
+        return budgets.charge(from, 'pulls', { bytes: intake.reads.answer(from, frame) })
       case 'read-index':
-        return this.#modules.reads.take(from, frame)
+        return intake.reads.take(from, frame)
       case 'told': {
-        const told = ownVotes.open(from, frame)
+        const told = ordering.ownVotes.open(from, frame)
         return told && this.#feed(told)
       }
       case 'snapshot-request':
-        if (this.#modules.roles.lastHeightFor(from) !== undefined) return
+        if (ordering.roles.lastHeightFor(from) !== undefined) return
         // The request is charged later, when it is served.
         arrival.isFirst = true
-        return this.#requests.snapshot(from, frame)
+        return sync.requests.snapshot(from, frame)
       case 'snapshot-reply': {
-        if (!health.isRunning) return
-        const { isFree = false, reading } = fetcher.onReply(from, frame, arrival.bytes)
+        if (!host.health.isRunning) return
+        const { isFree = false, reading } = sync.fetcher.onReply(from, frame, arrival.bytes)
         arrival.isFree = isFree
         return reading
       }
@@ -274,14 +235,14 @@ export class PeerFrames {
   }
 
   #feed(input: Input): void {
-    this.#modules.report({ kind: 'input', input })
+    this.#environment.report({ kind: 'input', input })
   }
 
   /** Confirms the arrival of a batch, not its validity (rule L9). */
   #acknowledge(from: ReplicaId, { sequence }: Extract<Frame, { kind: 'batch' }>): void {
-    if (sequence === undefined || !this.#context.views.isVoter(from)) return
-    const receivedMs = Math.round(this.#modules.clock.monotonicMs())
-    sendFrame(this.#modules, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
+    if (sequence === undefined || !this.#environment.context.views.isVoter(from)) return
+    const receivedMs = Math.round(this.#environment.clock.monotonicMs())
+    sendFrame(this.#environment, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
   }
 
   /**
@@ -289,11 +250,11 @@ export class PeerFrames {
    * replicas to control the medians.
    */
   #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
-    const { clocks, measures, uplink } = this.#modules
+    const { clocks, measures } = this.#subsystems.peering
     if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs)
-    if (!this.#context.views.current.members.has(from)) return
+    if (!this.#environment.context.views.current.members.has(from)) return
     measures.pong(from, ping)
-    uplink.pong(from, ping)
+    this.#subsystems.ordering.uplink.pong(from, ping)
   }
 
   /**
@@ -301,26 +262,27 @@ export class PeerFrames {
    * because the ledger's older view may be too small to tolerate a liar (rule V5).
    */
   #isNewestVoter(peer: ReplicaId): boolean {
-    return this.#context.views.newest.replicas.some(({ id }) => id === peer)
+    return this.#environment.context.views.newest.replicas.some(({ id }) => id === peer)
   }
 
   #onStatus(from: ReplicaId, status: Status): void {
-    const { clock, ingress, measures, peers, readiness, recoveries, roles, transport, twins } = this.#modules
+    const { host, peering, ordering, intake } = this.#subsystems
+    const { ingress, measures, peers, twins } = peering
     if (status.ping !== undefined) {
-      const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: clock.nowMs() })
-      transport.send(from, 'transfer', pong)
+      const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: host.clock.nowMs() })
+      this.#environment.transport.send(from, 'transfer', pong)
     }
     const atMs = measures.nowMs()
     peers.note(from, status, atMs)
-    recoveries.onStatus(from, status)
-    if (roles.onlyReads(from)) return
-    const { views } = this.#context
+    ordering.recoveries.onStatus(from, status)
+    if (ordering.roles.onlyReads(from)) return
+    const { views } = this.#environment.context
     if (this.#isNewestVoter(from)) twins.note(from, status, atMs)
     // Believe that another process uses this replica's key once f + 1 voters report it. At least one of them is
     // correct, and a correct member never mistakes a restart for a second process (rule T5).
     const reporters = twins.reporters({ has: (peer) => this.#isNewestVoter(peer) }, atMs)
     if (reporters >= quorumOf(views.newest.replicas.length).join) this.#feed({ kind: 'twin' })
-    if (status.ready !== undefined) readiness.heard(from, status.ready)
+    if (status.ready !== undefined) intake.readiness.heard(from, status.ready)
     const finality = status.finality && ingress.finality(status.finality)
     const votesLater = views.isVoter(from) && !views.current.members.has(from)
     this.#feed({ kind: 'status', from, status, votesLater, ...(finality === undefined ? {} : { finality }) })

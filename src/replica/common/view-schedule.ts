@@ -67,6 +67,11 @@ export class ViewSchedule {
     return this.#current
   }
 
+  /** Returns the ids of the current view's other members. */
+  othersThan(self: ReplicaId): ReplicaId[] {
+    return this.#current.view.replicas.map(({ id }) => id).filter((id) => id !== self)
+  }
+
   /** All views since the genesis, including scheduled ones. */
   get all(): readonly ViewInForce[] {
     return this.#views

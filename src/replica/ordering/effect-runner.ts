@@ -15,8 +15,6 @@ import type { Ingress } from '../peering/ingress.js'
 import type { DiskWatch } from '../host/disk-watch.js'
 import type { DiskWatchdog } from '../host/disk-watchdog.js'
 import { sendFrame } from '../common/send-frame.js'
-import type { StatusSender } from '../status/status-sender.js'
-import type { BlockDownload } from '../sync/transfer/block-download.js'
 import type { CurrentCore } from './current-core.js'
 import { liveRecords } from './live-records.js'
 
@@ -25,11 +23,9 @@ type Send = Extract<Effect, { kind: 'send' }>
 export interface EffectRunnerModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport' | 'wal'> {
   readonly cores: CurrentCore
   readonly disk: DiskWatch
-  readonly download: Pick<BlockDownload, 'request'>
   readonly ingress: Ingress
-  readonly intake: BatchIntake
+  readonly batchIntake: BatchIntake
   readonly report: Report
-  readonly statuses: StatusSender
   readonly store: BatchStore
   readonly uplink: Uplink
   readonly watchdog: DiskWatchdog
@@ -213,9 +209,6 @@ export class EffectRunner {
         if (batch !== undefined) this.#modules.uplink.forward(effect.to, batch)
         return
       }
-      case 'send-status':
-        this.#modules.statuses.send(effect.status)
-        return
       case 'fetch':
         this.#fetch(effect)
         return
@@ -249,8 +242,8 @@ export class EffectRunner {
 
   #fetch({ what, from }: Extract<Effect, { kind: 'fetch' }>): void {
     const { values, blocks } = what
-    if (blocks !== undefined) this.#modules.download.request(from)
-    const batches = what.batches.filter((digest) => !this.#modules.intake.isUnderWay(digest))
+    if (blocks !== undefined) this.#modules.report({ kind: 'blocks-wanted', from })
+    const batches = what.batches.filter((digest) => !this.#modules.batchIntake.isUnderWay(digest))
     if (batches.length + values.length === 0) return
     const request = { batches, values, fromHeight: 0, toHeight: 0, held: [] }
     this.#post(from, 'transfer', { kind: 'fetch', request })
@@ -265,8 +258,7 @@ export class EffectRunner {
   }
 
   #others(): readonly ReplicaId[] {
-    const { self, views } = this.#context
-    return views.current.view.replicas.map(({ id }) => id).filter((id) => id !== self)
+    return this.#context.views.othersThan(this.#context.self)
   }
 
   #setTimer(timer: Timer, afterMs: number): void {

@@ -9,14 +9,21 @@ import type { OwnVotes } from './own-votes.js'
 import type { PeerStatuses } from '../peering/peer-statuses.js'
 import { HighWaterMark } from '../peering/first-times.js'
 import type { Ingress } from '../peering/ingress.js'
-import type { PeerRequestsModules } from '../sync/peer-requests.js'
+import type { Report } from '../events.js'
+import type { Chain } from '../execution/staged-chain.js'
+import type { PeerBudgets } from '../peering/peer-budgets.js'
+import type { CurrentCore } from './current-core.js'
 
 /** Maximum number of early envelopes kept per peer (rules V3 and L9). Further ones are dropped. */
 const EARLY_ENVELOPES_MAX = 256
 /** Maximum bytes of early envelopes kept per peer. */
 const EARLY_BYTES_MAX = 256 * 1024
 
-export interface PeerEnvelopesModules extends Pick<PeerRequestsModules, 'budgets' | 'chain' | 'cores' | 'report'> {
+export interface PeerEnvelopesModules {
+  readonly budgets: Pick<PeerBudgets, 'ban'>
+  readonly chain: Pick<Chain, 'final'>
+  readonly cores: CurrentCore
+  readonly report: Report
   readonly ingress: Ingress
   readonly ownVotes: OwnVotes
   readonly peers: PeerStatuses

@@ -10,7 +10,7 @@ import { encodeFrame } from '../../protocol/codec/frame.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
 import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Rebase, Report } from '../events.js'
+import type { Report } from '../events.js'
 import type { Ingress } from '../peering/ingress.js'
 import type { CurrentCore } from './current-core.js'
 import type { ViewInForce } from '../common/view-schedule.js'
@@ -28,7 +28,8 @@ export interface RecoveriesModules
   readonly cores: Pick<CurrentCore, 'changing'>
   readonly health: Health
   readonly ingress: Ingress
-  readonly rebase: Rebase
+  /** Restarts the replica in the view of a valid recovery. Settles once it has resumed. */
+  readonly replaceView: (link: RecoveryLink) => Promise<void>
   readonly report: Report
 }
 
@@ -67,7 +68,7 @@ export class Recoveries {
 
   /** Handles a link from a peer. @returns a promise if reading from the peer must wait until it settles */
   take(from: ReplicaId, bytes: Uint8Array): void | Promise<void> {
-    const { cores, health, ingress, rebase, report } = this.#modules
+    const { cores, health, ingress, replaceView, report } = this.#modules
     if (!health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
       return
     this.#ignoredUntilMs.set(from, this.#nowMs() + ACCEPT_MS)
@@ -86,7 +87,7 @@ export class Recoveries {
     if (known?.recovery !== undefined) return this.#contradiction(from, link)
     // The next view has already started through an ordinary view change, so the recovery no longer applies.
     if (id <= views.current.view.id) return void ingress.reject('void-recovery')
-    return rebase({ kind: 'recovery', link }).catch((error: unknown) => report({ kind: 'failed', error }))
+    return replaceView(link).catch((error: unknown) => report({ kind: 'failed', error }))
   }
 
   #refuse(from: ReplicaId, problem: string): void {

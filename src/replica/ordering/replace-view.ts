@@ -1,18 +1,16 @@
 import type { RecoveryLink } from '../../protocol/chain/index.js'
-import { startOver } from './view-change.js'
+import { pause, startOver } from './view-change.js'
 import { leftBehindError } from '../common/view-schedule.js'
-import type { ReplicaParts } from '../wiring.js'
+import type { OrderingParts } from './parts.js'
 
 /**
  * Stores a recovery statement that replaces the current view, and restarts the core (rule T3). The replica enters the
  * new view once it has caught up to the recovery's base.
  * @throws EtalonError `replica/left-behind` if it has final blocks above the base
  */
-export async function replaceView(parts: ReplicaParts, link: RecoveryLink): Promise<void> {
-  const { chain, cores, ledger, logger, runner } = parts
-  cores.beginChange('recovery')
-  await runner.reset()
-  await chain.stop()
+export async function replaceView(parts: OrderingParts, link: RecoveryLink): Promise<void> {
+  const { chain, ledger, logger } = parts
+  await pause(parts, 'recovery')
   const base = link.sealed.header.height
   const height = Math.max(ledger.tip().header.height, chain.final)
   if (height > base) throw leftBehindError(height, link)

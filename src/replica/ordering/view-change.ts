@@ -1,26 +1,34 @@
 import type { WalRecord } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import type { ReplicaParts } from '../wiring.js'
+import type { OrderingParts } from './parts.js'
+import type { CoreChange } from './current-core.js'
 import { eraseOldKeys } from './erase-keys.js'
 
 /**
  * Enters the next view once the current one's last block is written. Any speculative blocks are discarded (rule V2).
  */
-export async function enterNextView(parts: ReplicaParts): Promise<void> {
+export async function enterNextView(parts: OrderingParts): Promise<void> {
   await parts.chain.leaveView()
   await parts.runner.reset()
   await resume(parts)
 }
 
+/** Stops the core and execution, until `startOver`. */
+export async function pause({ chain, cores, runner }: OrderingParts, reason: CoreChange): Promise<void> {
+  cores.beginChange(reason)
+  await runner.reset()
+  await chain.stop()
+}
+
 /** Restarts execution and the core from the ledger, after a snapshot or a recovery has changed it. */
-export async function startOver(parts: ReplicaParts): Promise<void> {
+export async function startOver(parts: OrderingParts): Promise<void> {
   parts.chain.restart()
   await resume(parts)
 }
 
 /** Continues from the ledger with a new core, in the view that orders the next height. */
-async function resume(parts: ReplicaParts): Promise<void> {
-  const { context, cores, frames, health, ingress, logger, report, roles, runner, store } = parts
+async function resume(parts: OrderingParts): Promise<void> {
+  const { context, cores, envelopes, health, ingress, logger, report, roles, runner, store } = parts
   const { views } = context
   await cores.renew((records) => beginLog(parts, records))
   if (!health.isRunning) return
@@ -29,7 +37,7 @@ async function resume(parts: ReplicaParts): Promise<void> {
   logger.info({ view: view.id, from, votes: cores.signer !== undefined }, 'resumed from the ledger')
   runner.run(cores.start())
   for (const batch of store.all()) report({ kind: 'batch-verified', batch: ingress.ownBatch(batch) })
-  frames.replayEarly()
+  envelopes.replayEarly()
   if (views.isOutdated) recallStatuses(parts)
 }
 
@@ -37,7 +45,7 @@ async function resume(parts: ReplicaParts): Promise<void> {
  * Replays the statuses of peers in later views to the new core. Otherwise a replica that is catching up would have to
  * wait for a fresh status each time it enters a view.
  */
-function recallStatuses({ context, measures, peers, report, roles }: ReplicaParts): void {
+function recallStatuses({ context, measures, peers, report, roles }: OrderingParts): void {
   for (const [from, { status }] of peers.all) {
     const isAhead = status.view > context.views.current.view.id && peers.isHeard(from, measures.nowMs())
     const { finality: _, ...claims } = status
@@ -49,11 +57,11 @@ function recallStatuses({ context, measures, peers, report, roles }: ReplicaPart
  * Starts a fresh log for a new view. The previous view's votes and batches are discarded, keys that are no longer in
  * use are erased, and pending client transactions are repacked into new batches (rule V3).
  */
-async function beginLog(parts: ReplicaParts, records: readonly WalRecord[]): Promise<void> {
-  const { lane, runner, store, wal, watchdog } = parts
+async function beginLog(parts: OrderingParts, records: readonly WalRecord[]): Promise<void> {
+  const { report, runner, store, wal, watchdog } = parts
   await watchdog.watch('wal-rewrite', wal.rewrite(records.map(encodeLogRecord)))
   runner.compacted()
   eraseOldKeys(parts)
   store.clear()
-  lane.renew()
+  report({ kind: 'view-begun' })
 }

@@ -2,7 +2,7 @@ import { type ChangedExecution, type HeaderConflict, quorumOf } from '../../cons
 import type { Abstention, Height, ReplicaId, View } from '../../protocol/types/index.js'
 import { type BlockDifference, differenceText } from '../execution/block-difference.js'
 import { SHADOWED } from '../peering/twin-watch.js'
-import { TWIN_REMEDY } from './abstention-report.js'
+import { TWIN_REMEDY } from './core-notices.js'
 import type { Bridged } from './bridges.js'
 import { type HeardStatus, STATUS_MS_MAX } from '../peering/peer-statuses.js'
 import { changedError, conflictError, problemText } from '../common/problem-text.js'

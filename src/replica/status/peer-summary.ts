@@ -1,9 +1,9 @@
 import { defined } from '../../base/defined.js'
-import type { ReplicaParts } from '../wiring.js'
+import type { StatusParts } from './parts.js'
 import { releaseIn } from './releases.js'
 import type { PeerSummary } from '../common/status-types.js'
 
-export function peersOf({ context, measures, peers, transport }: ReplicaParts): readonly PeerSummary[] {
+export function peersOf({ context, measures, peers, transport }: StatusParts): readonly PeerSummary[] {
   const connected = transport.connected()
   const { members, view } = context.views.current
   const others = view.replicas.filter(({ id }) => id !== context.self)

@@ -3,13 +3,13 @@ import type { Writable } from '../../base/writable.js'
 import { differenceText } from '../execution/block-difference.js'
 import type { ReplicaStatus } from '../interface.js'
 import { DISK_HUNG } from '../host/disk-watchdog.js'
-import type { ReplicaParts } from '../wiring.js'
+import type { StatusParts } from './parts.js'
 import { followingText } from './following.js'
 import { networkView } from './network-view.js'
 import { problemText } from '../common/problem-text.js'
 import type { NetworkView } from '../common/status-types.js'
 
-export function statusOf(parts: ReplicaParts): ReplicaStatus {
+export function statusOf(parts: StatusParts): ReplicaStatus {
   const {
     chain,
     clocks,
@@ -86,7 +86,7 @@ function problemOf({
   health,
   submissions,
   watchdog,
-}: ReplicaParts): Pick<ReplicaStatus, 'problem'> {
+}: StatusParts): Pick<ReplicaStatus, 'problem'> {
   const { difference } = comparison
   const shortage = disk.isShort ? disk.problem() : (chain.pauseAt(submissions.timeMs) ?? clocks.problem)
   const hang = watchdog.isHung ? DISK_HUNG : undefined
@@ -99,7 +99,7 @@ function problemOf({
  * Returns the quorum status as this replica sees it: how many members vote, and whether blocks can become final (rule
  * T4).
  */
-export function networkOf(parts: ReplicaParts): NetworkView {
+export function networkOf(parts: StatusParts): NetworkView {
   const { comparison, context, cores, measures, peers, quorums, transport, twins } = parts
   const { self: id, views } = context
   const { silent, silentUntil, headerConflict: conflict, changedExecution: changed } = cores.core.status()

@@ -33,10 +33,10 @@ export interface StatusSenderModules {
   readonly ledger: Ledger
   readonly measures: Measures
   readonly peers: PeerStatuses
-  readonly readiness: Readiness
+  readonly readiness: Pick<Readiness, 'statement'>
   readonly runtime: Runtime
   readonly sandboxProblem: string | undefined
-  readonly snapshots: SnapshotServer
+  readonly snapshots: Pick<SnapshotServer, 'newest'>
   readonly transport: Transport
   readonly twins: TwinWatch
   readonly watchdog: DiskWatchdog

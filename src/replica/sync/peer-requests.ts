@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.js'
 import { purposeOf } from '../../protocol/codec/download.js'
 import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
-import type { Digest, ReplicaId } from '../../protocol/types/index.js'
+import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Chain } from '../execution/staged-chain.js'
@@ -10,7 +10,6 @@ import type { Uplink } from '../ordering/flow/uplink.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { Health } from '../host/health.js'
-import type { StatusSender } from '../status/status-sender.js'
 import { answerFetch } from './transfer/answer-fetch.js'
 import type { ReplyPacer } from './transfer/reply-pacer.js'
 import type { SnapshotLeases } from './transfer/snapshot-leases.js'
@@ -34,7 +33,6 @@ export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
   readonly pacer: ReplyPacer
   readonly report: Report
   readonly roles: PeerRoles
-  readonly statuses: StatusSender
   readonly store: BatchStore
   readonly time: PeerTime
   readonly uplink: Uplink
@@ -55,7 +53,7 @@ export class PeerRequests {
   readonly #servedBlocks = memoize((_: ReplicaId) => new HighWaterMark())
   readonly #servedParts = memoize((_: ReplicaId) => new ServedParts())
 
-  constructor(context: ReplicaContext, modules: PeerRequestsModules, answerBytesMax: number) {
+  constructor(context: ReplicaContext, modules: PeerRequestsModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#context = context
     this.#modules = modules
     this.#answerBytesMax = answerBytesMax
@@ -73,7 +71,7 @@ export class PeerRequests {
    * @returns the size of the reply, in bytes
    */
   #serveFetch(from: ReplicaId, traffic: TrafficClass, request: FetchRequest, pacedBytes: number): number {
-    const { budgets, cores, chain, report, roles, statuses, store, time, transport } = this.#modules
+    const { budgets, cores, chain, report, roles, store, time, transport } = this.#modules
     const elapsedMs = time.stopwatch()
     const lastHeight = roles.lastHeightFor(from)
     const allowed =
@@ -104,7 +102,7 @@ export class PeerRequests {
     else time.charge(from, 'pulls', ms)
     const isSent = transport.send(from, traffic, bytes)
     if (isSent) this.#modules.uplink.served(from, allowed.batches.slice(0, batches.length))
-    if (last !== undefined) statuses.served(from, last)
+    if (last !== undefined) report({ kind: 'blocks-served', peer: from, height: last })
     return bytes.length
   }
 

@@ -20,6 +20,7 @@ const SCRUB_PASS_MS_MAX = 30 * DAY_MS
 const FIRST_SHARE = 0.002
 /** Maximum fraction of a CPU core that the scrub uses. Each pass ramps up to it linearly over `RAMP_MS`. */
 const FULL_SHARE = 0.05
+/** Time over which a pass ramps up to its full share of a CPU core. */
 const RAMP_MS = 2 * DAY_MS
 /**
  * Once a pass has run for this long, it stops hashing each receipt, so that it finishes in time even on a large ledger.

@@ -3,44 +3,42 @@ import { EtalonError } from '../../../base/errors.js'
 import { decodeWholeBlock, type SnapshotManifest } from '../../../protocol/codec/snapshot.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { Diverged } from '../../execution/executor.js'
-import type { FinalBlock } from '../../execution/final-block.js'
-import { startOver } from '../../ordering/view-change.js'
 import { leftBehindError } from '../../common/view-schedule.js'
-import type { ReplicaParts } from '../../wiring.js'
+import type { Environment } from '../../common/subsystem.js'
+import type { Ordering } from '../../ordering/index.js'
+import type { SnapshotServer } from './snapshot-server.js'
+
+interface AdoptionParts extends Pick<Environment, 'context' | 'ledger' | 'report'>, Pick<Ordering, 'replaceState'> {
+  readonly snapshots: Pick<SnapshotServer, 'start'>
+}
 
 /**
- * Installs a fetched snapshot, and resumes from it. The ledger keeps its older blocks (rule H1).
+ * Installs a fetched and verified snapshot, and settles once the replica has resumed from it.
  * @param first height of the lowest block that came with the snapshot
- * @returns the snapshot's block, or `undefined` if ordinary catch-up reached that height first
  */
-export async function adoptSnapshot(
-  parts: ReplicaParts,
-  manifest: SnapshotManifest,
-  first: Height,
-): Promise<FinalBlock | undefined> {
-  const { chain, cores, ledger, runner, snapshots, submissions } = parts
+export type AdoptSnapshot = (manifest: SnapshotManifest, first: Height) => Promise<void>
+
+/** The ledger keeps its older blocks (rule H1), and stays as it is if ordinary catch-up reached the height first. */
+export async function adoptSnapshot(parts: AdoptionParts, manifest: SnapshotManifest, first: Height): Promise<void> {
+  const { ledger, report, snapshots } = parts
   const { height } = manifest.sealed.header
-  cores.beginChange('snapshot')
-  await runner.reset()
-  await chain.stop()
-  const isBehind = ledger.tip().header.height < height
-  if (isBehind) {
+  let isBehind = false
+  await parts.replaceState(async () => {
+    isBehind = ledger.tip().header.height < height
+    if (!isBehind) return
     refuseOtherChain(parts, first)
     await ledger.adopt(manifest, first)
     assert(ledger.tip().hash === manifest.sealed.hash, 'the ledger must end with the block of the snapshot')
     snapshots.start()
-  }
-  await startOver(parts)
-  if (!isBehind) return undefined
-  submissions.adopted()
-  return chain.finalBlock(height)
+  })
+  report({ kind: 'adopted', height: isBehind ? height : undefined })
 }
 
 /**
  * Checks that the existing blocks do not contradict the snapshot's chain, since they will stay in the ledger.
  * @throws EtalonError `replica/left-behind`, `replica/diverged`
  */
-function refuseOtherChain({ context, ledger }: ReplicaParts, first: Height): void {
+function refuseOtherChain({ context, ledger }: AdoptionParts, first: Height): void {
   const tip = ledger.tip()
   const { height } = tip.header
   const certificate = ledger.certificate(height)

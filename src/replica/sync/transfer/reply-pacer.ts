@@ -5,7 +5,6 @@ import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js
 import type { ReplicaContext, ReplicaModules } from '../../context.js'
 import type { Chain } from '../../execution/staged-chain.js'
 import type { Measures } from '../../peering/measures.js'
-import type { StatusSender } from '../../status/status-sender.js'
 import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
 import { LOG_INTERVAL_MS, ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
 
@@ -47,7 +46,8 @@ export interface ReplyPacerModules extends Pick<ReplicaModules, 'counters' | 'lo
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly measures: Pick<Measures, 'shortestRoundTripTo'>
   readonly transport: Pick<Transport, 'connected'>
-  readonly statuses: Pick<StatusSender, 'probe'>
+  /** Sends a status with a ping that the peer must echo. */
+  readonly statuses: { probe(peer: ReplicaId, ping: number): void }
 }
 
 /**

@@ -4,7 +4,7 @@ import type { SnapshotReply } from '../../../protocol/codec/frame.js'
 import type { ChunkRoot } from '../../../protocol/codec/snapshot.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Rebase } from '../../events.js'
+import type { AdoptSnapshot } from './adopt-snapshot.js'
 import type { Ingress } from '../../peering/ingress.js'
 import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
@@ -17,7 +17,7 @@ import { BAN_MS_PER_MIB, FETCH_MS_MAX, MANIFEST_MS_MAX, PEER_BACKOFF_MS, SOLE_SO
 export interface TransferModules extends SnapshotPeersModules, Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
   readonly fetcher: Fetcher
   readonly ingress: Ingress
-  readonly rebase: Rebase
+  readonly adopt: AdoptSnapshot
   readonly speeds: PeerSpeeds
 }
 
@@ -185,7 +185,7 @@ export class SnapshotTransfer {
 
   async #adopt(target: Target, first: Height): Promise<void> {
     if (this.#target !== target) return
-    await this.#modules.rebase({ kind: 'snapshot', manifest: target.parts.manifest, first })
+    await this.#modules.adopt(target.parts.manifest, first)
     this.#modules.counters.add('snapshot.installed')
     this.#modules.logger.warn({ height: target.height, first }, 'snapshot installed')
     this.#limitMs = SOLE_SOURCE_MS

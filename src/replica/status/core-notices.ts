@@ -1,13 +1,35 @@
 import type { Effect } from '../../consensus/index.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
+import { changedError, problemText } from '../common/problem-text.js'
+import type { LeaderChanges } from './leader-changes.js'
 
 /** What an operator must do if two processes use one key (rule T5). */
 export const TWIN_REMEDY =
   "Another process is using this replica's key, so this one has stopped voting: stop both, find the data folder that was used last, and start that one alone."
 
+/** The core's effects that only inform the operator. */
+export type CoreNotice = Extract<Effect, { kind: 'abstention' | 'execution-changed' | 'regency-installed' | 'unknown-vote' }>
+
+interface NoticeModules {
+  readonly counters: Counters
+  readonly leaderChanges: LeaderChanges
+  readonly logger: Logger
+}
+
+export function logNotice(modules: NoticeModules, notice: CoreNotice): void {
+  const { counters, leaderChanges, logger } = modules
+  if (notice.kind === 'regency-installed') {
+    counters.add('regency-changes')
+    leaderChanges.note(notice)
+    logger.warn({ regency: notice.regency, leader: notice.leader, cause: notice.cause }, 'regency installed')
+  } else if (notice.kind === 'execution-changed')
+    logger.error({ height: notice.change.height }, problemText(changedError(notice.change)))
+  else logAbstention(modules, notice)
+}
+
 /** Logs why this replica abstains, or that it votes again. */
-export function reportAbstention(
-  { counters, logger }: { readonly counters: Counters; readonly logger: Logger },
+function logAbstention(
+  { counters, logger }: NoticeModules,
   effect: Extract<Effect, { kind: 'abstention' | 'unknown-vote' }>,
 ): void {
   if (effect.kind === 'unknown-vote') {

@@ -1,0 +1,26 @@
+import type { Dependencies } from './dependencies.js'
+import type { ReplicaOptions } from '../options.js'
+import { Auditor } from './audit/auditor.js'
+import { BatchStore } from './batch-store.js'
+import { Executor } from './executor.js'
+import { Chain } from './staged-chain.js'
+
+/** Executes blocks, and writes the final ones to the ledger. It has no periodic work. */
+export interface Execution {
+  /** The batches that blocks may refer to. */
+  readonly store: BatchStore
+  readonly chain: Chain
+}
+
+/** @param audits returns whether this replica keeps evidence of a divergence, which depends on its current role */
+export function createExecution(
+  dependencies: Dependencies,
+  options: ReplicaOptions,
+  audits: () => boolean,
+): Execution {
+  const { context } = dependencies
+  const store = new BatchStore(context)
+  const modules = { ...dependencies, store }
+  const auditor = new Auditor(context, modules, audits, options.divergence)
+  return { store, chain: new Chain(context, { ...modules, auditor, executor: new Executor(context, modules) }) }
+}

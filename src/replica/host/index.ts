@@ -1,0 +1,33 @@
+import type { Environment } from '../common/subsystem.js'
+import type { ReplicaOptions } from '../options.js'
+import { DiskWatch } from './disk-watch.js'
+import { DiskWatchdog } from './disk-watchdog.js'
+import { GuardedClock } from './guarded-clock.js'
+import { Health } from './health.js'
+
+/** The state of this process and its machine: whether the replica runs, and whether its clock and disk are sound. */
+export interface Host {
+  readonly health: Health
+  readonly clock: GuardedClock
+  readonly disk: DiskWatch
+  readonly watchdog: DiskWatchdog
+  tick(): void
+}
+
+export function createHost(environment: Environment, options: ReplicaOptions): Host {
+  const { ledger, report } = environment
+  const disk = new DiskWatch(environment, options.diskFreeBytesMin)
+  const watchdog = new DiskWatchdog(environment)
+  return {
+    health: new Health(),
+    clock: new GuardedClock(environment.clock, () => ledger.tip().header.timeMs),
+    disk,
+    watchdog,
+    tick() {
+      watchdog.check()
+      // While the disk is hung, skip the check. More disk requests would only pile up behind the hung operation.
+      if (watchdog.isHung) return
+      watchdog.watch('free-space', disk.check()).catch((error: unknown) => report({ kind: 'failed', error }))
+    },
+  }
+}

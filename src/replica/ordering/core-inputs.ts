@@ -1,0 +1,31 @@
+import { quorumOf } from '../../consensus/index.js'
+import type { Batch, ReplicaId, Verified } from '../../protocol/types/index.js'
+import type { OrderingParts } from './parts.js'
+
+/** Stores a batch, tells the core what it costs, and starts its tasks ahead of execution. */
+export function feedBatch(parts: OrderingParts, batch: Verified<Batch>, from: ReplicaId | undefined): void {
+  const { chain, context, report, runtime, store, time, workers } = parts
+  store.add(batch)
+  let [cost, expectedCost, codeCost] = [0, 0, 0]
+  for (const transaction of batch.transactions) {
+    const ofCode = chain.codeCostOf(transaction)
+    cost += runtime.costOf(transaction)
+    expectedCost += Math.max(runtime.highestCostOf(transaction), ofCode)
+    codeCost += ofCode
+  }
+  report({ kind: 'input', input: { kind: 'batch', batch, from, cost, expectedCost, codeCost } })
+  // Skip the look-ahead unless the store still holds the decoded batch. The core drops batches that were already
+  // executed, such as most of those restored from the log, and the store keeps some only as bytes.
+  if (store.get(batch.digest) !== batch || workers === undefined) return
+  if (batch.lane === context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)
+}
+
+/** Tells the core how long a round trip and a full proposal take (rule L4). */
+export function feedMeasurements({ context: { self, views }, measures, report, uplink }: OrderingParts): void {
+  const { view, bounds } = views.current
+  const { votes } = quorumOf(view.replicas.length)
+  // Include the batch acknowledgement time, which reveals a congested link sooner than the median ping time does.
+  const roundTripMs = Math.max(measures.roundTripMs(views.othersThan(self), votes), uplink.roundTripMs)
+  const proposalMs = measures.proposalMs(bounds.transactionsMax)
+  report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, windowBytes: uplink.windowBytes } })
+}

@@ -1,0 +1,93 @@
+import type { Dependencies } from './dependencies.js'
+import type { Input } from '../../consensus/index.js'
+import type { RecoveryLink } from '../../protocol/chain/index.js'
+import type { Batch, ReplicaId, Verified } from '../../protocol/types/index.js'
+import type { ReplicaOptions } from '../options.js'
+import { BatchIntake } from './batch-intake.js'
+import { feedBatch, feedMeasurements } from './core-inputs.js'
+import { CurrentCore } from './current-core.js'
+import { EffectRunner } from './effect-runner.js'
+import { EvidenceLog } from './evidence-log.js'
+import { Uplink } from './flow/uplink.js'
+import { Observing } from './observing.js'
+import { OwnVotes } from './own-votes.js'
+import { PeerEnvelopes } from './peer-envelopes.js'
+import { PeerRoles } from './peer-roles.js'
+import { Recoveries } from './recoveries.js'
+import { replaceView } from './replace-view.js'
+import type { RestoredLog } from './restored-log.js'
+import { startCore, stepDown } from './start-and-stop.js'
+import { enterNextView, pause, startOver } from './view-change.js'
+
+/** Runs the consensus core: verifies its inputs, performs its effects, and replaces it when the view changes. */
+export interface Ordering {
+  readonly cores: CurrentCore
+  /** The roles that the ledger gives to the peers, and to this replica. */
+  readonly roles: PeerRoles
+  readonly observing: Observing
+  /** Flow control of the batches that this replica sends. */
+  readonly uplink: Uplink
+  readonly evidence: Pick<EvidenceLog, 'add' | 'all'>
+  /** The receivers of the peers' consensus frames. */
+  readonly envelopes: PeerEnvelopes
+  readonly batchIntake: Pick<BatchIntake, 'release' | 'take'>
+  readonly ownVotes: OwnVotes
+  readonly recoveries: Recoveries
+  start(log: RestoredLog): Promise<void>
+  step(input: Input): void
+  onBatch(batch: Verified<Batch>, from?: ReplicaId): void
+  enterNextView(): Promise<void>
+  /** Pauses the core and execution while `change` replaces the ledger's state, and restarts both from the result. */
+  replaceState(change: () => Promise<void>): Promise<void>
+  tick(): void
+  /** Hands over the leadership, before a graceful shutdown. */
+  stepDown(): Promise<void>
+  stop(): Promise<void>
+}
+
+export function createOrdering(
+  dependencies: Dependencies,
+  options: ReplicaOptions,
+  restored: RestoredLog,
+): Ordering {
+  const { context } = dependencies
+  const cores = new CurrentCore(context, dependencies, options, restored)
+  const roles = new PeerRoles(context, dependencies, options.peerId)
+  const evidence = new EvidenceLog(dependencies)
+  const ownVotes = new OwnVotes(context, dependencies)
+  const uplink = new Uplink(context, { ...dependencies, cores })
+  const modules = { ...dependencies, cores, roles, evidence, ownVotes, uplink }
+  const batchIntake = new BatchIntake(context, modules)
+  const envelopes = new PeerEnvelopes(context, modules)
+  const runner = new EffectRunner(context, { ...modules, batchIntake })
+  const parts = { ...modules, envelopes, runner }
+  return {
+    cores,
+    roles,
+    observing: new Observing(context, modules, options),
+    uplink,
+    evidence,
+    envelopes,
+    batchIntake,
+    ownVotes,
+    recoveries: new Recoveries(context, { ...modules, replaceView: (link: RecoveryLink) => replaceView(parts, link) }),
+    start: (log) => startCore(parts, log),
+    step(input) {
+      if (dependencies.health.isRunning) runner.run(cores.step(input))
+    },
+    onBatch: (batch, from) => feedBatch(parts, batch, from),
+    enterNextView: () => enterNextView(parts),
+    async replaceState(change) {
+      await pause(parts, 'snapshot')
+      await change()
+      await startOver(parts)
+    },
+    tick() {
+      roles.check()
+      uplink.check()
+      feedMeasurements(parts)
+    },
+    stepDown: () => stepDown(parts),
+    stop: () => runner.stop(),
+  }
+}

@@ -1,0 +1,49 @@
+import { quorumOf } from '../../consensus/index.js'
+import { encodeLogRecord } from '../../protocol/codec/wal.js'
+import type { OrderingParts } from './parts.js'
+import { eraseOldKeys } from './erase-keys.js'
+import type { RestoredLog } from './restored-log.js'
+
+/** Longest time that a resigning leader waits for the next regency, in ms. */
+const HAND_OVER_MS_MAX = 1_000
+const HAND_OVER_POLL_MS = 5
+
+/** Starts the core with the state restored from the log. The log is synced before any message is sent. */
+export async function startCore(parts: OrderingParts, log: RestoredLog): Promise<void> {
+  const { cores, disk, ingress, report, roles, runner, store, wal } = parts
+  const records = cores.newLogRecords()
+  if (records !== undefined) await wal.rewrite(records.map(encodeLogRecord))
+  await wal.sync()
+  await disk.check()
+  cores.markKeyUsed()
+  eraseOldKeys(parts)
+  roles.update()
+  runner.run(cores.start())
+  // Restore the logged batches, because this replica's ACCEPTs promised that peers can fetch them.
+  for (const batch of log.batches) report({ kind: 'batch-verified', batch: ingress.ownBatch(batch) })
+  store.logHolds(new Set(log.batches.map(({ digest }) => digest)))
+}
+
+/**
+ * Resigns if this replica is the leader, and waits until the next regency is installed, because a fixed pause could be
+ * too short for the STOP to arrive over a slow link. Gives up after `HAND_OVER_MS_MAX`, or if too few voters are
+ * connected for a quorum.
+ */
+export async function stepDown({ clock, context, cores, health, runner, transport }: OrderingParts): Promise<void> {
+  const { core } = cores
+  const { regency } = core.status()
+  const effects = core.resign()
+  if (effects.length === 0) return
+  runner.run(effects)
+  const { votes } = quorumOf(context.views.current.view.replicas.length)
+  const endMs = clock.monotonicMs() + HAND_OVER_MS_MAX
+  const isPending = () =>
+    health.isRunning &&
+    cores.core === core &&
+    core.status().regency === regency &&
+    transport.connected().filter((id) => context.views.isVoter(id)).length + 1 >= votes
+  while (isPending() && clock.monotonicMs() < endMs) {
+    await new Promise<void>((resolve) => clock.after(HAND_OVER_POLL_MS, resolve))
+  }
+}
+

@@ -1,0 +1,68 @@
+import type { Dependencies } from './dependencies.js'
+import type { AwaitedVote, NetworkView, PeerSummary, Releases } from '../common/status-types.js'
+import type { ReplicaStatus } from '../interface.js'
+import type { ReplicaOptions } from '../options.js'
+import { awaitedVotes, VoteNotices } from './awaited-votes.js'
+import { type CoreNotice, logNotice } from './core-notices.js'
+import { FollowingWatch } from './following.js'
+import type { HeaderComparison } from './header-comparison.js'
+import { type StatusParts, statusParts } from './parts.js'
+import { peersOf } from './peer-summary.js'
+import { awaitedHeight, releasesOf } from './releases.js'
+import { networkOf, statusOf } from './replica-status.js'
+import { StatusSender } from './status-sender.js'
+
+/** Describes this replica and its network: to operators in the status and the log, and to peers in status frames. */
+export interface Status {
+  readonly sender: StatusSender
+  readonly comparison: Pick<HeaderComparison, 'answer' | 'diverged' | 'take'>
+  replica(): ReplicaStatus
+  network(): NetworkView
+  peers(): readonly PeerSummary[]
+  releases(): Releases
+  awaitedVotes(): readonly AwaitedVote[]
+  log(notice: CoreNotice): void
+  tick(): void
+}
+
+export function createStatus(dependencies: Dependencies, options: ReplicaOptions): Status {
+  const parts = statusParts(dependencies, options)
+  const { comparison, context, cores, health, observing } = parts
+  const following = new FollowingWatch()
+  const votes = new VoteNotices()
+  return {
+    sender: new StatusSender(parts, options.instance),
+    comparison,
+    replica: () => statusOf(parts),
+    network: () => networkOf(parts),
+    peers: () => peersOf(parts),
+    releases: () => releasesOf(parts),
+    awaitedVotes: () => awaitedVotes(parts),
+    log: (notice) => logNotice(parts, notice),
+    tick() {
+      parts.bridges.check()
+      parts.blockTime.check()
+      parts.links.check(context.views.newest, parts.measures.nowMs())
+      // Only voters and caught-up observers check for a quorum. Other replicas may know only an outdated view.
+      const seesNetwork = cores.signer !== undefined || observing.status()?.lagMs === 0
+      if (health.isRunning && seesNetwork && !context.views.isOutdated) parts.quorums.check(networkOf(parts))
+      following.check(parts)
+      // A halted replica keeps asking about the block on which it diverged (rule N8).
+      if (health.isRunning) comparison.review(cores.core.status().headerConflict)
+      else comparison.ask()
+      if (!health.isRunning) return
+      // A replica that is catching up would announce proposals that have long been decided.
+      if (observing.staleness() === undefined) votes.check(parts)
+      awaitSwitch(parts)
+    },
+  }
+}
+
+/**
+ * If this replica is the leader, tells the core the height at which a scheduled contract change takes effect (rule V1).
+ */
+function awaitSwitch(parts: StatusParts): void {
+  if (parts.cores.core.status().leader !== parts.context.self) return
+  const height = awaitedHeight(parts)
+  if (height !== undefined) parts.report({ kind: 'input', input: { kind: 'awaited', height } })
+}

@@ -1,0 +1,37 @@
+import type { Environment } from './common/subsystem.js'
+import { createExecution, type Execution } from './execution/index.js'
+import { createHost, type Host } from './host/index.js'
+import { createIntake, type Intake } from './intake/index.js'
+import type { ReplicaOptions } from './options.js'
+import { createOrdering, type Ordering } from './ordering/index.js'
+import type { RestoredLog } from './ordering/restored-log.js'
+import { createPeering, type Peering } from './peering/index.js'
+import { createStatus, type Status } from './status/index.js'
+import { createSync, type Sync } from './sync/index.js'
+
+export interface Subsystems {
+  readonly host: Host
+  readonly peering: Peering
+  readonly execution: Execution
+  readonly ordering: Ordering
+  readonly intake: Intake
+  readonly sync: Sync
+  readonly status: Status
+}
+
+/**
+ * Creates the subsystems from the bottom up. Each calls only those below it, and reports events to reach the others.
+ * @param log the contents of the write-ahead log at startup
+ */
+export function createSubsystems(environment: Environment, options: ReplicaOptions, log: RestoredLog): Subsystems {
+  const host = createHost(environment, options)
+  const peering = createPeering({ ...environment, ...host }, options)
+  const upToPeering = { ...environment, ...host, ...peering }
+  const execution = createExecution(upToPeering, options, (): boolean => ordering.observing.audits)
+  const ordering = createOrdering({ ...upToPeering, ...execution }, options, log)
+  const upToOrdering = { ...upToPeering, ...execution, ...ordering }
+  const intake = createIntake(upToOrdering, options)
+  const sync = createSync(upToOrdering, options)
+  const status = createStatus({ ...upToOrdering, ...intake, ...sync }, options)
+  return { host, peering, execution, ordering, intake, sync, status }
+}
