@@ -89,7 +89,10 @@ const subsystemRules = SUBSYSTEMS.flatMap((names, layer) =>
       name: `replica/${name}-knows-only-subsystems-below`,
       severity: 'error',
       from: { path: inside },
-      to: { path: [...forbidden, '^src/replica/[^/]+\\.ts$'], pathNot: '^src/replica/(context|events|interface|options)\\.ts$' },
+      to: {
+        path: [...forbidden, '^src/replica/[^/]+\\.ts$'],
+        pathNot: '^src/replica/(context|events|interface|options)\\.ts$',
+      },
     }
     const throughIndex = {
       name: `replica/${name}-is-used-through-its-index`,

@@ -42,7 +42,13 @@ export type {
   ProposalBounds,
   RoundTrip,
 } from './protocol/types/index.js'
+export type * from './replica/common/status-types.js'
 export type { FinalBlock } from './replica/execution/final-block.js'
+export type { HealthState } from './replica/host/health.js'
+export type { Latency } from './replica/intake/latencies.js'
+export type { OnOutcome, Outcome, Refusal, ReplicaInterface, ReplicaStatus, Submitter } from './replica/interface.js'
+export type { ForwardingTarget, ObserverStatus, ObserverSummary } from './replica/ordering/observer-status.js'
+export type { LeaderChange } from './replica/status/leader-changes.js'
 export type {
   AwaitedReplica,
   BackfillState,
@@ -50,9 +56,3 @@ export type {
   HistoryStatus,
   PruneWaitStatus,
 } from './replica/sync/history/history-status.js'
-export type { OnOutcome, Outcome, Refusal, ReplicaInterface, ReplicaStatus, Submitter } from './replica/interface.js'
-export type { HealthState } from './replica/host/health.js'
-export type { Latency } from './replica/intake/latencies.js'
-export type { LeaderChange } from './replica/status/leader-changes.js'
-export type { ForwardingTarget, ObserverStatus, ObserverSummary } from './replica/ordering/observer-status.js'
-export type * from './replica/common/status-types.js'

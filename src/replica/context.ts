@@ -15,8 +15,8 @@ import type {
   WriteAheadLog,
 } from '../protocol/ports.js'
 import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
-import type { Forwarder } from './interface.js'
 import { ViewSchedule } from './common/view-schedule.js'
+import type { Forwarder } from './interface.js'
 
 /** Adapters that a replica needs. The composition root creates them. */
 export interface ReplicaModules {

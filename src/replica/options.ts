@@ -1,7 +1,7 @@
 import type { CoreTimings } from '../consensus/index.js'
 import type { Digest } from '../protocol/types/index.js'
-import type { DivergenceStore } from './execution/audit/divergence-file.js'
 import type { ReplicaEvent } from './events.js'
+import type { DivergenceStore } from './execution/audit/divergence-file.js'
 import type { DayCount } from './intake/day-count.js'
 
 export interface ReplicaOptions {

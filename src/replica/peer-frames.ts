@@ -3,18 +3,15 @@ import type { CarriedMessage } from '../protocol/codec/consensus.js'
 import { decodeFrame, encodeFrame, type Frame } from '../protocol/codec/frame.js'
 import type { Status } from '../protocol/codec/peer-status.js'
 import type { TrafficClass } from '../protocol/ports.js'
-import { type Digest, type ReplicaId } from '../protocol/types/index.js'
-import type { Environment } from './common/subsystem.js'
-import type { Subsystems } from './subsystems.js'
-import type { FrameClass } from './options.js'
+import type { Digest, ReplicaId } from '../protocol/types/index.js'
 import { sendFrame } from './common/send-frame.js'
-import { isProbe } from './sync/transfer/reply-pacer.js'
-import { transportMs } from './peering/peer-time.js'
+import type { Environment } from './common/subsystem.js'
+import type { FrameClass } from './options.js'
+import { transportMs } from './peering/index.js'
+import { NON_VOTER_FRAME_MS } from './peering/timing.js'
+import type { Subsystems } from './subsystems.js'
+import { isProbe } from './sync/index.js'
 
-/**
- * Fixed CPU charge for each frame from a non-voter, in ms. It covers waking the event loop, which the stopwatch misses.
- */
-const NON_VOTER_FRAME_MS = 0.1
 /** The only frame kinds that read-only peers may send (see `PeerRoles.onlyReads`). */
 const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
   'status',

@@ -11,18 +11,8 @@ import type {
   View,
   ViewId,
 } from '../protocol/types/index.js'
-import { EVIDENCE_SAVED } from './execution/audit/auditor.js'
-import type { ReplicaContext, ReplicaModules } from './context.js'
-import { Diverged } from './execution/executor.js'
-import type { FinalBlock } from './execution/final-block.js'
-import type { StagedBlock } from './execution/staged-block.js'
-import type { CallSlot, OrderedCall } from './intake/ordered-calls.js'
-import type { PeerTime } from './peering/peer-time.js'
-import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
-import type { ReplicaOptions } from './options.js'
-import type { NewestVotes } from './ordering/newest-votes.js'
-import { type RestoredLog, readLog } from './ordering/restored-log.js'
-import type { OnFresh } from './intake/fresh-reads.js'
+import { problemText } from './common/problem-text.js'
+import { diskFull, halted } from './common/refusals.js'
 import type {
   AwaitedVote,
   BudgetStatus,
@@ -31,19 +21,19 @@ import type {
   Releases,
   SnapshotSummary,
 } from './common/status-types.js'
-import { problemText } from './common/problem-text.js'
-import { diskFull, halted } from './common/refusals.js'
 import type { Environment } from './common/subsystem.js'
+import { SYNC_TICK_MS, TICK_MS } from './common/timing.js'
+import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { ForwardedEffect, ReplicaEvent } from './events.js'
-import { concernsPeers } from './ordering/admitted-peers.js'
+import { Diverged, EVIDENCE_SAVED, type FinalBlock, type StagedBlock } from './execution/index.js'
+import type { CallSlot, OnFresh, OrderedCall } from './intake/index.js'
+import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
+import type { ReplicaOptions } from './options.js'
+import { concernsPeers, type NewestVotes, type RestoredLog, readLog } from './ordering/index.js'
 import { stopSubsystems } from './orderly-stop.js'
 import { PeerFrames } from './peer-frames.js'
+import type { PeerTime } from './peering/index.js'
 import { createSubsystems, type Subsystems } from './subsystems.js'
-
-/** Interval for expiring submissions and for checking the disk, keys and round-trip times, in ms. */
-const TICK_MS = 1_000
-/** Interval for ledger maintenance, such as downloads, pruning and scrubbing, in ms. */
-const SYNC_TICK_MS = 500
 
 /**
  * One running replica. It connects the deterministic core to the clock, network, disk and clients, and routes the

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { Row } from '../../src/apps/operations/replica-states.js'
 import { explain } from '../../src/cli/text/explanation.js'
 import type { View } from '../../src/protocol/types/index.js'
-import { networkView } from '../../src/replica/status/network-view.js'
 import type { AbstainingMember } from '../../src/replica/common/status-types.js'
+import { networkView } from '../../src/replica/status/network-view.js'
 import { stateOf } from './states.js'
 
 const lost: AbstainingMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest'
 import { historyLines } from '../../src/cli/status/history-text.js'
 import { historyGauges } from '../../src/node/api/history-metrics.js'
 import type { ApiModules } from '../../src/node/api/modules.js'
-import { historyWarning } from '../../src/replica/sync/history/history-watch.js'
 import type { HistoryStatus } from '../../src/replica/index.js'
+import { historyWarning } from '../../src/replica/sync/history/history-watch.js'
 
 const [nmi, lab] = [
   { replica: 0, organization: 'nmi' },

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { BACKLOG_BYTES_MAX, BACKLOG_MS_MAX, Backlog } from '../../src/replica/intake/backlog.js'
+import { BACKLOG_BYTES_MAX, Backlog } from '../../src/replica/intake/backlog.js'
 import { FairQueue } from '../../src/replica/intake/fair-queue.js'
+import { BACKLOG_MS_MAX } from '../../src/replica/intake/timing.js'
 import { InProcessNetwork } from '../support/in-process.js'
 
 describe('a fair queue', () => {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { Status, WitnessedMember } from '../../src/protocol/codec/peer-status.js'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
+import { STATUS_MS_MAX } from '../../src/replica/peering/timing.js'
 import { Bridges } from '../../src/replica/status/bridges.js'
 import { networkView } from '../../src/replica/status/network-view.js'
-import { PeerStatuses, STATUS_MS_MAX } from '../../src/replica/peering/peer-statuses.js'
 import { statusOf } from '../support/in-process.js'
 
 const unheard = (...ids: number[]) => ({ links: { broken: ids.map((replica) => ({ replica, via: replica })) } })

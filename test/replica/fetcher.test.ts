@@ -15,8 +15,8 @@ import type { BlockRecord, ReplicaId } from '../../src/protocol/types/index.js'
 import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
 import type { Demand, Failure, Verdict, Wanted } from '../../src/replica/sync/fetch-job.js'
 import { Fetcher } from '../../src/replica/sync/fetcher.js'
-import { PeerSpeeds } from '../../src/replica/sync/transfer/peer-speeds.js'
 import { LATE_MS_MIN, LOST_MS } from '../../src/replica/sync/timing.js'
+import { PeerSpeeds } from '../../src/replica/sync/transfer/peer-speeds.js'
 import { ManualClock } from '../support/manual-clock.js'
 
 const BLOCKS = { fromHeight: 1, toHeight: 4 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Status } from '../../src/protocol/codec/peer-status.js'
-import { LinkWatch } from '../../src/replica/status/link-watch.js'
 import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
+import { LinkWatch } from '../../src/replica/status/link-watch.js'
 import { silent, statusOf, testGenesis } from '../support/in-process.js'
 
 const VIEW = { id: 0, replicas: testGenesis(4).replicas }

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
 import type { ReplicaInfo } from '../../src/protocol/types/index.js'
-import { networkView } from '../../src/replica/status/network-view.js'
-import { FIRST_STATUSES_MS, QuorumWatch } from '../../src/replica/status/quorum-watch.js'
 import type { NetworkView } from '../../src/replica/common/status-types.js'
+import { networkView } from '../../src/replica/status/network-view.js'
+import { QuorumWatch } from '../../src/replica/status/quorum-watch.js'
+import { FIRST_STATUSES_MS } from '../../src/replica/status/timing.js'
 import { silent } from '../support/in-process.js'
 
 const at = (quorum: NetworkView['quorum']): NetworkView => ({ voting: 1, needed: 3, silent: [], quorum })

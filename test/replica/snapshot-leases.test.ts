@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { SnapshotLeases } from '../../src/replica/sync/transfer/snapshot-leases.js'
 import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../../src/replica/sync/timing.js'
+import { SnapshotLeases } from '../../src/replica/sync/transfer/snapshot-leases.js'
 import { silent, statusOf } from '../support/in-process.js'
 
 /** Height of the older of the two current snapshots. */

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
-import { DEAD_LINK_MS, TwinWatch } from '../../src/replica/peering/twin-watch.js'
+import { DEAD_LINK_MS } from '../../src/replica/peering/timing.js'
+import { TwinWatch } from '../../src/replica/peering/twin-watch.js'
 import { silent } from '../support/in-process.js'
 
 /** Returns whether a process that hears nobody suspects a second one within a minute. */

@@ -1,7 +1,7 @@
 import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import type { ObserverSummary } from '../../../src/replica/ordering/observer-status.js'
 import type { AbstainingMember, PeerSummary } from '../../../src/replica/common/status-types.js'
+import type { ObserverSummary } from '../../../src/replica/ordering/observer-status.js'
 import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { type Live, useData } from '../live.js'

@@ -1,8 +1,8 @@
 import type { EventDocument } from '../../protocol/codec/proven-receipt.js'
 import type { CertificateDocument, FinalityDocument, ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { BlockHeader, Digest, Evidence, Height, Receipt, TimeMs, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaStatus } from '../../replica/interface.js'
 import type * as status from '../../replica/common/status-types.js'
+import type { ReplicaStatus } from '../../replica/interface.js'
 
 // The JSON responses of the HTTP API. `npm run codegen` turns every export, with its doc comments, into a schema of the
 // OpenAPI document. A `number` is an integer there, unless it is declared as `Fractional`.

@@ -6,8 +6,8 @@ import { Value } from 'typebox/value'
 import { SerialQueue } from '../../base/serial-queue.js'
 import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Logger } from '../../protocol/ports.js'
-import { DayCount, type ReplicaEvent } from '../../replica/index.js'
 import type { AddedBytes } from '../../replica/common/status-types.js'
+import { DayCount, type ReplicaEvent } from '../../replica/index.js'
 
 /**
  * How often the totals are saved while blocks are being written, in ms. After a crash, blocks since the last save may

@@ -1,12 +1,6 @@
 import type { ErrorCode } from '../../base/error-catalogue.js'
 import type { Refusal } from '../interface.js'
-
-export const RETRY_AFTER_MS = 250
-/**
- * Retry delay while the disk is full, in ms. It is longer than `RETRY_AFTER_MS`, because an operator must free space
- * first.
- */
-const DISK_RETRY_AFTER_MS = 5_000
+import { DISK_RETRY_AFTER_MS, RETRY_AFTER_MS } from './timing.js'
 
 /** A refusal from the replica itself rather than from a contract. Its code is in the error catalogue. */
 export type OwnRefusal = Omit<Refusal, 'kind'> & { readonly code: ErrorCode }

@@ -8,7 +8,7 @@ import type {
   Value,
 } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
-import type { Ingress } from '../peering/ingress.js'
+import type { Ingress } from '../peering/index.js'
 
 /** A block from a peer whose header, value and batches are consistent. Its finality has not been verified yet. */
 export interface CarriedBlock {

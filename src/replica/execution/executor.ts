@@ -19,16 +19,14 @@ import type {
   Value,
 } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Measures } from '../peering/measures.js'
-import { mergeChanges, recoveryChanges, withChanges } from './recovery-changes.js'
+import type { Measures } from '../peering/index.js'
 import { addedBytes, ownBytes } from './added-bytes.js'
 import { DedupWindow } from './dedup-window.js'
 import { FirstStage } from './first-stage.js'
 import { headChange, readHead } from './lane-heads.js'
+import { mergeChanges, recoveryChanges, withChanges } from './recovery-changes.js'
 import type { StagedBlock } from './staged-block.js'
-
-/** Time after which execution yields to the event loop, in ms (rule N4). */
-const SLICE_MS_MAX = 5
+import { SLICE_MS_MAX } from './timing.js'
 
 /** A value to execute, with its batches. */
 export interface Proposed {

@@ -1,6 +1,7 @@
 import type { Runtime, TransactionAhead } from '../../contracts/index.js'
 import type { Clock, Counters, StateReader, TaskWorkers } from '../../protocol/ports.js'
 import type { Height, Transaction } from '../../protocol/types/index.js'
+import { WORKER_WAIT_MS_MAX } from './timing.js'
 
 /** Number of transactions sent to a worker at once. A block can start executing as soon as its first chunk is done. */
 const CHUNK_TRANSACTIONS = 32
@@ -10,10 +11,6 @@ const TRANSACTIONS_MIN = 4
 const CHUNKS_PER_WORKER = 4
 /** Maximum number of chunks queued for the workers. Further transactions skip the first stage. */
 const QUEUED_CHUNKS_MAX = 512
-/**
- * Total time that one block's execution may wait for the workers, in ms. After that, the remaining tasks run inline.
- */
-const WAIT_MS_MAX = 250
 
 export interface FirstStageModules {
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
@@ -75,7 +72,7 @@ export class FirstStage {
    */
   waiter(): (transaction: Transaction | undefined) => Promise<void> | undefined {
     const { clock, counters } = this.#modules
-    let leftMs = WAIT_MS_MAX
+    let leftMs = WORKER_WAIT_MS_MAX
     const wait = async (chunk: Chunk): Promise<void> => {
       const startMs = clock.monotonicMs()
       if (leftMs > 0) {

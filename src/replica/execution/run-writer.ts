@@ -1,12 +1,11 @@
 import { assert } from '../../base/assert.js'
 import type { NewBlock } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { DiskWatchdog } from '../host/disk-watchdog.js'
-import type { Measures } from '../peering/measures.js'
+import type { ReplicaContext } from '../context.js'
+import type { Dependencies } from './dependencies.js'
 import { bytesOf } from './staged-block.js'
 import type { StagedBlocks } from './staged-blocks.js'
+import { RUN_GATHER_MS } from './timing.js'
 
 /** Maximum number of blocks in one ledger write (a run). A run exceeds it only to reach a certificate (rule N7). */
 const RUN_BLOCKS_MAX = 64
@@ -15,19 +14,13 @@ const RUN_BLOCKS_MAX = 64
  * yet.
  */
 const RUN_BYTES_MAX = 16 * 1024 * 1024
-/** How long final blocks are buffered after a write starts, so that they can share the next write, in ms (rule N7). */
-const RUN_GATHER_MS = 200
 /**
  * Buffering stops once the staged block bodies reach this size, because a batch counts against its lane's limit until
  * its block is written.
  */
 const RUN_GATHER_BYTES_MAX = 1024 * 1024
 
-export interface WriterModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
-  readonly measures: Measures
-  readonly report: Report
-  readonly watchdog: DiskWatchdog
-}
+export type WriterModules = Pick<Dependencies, 'clock' | 'counters' | 'ledger' | 'measures' | 'report' | 'watchdog'>
 
 export interface WriterEvents {
   /** Called once the oldest `count` staged blocks are in the ledger. It must remove them before it returns. */

@@ -12,39 +12,34 @@ import type {
   TimeMs,
   Transaction,
 } from '../../protocol/types/index.js'
-import type { Auditor } from './audit/auditor.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { BatchStore } from './batch-store.js'
-import type { Ingress } from '../peering/ingress.js'
-import type { DiskWatchdog } from '../host/disk-watchdog.js'
-import type { Measures } from '../peering/measures.js'
 import { otherContractsError } from '../common/problem-text.js'
-import type { CarriedBlock, CarriedRun, CarriedSegment } from './block-transfer.js'
+import type { ReplicaContext } from '../context.js'
+import type { Auditor } from './audit/auditor.js'
+import type { BatchStore } from './batch-store.js'
 import type { ExecutedBlock } from './block-difference.js'
+import type { CarriedBlock, CarriedRun, CarriedSegment } from './block-transfer.js'
 import { pausedError } from './dedup-window.js'
+import type { Dependencies } from './dependencies.js'
 import { type Below, Diverged, type Executor } from './executor.js'
 import type { FinalBlock } from './final-block.js'
 import { RunWriter } from './run-writer.js'
 import type { StagedBlock } from './staged-block.js'
 import { StagedBlocks } from './staged-blocks.js'
-
-/** Interval at which paused execution checks whether a damaged block has been repaired, in ms. */
-const PAUSE_MS = 100
+import { REPAIR_POLL_MS } from './timing.js'
 
 type Execute = Extract<Effect, { kind: 'execute' }>
 type Job =
   | { readonly kind: 'execute'; readonly effect: Execute }
   | { readonly kind: 'carried'; readonly run: CarriedRun }
 
-export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'runtime'> {
+export interface ChainModules
+  extends Pick<
+    Dependencies,
+    'clock' | 'counters' | 'ingress' | 'ledger' | 'measures' | 'report' | 'runtime' | 'watchdog'
+  > {
   readonly auditor: Auditor
   readonly executor: Executor
-  readonly ingress: Pick<Ingress, 'finality'>
-  readonly measures: Measures
-  readonly report: Report
   readonly store: BatchStore
-  readonly watchdog: DiskWatchdog
 }
 
 /**
@@ -239,7 +234,7 @@ export class Chain {
     if (executor.missingAt(value.timestampMs) === undefined) return undefined
     this.#pausedAtMs = value.timestampMs
     return new Promise((resolve) =>
-      clock.after(PAUSE_MS, () => {
+      clock.after(REPAIR_POLL_MS, () => {
         this.#pausedAtMs = undefined
         resolve()
       }),

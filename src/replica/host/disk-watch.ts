@@ -7,9 +7,6 @@ import type { Counters, Disk, Logger } from '../../protocol/ports.js'
  */
 export const FREE_BYTES_MIN = 256 * 1024 * 1024
 
-/** Interval at which a replica that halted on a full disk checks for free space, in ms. */
-export const ROOM_CHECK_MS = 1_000
-
 /**
  * Upper bound on the disk reserve that old blocks may not use. The reserve is three times the minimum free space, at
  * least 64 MiB, and comes on top of that minimum.

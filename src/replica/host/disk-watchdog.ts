@@ -1,10 +1,5 @@
 import type { Logger } from '../../protocol/ports.js'
-
-/**
- * Time that one write or sync may take.
- * @limit s. Beyond the limit: The replica reports a hung disk, and is unhealthy until the operation returns.
- */
-const DISK_WAIT_SECONDS_MAX = 5
+import { DISK_WAIT_SECONDS_MAX } from './timing.js'
 
 export const DISK_HUNG = `The disk is hung: an operation has been pending for ${DISK_WAIT_SECONDS_MAX} s or more. Check the device and the kernel log. The replica resumes when the disk responds.`
 

@@ -1,19 +1,6 @@
-import { DAY_MS, MINUTE_MS } from '../../base/units.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-
-/**
- * Largest step ahead that a running replica's clock may take and still be believed at once.
- * @limit ms. Beyond the limit: The replica reports `replica/clock-wrong`, and neither proposes nor accepts the new time.
- */
-export const CLOCK_STEP_MS_MAX = DAY_MS
-/**
- * How long a replica waits for its clock to return after a jump.
- * @limit ms. Beyond the limit: The replica believes the new time.
- */
-export const CLOCK_DOUBT_MS_MAX = 10 * MINUTE_MS
-/** Smallest step of the wall clock after which the operating system is asked whether the machine slept, in ms. */
-const SLEEP_MS_MIN = 1_000
+import { CLOCK_DOUBT_MS_MAX, CLOCK_STEP_MS_MAX, SLEEP_MS_MIN } from './timing.js'
 
 /** A jump of the wall clock that is not believed yet. */
 export interface ClockJump {

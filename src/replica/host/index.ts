@@ -5,6 +5,9 @@ import { DiskWatchdog } from './disk-watchdog.js'
 import { GuardedClock } from './guarded-clock.js'
 import { Health } from './health.js'
 
+export { DISK_HUNG } from './disk-watchdog.js'
+export type { ClockJump } from './guarded-clock.js'
+
 /** The state of this process and its machine: whether the replica runs, and whether its clock and disk are sound. */
 export interface Host {
   readonly health: Health

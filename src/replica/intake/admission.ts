@@ -1,6 +1,8 @@
 import { evictOldest } from '../../base/evict-oldest.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { Digest } from '../../protocol/types/index.js'
+import { RETRY_AFTER_MS } from '../common/timing.js'
+import { QUEUE_MS_MAX, RETRY_AFTER_MS_MAX, THROUGHPUT_PERIOD_MS_MIN } from './timing.js'
 
 /**
  * Maximum number of transactions that clients are waiting for at one replica.
@@ -11,19 +13,6 @@ export const WAITING_MAX = 32_768
  * Minimum capacity in transactions, whatever the measured throughput, so that a burst after an idle period is accepted.
  */
 const WAITING_MIN = 1_024
-/**
- * Maximum estimated time for a replica to order the transactions that it has accepted. The estimate uses its own
- * throughput or the voters' average, whichever is higher.
- * @limit ms. Beyond the limit: Further transactions are queued. `replica.submit` and `wait=accepted` get
- * `replica/busy`.
- */
-const QUEUE_MS_MAX = 500
-/** Minimum interval over which throughput is measured, in ms. */
-const PERIOD_MS_MIN = 500
-/** Shortest retry delay that a refused client is given, in ms. */
-const RETRY_MS_MIN = 250
-/** Longest retry delay that a refused client is given, in ms. */
-const RETRY_MS_MAX = 2_000
 
 /**
  * Fraction of the capacity that new transactions may use while refused ones are expected to retry. The rest is reserved
@@ -47,7 +36,7 @@ export class Admission {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   /** Moving average of the throughput, in finished transactions per ms. */
   #speed = 0
-  #retryMs = RETRY_MS_MIN
+  #retryMs = RETRY_AFTER_MS
   #sinceMs: number
   /** Counters for the current measurement interval. */
   #finished = 0
@@ -72,10 +61,10 @@ export class Admission {
     this.#equalShare += equalShare
     const nowMs = this.#clock.monotonicMs()
     const passedMs = nowMs - this.#sinceMs
-    if (passedMs < PERIOD_MS_MIN) return
+    if (passedMs < THROUGHPUT_PERIOD_MS_MIN) return
     this.#speed = (this.#speed + Math.max(this.#finished, this.#equalShare) / passedMs) / 2
-    if (this.#refused > this.#finished / 2) this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS_MAX)
-    else if (this.#refused < this.#finished / 8) this.#retryMs = Math.max(this.#retryMs / 2, RETRY_MS_MIN)
+    if (this.#refused > this.#finished / 2) this.#retryMs = Math.min(this.#retryMs * 2, RETRY_AFTER_MS_MAX)
+    else if (this.#refused < this.#finished / 8) this.#retryMs = Math.max(this.#retryMs / 2, RETRY_AFTER_MS)
     if (this.#refused === 0) this.#returning.clear()
     this.#sinceMs = nowMs
     this.#finished = 0

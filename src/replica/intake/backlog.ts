@@ -1,9 +1,10 @@
 import { assert } from '../../base/assert.js'
-import type { ReplicaModules } from '../context.js'
-import type { Uplink } from '../ordering/flow/uplink.js'
+import { LOG_INTERVAL_MS } from '../common/timing.js'
 import type { OnEachOutcome, Submitter } from '../interface.js'
 import type { Admission } from './admission.js'
+import type { Dependencies } from './dependencies.js'
 import { FairQueue } from './fair-queue.js'
+import { BACKLOG_MS_MAX } from './timing.js'
 
 /**
  * Maximum total size of the transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may
@@ -11,14 +12,8 @@ import { FairQueue } from './fair-queue.js'
  * @limit bytes. Beyond the limit: `replica/busy`
  */
 export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024
-/**
- * Time that a transaction may wait in the overload queue, checked once a second.
- * @limit ms. Beyond the limit: `replica/busy`
- */
-export const BACKLOG_MS_MAX = 4_000
 /** Estimated memory overhead of a queued transaction, in addition to its bytes. */
 const ENTRY_BYTES = 1_024
-const WARNING_INTERVAL_MS = 60_000
 
 /** A transaction as a client sent it. All transactions from one message share a callback. */
 export interface Submission {
@@ -41,9 +36,7 @@ export const sizeOf = ({ bytes }: Submission): number => (ArrayBuffer.isView(byt
  */
 export type Decision = 'granted' | 'denied'
 
-interface BacklogModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
-  readonly uplink: Pick<Uplink, 'capacityBytes'>
-}
+type BacklogModules = Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'uplink'>
 
 /**
  * Queues client submissions fairly under overload. If they were refused instead, their retries would compete with new
@@ -128,7 +121,7 @@ export class Backlog {
     if (this.size === 0) return
     const { clock, logger } = this.#modules
     const nowMs = clock.monotonicMs()
-    if (nowMs - this.#warnedMs >= WARNING_INTERVAL_MS) {
+    if (nowMs - this.#warnedMs >= LOG_INTERVAL_MS) {
       this.#warnedMs = nowMs
       logger.warn({ queued: this.size }, 'transactions arrive faster than they are ordered, so clients are queued')
     }

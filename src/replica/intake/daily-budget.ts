@@ -6,10 +6,9 @@ import {
   type TimeMs,
   type Transaction,
 } from '../../protocol/types/index.js'
-import type { ReplicaModules } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
 import type { BudgetStatus } from '../common/status-types.js'
 import { DayCount, endOfDay } from './day-count.js'
+import type { Dependencies } from './dependencies.js'
 import { isExempt, Reserves } from './exempt-calls.js'
 
 /**
@@ -17,9 +16,7 @@ import { isExempt, Reserves } from './exempt-calls.js'
  */
 const WARNING_SHARE = 0.8
 
-interface BudgetModules extends Pick<ReplicaModules, 'logger' | 'runtime'> {
-  readonly chain: Pick<Chain, 'final' | 'finalState'>
-}
+type BudgetModules = Pick<Dependencies, 'chain' | 'logger' | 'runtime'>
 
 /**
  * Limits the bytes that each organization adds to the ledger per day.

@@ -1,7 +1,5 @@
+import { DAY_MS } from '../../base/units.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
-
-/** Length of a day, in ms. Unix time has no leap seconds, so each multiple of this value is a midnight in UTC. */
-const DAY_MS = 86_400_000
 
 /** Returns the next midnight in UTC. */
 export const endOfDay = (timeMs: TimeMs): TimeMs => (Math.floor(timeMs / DAY_MS) + 1) * DAY_MS

@@ -1,9 +1,9 @@
 import { assert } from '../../base/assert.js'
 import type { Digest, Transaction } from '../../protocol/types/index.js'
+import { problemText } from '../common/problem-text.js'
 import type { ReplicaModules } from '../context.js'
 import type { Refusal } from '../interface.js'
-import { OBSERVER_LAG_MS_MAX } from '../ordering/observing.js'
-import { problemText } from '../common/problem-text.js'
+import { OBSERVER_LAG_MS_MAX } from '../ordering/timing.js'
 
 /**
  * Maximum total size of the forwarded transactions whose outcome an observer awaits.

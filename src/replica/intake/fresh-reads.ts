@@ -3,12 +3,11 @@ import { TokenBucket } from '../../base/token-bucket.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Height, ReplicaId, View, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
 import type { OwnRefusal } from '../common/refusals.js'
-import type { CurrentCore } from '../ordering/current-core.js'
 import { sendFrame, trySendFrame } from '../common/send-frame.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
+import type { ReplicaContext } from '../context.js'
+import type { Dependencies } from './dependencies.js'
+import { READ_RETRY_MS } from './timing.js'
 
 /**
  * Rate at which a voter starts rounds of fresh reads, after an initial burst of two seconds' worth. For non-voters, the
@@ -17,8 +16,6 @@ import type { PeerStatuses } from '../peering/peer-statuses.js'
  */
 export const READ_ROUNDS_PER_SECOND_MAX = 500
 const NON_VOTER_ROUND_COST = 10
-/** Interval at which voters are asked again while their answers are missing or ahead of this replica, in ms. */
-const ASK_AGAIN_MS = 100
 
 /**
  * Callback of a fresh read, called exactly once unless the read is cancelled. A call without a refusal means that the
@@ -26,11 +23,7 @@ const ASK_AGAIN_MS = 100
  */
 export type OnFresh = (refusal?: OwnRefusal) => void
 
-export interface FreshReadModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {
-  readonly chain: Pick<Chain, 'final'>
-  readonly cores: Pick<CurrentCore, 'changing' | 'readIndex' | 'signer'>
-  readonly peers: PeerStatuses
-}
+export type FreshReadModules = Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'counters' | 'peers' | 'transport'>
 
 /** One round of read-index requests, shared by all reads that began before it started. */
 interface Round {
@@ -194,7 +187,7 @@ export class FreshReads {
       instance: this.#instance,
       round: round.number,
     })
-    this.#cancelTimer = clock.after(ASK_AGAIN_MS, () => this.#ask(round))
+    this.#cancelTimer = clock.after(READ_RETRY_MS, () => this.#ask(round))
   }
 
   #note(replica: ReplicaId, view: ViewId, height: Height): void {

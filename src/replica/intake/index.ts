@@ -1,11 +1,10 @@
-import type { Dependencies } from './dependencies.js'
 import { unlessDamaged } from '../../base/damage.js'
 import type { BlockHeader, Transaction } from '../../protocol/types/index.js'
 import { type OwnRefusal, stopping } from '../common/refusals.js'
-import type { FinalBlock } from '../execution/final-block.js'
-import type { StagedBlock } from '../execution/staged-block.js'
+import type { FinalBlock, StagedBlock } from '../execution/index.js'
 import type { ReplicaOptions } from '../options.js'
 import { DailyBudget } from './daily-budget.js'
+import type { Dependencies } from './dependencies.js'
 import { FreshReads } from './fresh-reads.js'
 import { expiredCall } from './governance/governance-call.js'
 import { KeyAnnouncer } from './governance/key-announcer.js'
@@ -14,6 +13,9 @@ import { Readiness } from './governance/readiness.js'
 import { Lane } from './lane.js'
 import { OrderedCalls } from './ordered-calls.js'
 import { Submissions } from './submissions.js'
+
+export type { OnFresh } from './fresh-reads.js'
+export type { CallSlot, OrderedCall } from './ordered-calls.js'
 
 /** Serves clients: packs their transactions into this replica's lane, and returns receipts and fresh reads. */
 export interface Intake {
@@ -36,10 +38,7 @@ export interface Intake {
   stop(): void
 }
 
-export function createIntake(
-  dependencies: Dependencies,
-  options: ReplicaOptions,
-): Intake {
+export function createIntake(dependencies: Dependencies, options: ReplicaOptions): Intake {
   const { context, ledger, report } = dependencies
   const lane = new Lane(context, dependencies, options.lane, options.start)
   const dailyBudget = new DailyBudget(dependencies, options.today)

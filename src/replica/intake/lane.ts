@@ -11,13 +11,10 @@ import {
   type TimeMs,
   type Transaction,
 } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import { readHead } from '../execution/lane-heads.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { Uplink } from '../ordering/flow/uplink.js'
+import type { ReplicaContext } from '../context.js'
+import { readHead } from '../execution/index.js'
 import type { LaneOptions } from '../options.js'
-import type { CurrentCore } from '../ordering/current-core.js'
+import type { Dependencies } from './dependencies.js'
 
 /**
  * Number of incarnation ids reserved for each start of a replica. A process uses one at startup, and another for each
@@ -28,12 +25,7 @@ const INCARNATIONS_PER_START = 2 ** 20
 /** Framing overhead per transaction in a batch, in bytes. */
 const BATCH_OVERHEAD_BYTES = 8
 
-export interface LaneModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'runtime'> {
-  readonly chain: Pick<Chain, 'codeCostOf'>
-  readonly cores: Pick<CurrentCore, 'signer'>
-  readonly report: Report
-  readonly uplink: Pick<Uplink, 'finalized' | 'reset' | 'room' | 'unblocked'>
-}
+export type LaneModules = Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'ledger' | 'report' | 'runtime' | 'uplink'>
 
 /**
  * Packs the transactions from this replica's clients into signed batches. It packs immediately if no batch is pending,

@@ -1,9 +1,8 @@
 import type { Clock } from '../../protocol/ports.js'
+import { LATENCY_VALID_MS } from './timing.js'
 
 /** Number of recent receipts from which the percentiles are computed. */
 const SAMPLES_MAX = 1_024
-/** Maximum age of a latency sample, in ms. */
-const SAMPLES_MS = 60_000
 
 /** Latency from submitting a transaction to its receipt, in ms. */
 export interface Latency {
@@ -38,7 +37,7 @@ export class Latencies {
 
   /** The current percentiles, or `undefined` if there were no receipts in the last minute. */
   get latest(): Latency | undefined {
-    const sinceMs = this.#clock.monotonicMs() - SAMPLES_MS
+    const sinceMs = this.#clock.monotonicMs() - LATENCY_VALID_MS
     const known = this.#waitedMs.subarray(0, this.#count)
     const sorted = known.filter((_, i) => (this.#atMs[i] as number) >= sinceMs).sort()
     const at = (share: number): number => Math.round(sorted[Math.floor(sorted.length * share)] as number)

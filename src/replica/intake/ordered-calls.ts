@@ -1,15 +1,16 @@
 import { assert } from '../../base/assert.js'
 import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
 import type { TimeMs, Transaction } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { OnOutcome, Refusal, Submitter } from '../interface.js'
 import { badSignature, busy } from '../common/refusals.js'
+import { LOG_INTERVAL_MS } from '../common/timing.js'
+import type { ReplicaContext } from '../context.js'
+import type { OnOutcome, Refusal, Submitter } from '../interface.js'
+import type { Dependencies } from './dependencies.js'
 import { type SignatureCheckModules, SignatureChecks } from './signature-checks.js'
 import type { Submissions } from './submissions.js'
 
 /** Maximum number of one caller's signatures that are verified at once, so that a burst cannot block the event loop. */
 const VERIFIED_AHEAD_MAX = 256
-const WARNING_INTERVAL_MS = 60_000
 
 /** A call submitted by the program that embeds the replica. */
 export interface OrderedCall {
@@ -47,7 +48,7 @@ interface Queue {
   last: Entry
 }
 
-export interface OrderedCallModules extends SignatureCheckModules, Pick<ReplicaModules, 'counters' | 'logger'> {
+export interface OrderedCallModules extends SignatureCheckModules, Pick<Dependencies, 'counters' | 'logger'> {
   readonly submissions: Pick<Submissions, 'offer' | 'room' | 'stopped' | 'timeMs'>
 }
 
@@ -137,7 +138,7 @@ export class OrderedCalls {
     const { stopped, timeMs } = submissions
     const nowMs = clock.monotonicMs()
     for (const { first } of [...this.#queues.values()]) {
-      if (first?.state === 'ready' && nowMs - this.#warnedMs >= WARNING_INTERVAL_MS) {
+      if (first?.state === 'ready' && nowMs - this.#warnedMs >= LOG_INTERVAL_MS) {
         this.#warnedMs = nowMs
         logger.warn(
           { queued: this.#size },

@@ -1,19 +1,12 @@
 import { timeText } from '../../base/time-text.js'
 import type { TimeMs, Transaction } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
+import { busy, diskFull, type OwnRefusal } from '../common/refusals.js'
+import { RETRY_AFTER_MS } from '../common/timing.js'
+import type { ReplicaContext } from '../context.js'
 import type { Submitter } from '../interface.js'
-import type { DiskWatch } from '../host/disk-watch.js'
-import type { CurrentCore } from '../ordering/current-core.js'
-import type { Observing } from '../ordering/observing.js'
-import { busy, diskFull, type OwnRefusal, RETRY_AFTER_MS } from '../common/refusals.js'
+import type { Dependencies } from './dependencies.js'
 
-export interface PrecheckModules extends Pick<ReplicaModules, 'forwarder' | 'ledger'> {
-  readonly chain: Pick<Chain, 'pauseAt'>
-  readonly cores: Pick<CurrentCore, 'signer'>
-  readonly disk: DiskWatch
-  readonly observing: Pick<Observing, 'isObserver'>
-}
+export type PrecheckModules = Pick<Dependencies, 'chain' | 'cores' | 'disk' | 'forwarder' | 'ledger' | 'observing'>
 
 /** Runs the cheap checks of a submission, which need neither its signature nor the state. */
 export function precheck(

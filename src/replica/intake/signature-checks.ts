@@ -1,13 +1,8 @@
 import { assert } from '../../base/assert.js'
 import type { Transaction } from '../../protocol/types/index.js'
-import type { ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { Ingress } from '../peering/ingress.js'
+import type { Dependencies } from './dependencies.js'
 
-export interface SignatureCheckModules extends Pick<ReplicaModules, 'clock'> {
-  readonly ingress: Pick<Ingress, 'verifyTransactions'>
-  readonly report: Report
-}
+export type SignatureCheckModules = Pick<Dependencies, 'clock' | 'ingress' | 'report'>
 
 interface Group<T> {
   readonly items: T[]

@@ -5,43 +5,32 @@ import { timeText } from '../../base/time-text.js'
 import type { Skipped } from '../../protocol/chain/index.js'
 import { type Decoded, decodeTransactions, isRefused } from '../../protocol/codec/transaction.js'
 import { type Digest, REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { FinalBlock } from '../execution/final-block.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { Uplink } from '../ordering/flow/uplink.js'
-import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
-import type { ClockWatch } from '../peering/clock-watch.js'
-import { Latencies, type Latency } from './latencies.js'
 import { problemText } from '../common/problem-text.js'
+import { badSignature, busy, type OwnRefusal, stopping } from '../common/refusals.js'
+import type { ReplicaContext } from '../context.js'
+import type { FinalBlock } from '../execution/index.js'
+import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import { Admission, WAITING_MAX } from './admission.js'
 import { Backlog, type Decision, type Submission, sizeOf } from './backlog.js'
 import { CodeQuota } from './code-quota.js'
 import type { DailyBudget } from './daily-budget.js'
+import type { Dependencies } from './dependencies.js'
 import { Forwarding } from './forwarding.js'
-import type { Ingress } from '../peering/ingress.js'
 import type { Lane } from './lane.js'
+import { Latencies, type Latency } from './latencies.js'
 import { type PrecheckModules, precheck } from './precheck.js'
-import { badSignature, busy, type OwnRefusal, stopping } from '../common/refusals.js'
 import { SignatureChecks } from './signature-checks.js'
 import { Tally } from './tally.js'
-
-/**
- * While the uplink is saturated, an unsent transaction is refused once its remaining validity is less than this many ms
- * plus four round trips.
- */
-const SHED_BEFORE_EXPIRY_MS = 2_000
+import { SHED_BEFORE_EXPIRY_MS } from './timing.js'
 
 export interface SubmissionModules
   extends PrecheckModules,
-    Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'runtime'> {
-  readonly clocks: ClockWatch
-  readonly chain: Chain
+    Pick<
+      Dependencies,
+      'chain' | 'clock' | 'clocks' | 'counters' | 'ingress' | 'logger' | 'report' | 'runtime' | 'uplink'
+    > {
   readonly dailyBudget: DailyBudget
-  readonly ingress: Ingress
   readonly lane: Lane
-  readonly report: Report
-  readonly uplink: Uplink
 }
 
 /** The callback that receives one submission's outcome, with the submission's bookkeeping. */

@@ -9,9 +9,9 @@ import { IDENTITY, organizations } from '../../contracts/identity/records.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
-import type { ReplicaContext } from '../context.js'
 import { expulsionOf } from '../common/expulsion.js'
 import { readRecord } from '../common/view-schedule.js'
+import type { ReplicaContext } from '../context.js'
 
 /**
  * Maximum number of former members that a replica still serves.

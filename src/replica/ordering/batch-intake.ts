@@ -1,15 +1,13 @@
 import { evictOldest } from '../../base/evict-oldest.js'
 import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
-import type { Report } from '../events.js'
 import type { FrameClass } from '../options.js'
+import { signaturesMs, transportMs } from '../peering/index.js'
 import type { CurrentCore } from './current-core.js'
+import type { Dependencies } from './dependencies.js'
 import type { EvidenceLog } from './evidence-log.js'
-import type { BatchStore } from '../execution/batch-store.js'
-import type { Ingress } from '../peering/ingress.js'
 import { LaneGaps } from './lane-gaps.js'
-import type { PeerBudgets } from '../peering/peer-budgets.js'
-import { type PeerTime, signaturesMs, transportMs } from '../peering/peer-time.js'
+import { COSTLY_BATCH_MS } from './timing.js'
 
 /**
  * No further batch starts verification while this many transactions are being verified. That is enough to keep several
@@ -28,20 +26,10 @@ const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
 const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
-/**
- * A batch that follows a gap in its lane is skipped if verifying its signatures would cost at least this much, in ms.
- * Cheaper batches are kept, which saves a correct author a round trip after a lost frame.
- */
-const COSTLY_MS = 10
 
-export interface BatchIntakeModules {
-  readonly budgets: Pick<PeerBudgets, 'ban' | 'charge'>
+export interface BatchIntakeModules extends Pick<Dependencies, 'budgets' | 'ingress' | 'report' | 'store' | 'time'> {
   readonly cores: Pick<CurrentCore, 'changing' | 'core' | 'wantsBatch'>
   readonly evidence: Pick<EvidenceLog, 'add'>
-  readonly ingress: Ingress
-  readonly report: Report
-  readonly store: BatchStore
-  readonly time: Pick<PeerTime, 'charge' | 'chargeCopy' | 'deposit' | 'stopwatch'>
 }
 
 interface Incoming {
@@ -128,7 +116,7 @@ export class BatchIntake {
     if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
     const lane = this.#lane(batch.lane)
     const priceMs = signaturesMs(batch)
-    const isSkipped = priceMs >= COSTLY_MS && this.#isBehindGap(from, batch)
+    const isSkipped = priceMs >= COSTLY_BATCH_MS && this.#isBehindGap(from, batch)
     // Charge for the signatures when a batch is first skipped, and again when it is actually verified. If the first
     // charge were enough, an author could prepay unlimited work with skipped batches, and then trigger it all at once.
     if (!isSkipped || prepaidMs === undefined) pay(priceMs)

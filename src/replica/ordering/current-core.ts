@@ -12,11 +12,11 @@ import { decodeValue, makeValue } from '../../protocol/codec/block.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { Signer } from '../../protocol/ports.js'
 import type { Batch, Height, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import { readHeads } from '../execution/lane-heads.js'
-import type { GuardedClock } from '../host/guarded-clock.js'
+import type { ReplicaContext } from '../context.js'
+import { readHeads } from '../execution/index.js'
 import type { ReplicaOptions } from '../options.js'
 import { observersIn } from './admitted-peers.js'
+import type { Dependencies } from './dependencies.js'
 import type { RestoredLog } from './restored-log.js'
 
 /**
@@ -27,9 +27,7 @@ const LANE_BATCHES_MAX_FACTOR = 2
 const VOTES_LOST: WalRecord = { kind: 'lost' }
 const NO_EFFECTS: readonly Effect[] = []
 
-interface Modules extends Pick<ReplicaModules, 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'> {
-  readonly clock: GuardedClock
-}
+type Modules = Pick<Dependencies, 'clock' | 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'>
 
 /** Why the core is being replaced: its view ended, a snapshot replaced the state, or a recovery replaced the view. */
 export type CoreChange = 'view' | 'snapshot' | 'recovery'

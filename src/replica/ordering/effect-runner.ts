@@ -6,29 +6,24 @@ import type { Frame } from '../../protocol/codec/frame.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import type { ReplicaId, WalRecord } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { Uplink } from './flow/uplink.js'
-import type { BatchIntake } from './batch-intake.js'
-import type { BatchStore } from '../execution/batch-store.js'
-import type { Ingress } from '../peering/ingress.js'
-import type { DiskWatch } from '../host/disk-watch.js'
-import type { DiskWatchdog } from '../host/disk-watchdog.js'
 import { sendFrame } from '../common/send-frame.js'
+import type { ReplicaContext } from '../context.js'
+import type { BatchIntake } from './batch-intake.js'
 import type { CurrentCore } from './current-core.js'
+import type { Dependencies } from './dependencies.js'
+import type { Uplink } from './flow/uplink.js'
 import { liveRecords } from './live-records.js'
 
 type Send = Extract<Effect, { kind: 'send' }>
 
-export interface EffectRunnerModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport' | 'wal'> {
+export interface EffectRunnerModules
+  extends Pick<
+    Dependencies,
+    'clock' | 'counters' | 'disk' | 'ingress' | 'report' | 'store' | 'transport' | 'wal' | 'watchdog'
+  > {
   readonly cores: CurrentCore
-  readonly disk: DiskWatch
-  readonly ingress: Ingress
   readonly batchIntake: BatchIntake
-  readonly report: Report
-  readonly store: BatchStore
   readonly uplink: Uplink
-  readonly watchdog: DiskWatchdog
 }
 
 /** The log is compacted after it has grown by this many bytes. */

@@ -1,10 +1,8 @@
 import { type CandidatesRecord, governanceKeys } from '../../contracts/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { tipRecord } from '../common/tip-record.js'
+import type { Dependencies } from './dependencies.js'
 
-interface KeyParts extends Pick<ReplicaModules, 'keys' | 'ledger'> {
-  readonly context: ReplicaContext
-}
+type KeyParts = Pick<Dependencies, 'context' | 'keys' | 'ledger'>
 
 /** Erases the keys of the views that have ended (rule V3). */
 export function eraseOldKeys({ context, keys, ledger }: KeyParts): void {

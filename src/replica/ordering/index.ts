@@ -1,4 +1,3 @@
-import type { Dependencies } from './dependencies.js'
 import type { Input } from '../../consensus/index.js'
 import type { RecoveryLink } from '../../protocol/chain/index.js'
 import type { Batch, ReplicaId, Verified } from '../../protocol/types/index.js'
@@ -6,6 +5,7 @@ import type { ReplicaOptions } from '../options.js'
 import { BatchIntake } from './batch-intake.js'
 import { feedBatch, feedMeasurements } from './core-inputs.js'
 import { CurrentCore } from './current-core.js'
+import type { Dependencies } from './dependencies.js'
 import { EffectRunner } from './effect-runner.js'
 import { EvidenceLog } from './evidence-log.js'
 import { Uplink } from './flow/uplink.js'
@@ -18,6 +18,12 @@ import { replaceView } from './replace-view.js'
 import type { RestoredLog } from './restored-log.js'
 import { startCore, stepDown } from './start-and-stop.js'
 import { enterNextView, pause, startOver } from './view-change.js'
+
+export { concernsPeers } from './admitted-peers.js'
+export type { NewestVotes } from './newest-votes.js'
+export type { PeerRoles } from './peer-roles.js'
+export { recoveryChecks } from './recoveries.js'
+export { type RestoredLog, readLog } from './restored-log.js'
 
 /** Runs the consensus core: verifies its inputs, performs its effects, and replaces it when the view changes. */
 export interface Ordering {
@@ -45,11 +51,7 @@ export interface Ordering {
   stop(): Promise<void>
 }
 
-export function createOrdering(
-  dependencies: Dependencies,
-  options: ReplicaOptions,
-  restored: RestoredLog,
-): Ordering {
+export function createOrdering(dependencies: Dependencies, options: ReplicaOptions, restored: RestoredLog): Ordering {
   const { context } = dependencies
   const cores = new CurrentCore(context, dependencies, options, restored)
   const roles = new PeerRoles(context, dependencies, options.peerId)

@@ -4,22 +4,13 @@ import type { Status } from '../../protocol/codec/peer-status.js'
 import type { StaleCode } from '../../protocol/codec/stale-header.js'
 import type { Height } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { ClockWatch } from '../peering/clock-watch.js'
-import type { DiskWatchdog } from '../host/disk-watchdog.js'
+import type { ReplicaContext } from '../context.js'
 import type { ReplicaOptions } from '../options.js'
 import type { CurrentCore } from './current-core.js'
-import type { PeerRoles } from './peer-roles.js'
-import type { Health } from '../host/health.js'
+import type { Dependencies } from './dependencies.js'
 import type { ObserverStatus, ObserverSummary } from './observer-status.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
-
-/**
- * Time by which a replica may lag behind the voters.
- * @limit ms. Beyond the limit: The replica is unhealthy, and marks its responses as stale.
- */
-export const OBSERVER_LAG_MS_MAX = 5_000
+import type { PeerRoles } from './peer-roles.js'
+import { OBSERVER_LAG_MS_MAX } from './timing.js'
 
 const HOW_TO = '(docs/how-to/run-an-observer.md)'
 
@@ -28,14 +19,10 @@ interface Staleness {
   readonly text: string
 }
 
-interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'transport'> {
-  readonly chain: Pick<Chain, 'final'>
-  readonly clocks: Pick<ClockWatch, 'networkMs'>
+interface ObservingModules
+  extends Pick<Dependencies, 'chain' | 'clock' | 'clocks' | 'health' | 'ledger' | 'peers' | 'transport' | 'watchdog'> {
   readonly cores: Pick<CurrentCore, 'signer'>
-  readonly health: Pick<Health, 'state'>
-  readonly peers: PeerStatuses
   readonly roles: PeerRoles
-  readonly watchdog: DiskWatchdog
 }
 
 /**

@@ -2,9 +2,9 @@ import type { Input } from '../../consensus/index.js'
 import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Accept, ReplicaId, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Ingress } from '../peering/ingress.js'
 import { trySendFrame } from '../common/send-frame.js'
+import type { ReplicaContext } from '../context.js'
+import type { Dependencies } from './dependencies.js'
 import { NewestVotes } from './newest-votes.js'
 
 /** Maximum number of responses that each peer is sent per second. */
@@ -12,9 +12,7 @@ const ANSWERS_PER_SECOND_MAX = 10
 /** Maximum number of recent blocks whose certificates are searched for a peer's signature. */
 const SEARCHED_HEIGHTS_MAX = 64
 
-export interface OwnVotesModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'transport'> {
-  readonly ingress: Ingress
-}
+export type OwnVotesModules = Pick<Dependencies, 'clock' | 'counters' | 'ingress' | 'ledger' | 'transport'>
 
 /**
  * Asks the other members for this replica's earlier votes, and answers their requests for theirs (rule T1).

@@ -1,5 +1,5 @@
-import type { Dependencies } from './dependencies.js'
 import type { CurrentCore } from './current-core.js'
+import type { Dependencies } from './dependencies.js'
 import type { EffectRunner } from './effect-runner.js'
 import type { Uplink } from './flow/uplink.js'
 import type { PeerEnvelopes } from './peer-envelopes.js'

@@ -5,28 +5,19 @@ import type { CarriedMessage } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Height, ReplicaId, Signed } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
-import type { OwnVotes } from './own-votes.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
-import { HighWaterMark } from '../peering/first-times.js'
-import type { Ingress } from '../peering/ingress.js'
-import type { Report } from '../events.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { PeerBudgets } from '../peering/peer-budgets.js'
+import { HighWaterMark } from '../peering/index.js'
 import type { CurrentCore } from './current-core.js'
+import type { Dependencies } from './dependencies.js'
+import type { OwnVotes } from './own-votes.js'
 
 /** Maximum number of early envelopes kept per peer (rules V3 and L9). Further ones are dropped. */
 const EARLY_ENVELOPES_MAX = 256
 /** Maximum bytes of early envelopes kept per peer. */
 const EARLY_BYTES_MAX = 256 * 1024
 
-export interface PeerEnvelopesModules {
-  readonly budgets: Pick<PeerBudgets, 'ban'>
-  readonly chain: Pick<Chain, 'final'>
+export interface PeerEnvelopesModules extends Pick<Dependencies, 'budgets' | 'chain' | 'ingress' | 'peers' | 'report'> {
   readonly cores: CurrentCore
-  readonly report: Report
-  readonly ingress: Ingress
   readonly ownVotes: OwnVotes
-  readonly peers: PeerStatuses
 }
 
 const heightMarks = (_: ReplicaId): Record<'propose' | 'write' | 'accept', HighWaterMark> => ({

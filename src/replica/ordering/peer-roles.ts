@@ -1,18 +1,11 @@
 import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import { hasObserverId } from '../../protocol/types/observer.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
+import type { ReplicaContext } from '../context.js'
 import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
+import type { Dependencies } from './dependencies.js'
+import { REMOVED_PEER_GRACE_MS } from './timing.js'
 
-/**
- * How long a removed peer may still fetch blocks, in ms. This lets the peer fetch the block that removed it, and report
- * the removal to its operator.
- */
-const LEAVE_MS = 3_000
-
-interface PeerRoleModules extends Pick<ReplicaModules, 'clock' | 'transport'> {
-  readonly chain: Pick<Chain, 'final' | 'finalState'>
-}
+type PeerRoleModules = Pick<Dependencies, 'chain' | 'clock' | 'transport'>
 
 interface Leaving {
   readonly info: ReplicaInfo
@@ -52,7 +45,7 @@ export class PeerRoles {
     const admitted = isObserver ? all.filter((info) => !hasObserverId(info)) : all
     const nowMs = clock.monotonicMs()
     for (const info of this.#admitted)
-      this.#leaving.set(info.id, { info, height: chain.final, untilMs: nowMs + LEAVE_MS })
+      this.#leaving.set(info.id, { info, height: chain.final, untilMs: nowMs + REMOVED_PEER_GRACE_MS })
     for (const [id, { info, untilMs }] of this.#leaving) {
       const stays = all.some((other) => other.id === id || other.peerId === info.peerId)
       if (stays || nowMs >= untilMs) this.#leaving.delete(id)

@@ -9,28 +9,21 @@ import {
 import { encodeFrame } from '../../protocol/codec/frame.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
 import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { Ingress } from '../peering/ingress.js'
-import type { CurrentCore } from './current-core.js'
 import type { ViewInForce } from '../common/view-schedule.js'
-import type { Health } from '../host/health.js'
-
-/** Interval at which a peer in an old view is sent the recovery, in ms. */
-const SEND_MS = 2_000
-/** Minimum interval between two recovery statements accepted from the same peer, in ms. */
-const ACCEPT_MS = 1_000
-/** Time for which a peer that sent an invalid recovery is ignored, in ms. Verifying one costs many signature checks. */
-const IGNORE_MS = 10_000
+import type { ReplicaContext } from '../context.js'
+import type { Ingress } from '../peering/index.js'
+import type { CurrentCore } from './current-core.js'
+import type { Dependencies } from './dependencies.js'
+import { RECOVERY_BAN_MS, RECOVERY_INTERVAL_MS_MIN, RECOVERY_RESEND_MS } from './timing.js'
 
 export interface RecoveriesModules
-  extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
+  extends Pick<
+    Dependencies,
+    'clock' | 'counters' | 'health' | 'ingress' | 'ledger' | 'logger' | 'report' | 'transport'
+  > {
   readonly cores: Pick<CurrentCore, 'changing'>
-  readonly health: Health
-  readonly ingress: Ingress
   /** Restarts the replica in the view of a valid recovery. Settles once it has resumed. */
   readonly replaceView: (link: RecoveryLink) => Promise<void>
-  readonly report: Report
 }
 
 /**
@@ -61,7 +54,7 @@ export class Recoveries {
     const { transport } = this.#modules
     const link = this.#context.views.byId(view + 1)?.recovery
     const sentMs = this.#sentMs.get(from)
-    if (link === undefined || (sentMs !== undefined && this.#nowMs() - sentMs < SEND_MS)) return
+    if (link === undefined || (sentMs !== undefined && this.#nowMs() - sentMs < RECOVERY_RESEND_MS)) return
     this.#sentMs.set(from, this.#nowMs())
     transport.send(from, 'transfer', encodeFrame({ kind: 'recovery', link: encodeViewLinks([link]) }))
   }
@@ -71,7 +64,7 @@ export class Recoveries {
     const { cores, health, ingress, replaceView, report } = this.#modules
     if (!health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
       return
-    this.#ignoredUntilMs.set(from, this.#nowMs() + ACCEPT_MS)
+    this.#ignoredUntilMs.set(from, this.#nowMs() + RECOVERY_INTERVAL_MS_MIN)
     const links = decodeViewLinks(this.#context.sha256, bytes)
     const link = links?.[0]
     if (link === undefined || links?.length !== 1 || !isRecovery(link)) return this.#refuse(from, 'malformed')
@@ -92,7 +85,7 @@ export class Recoveries {
 
   #refuse(from: ReplicaId, problem: string): void {
     const { ingress, logger } = this.#modules
-    this.#ignoredUntilMs.set(from, this.#nowMs() + IGNORE_MS)
+    this.#ignoredUntilMs.set(from, this.#nowMs() + RECOVERY_BAN_MS)
     ingress.reject('bad-recovery')
     logger.warn({ peer: from, problem }, 'invalid recovery from a peer')
   }
@@ -103,7 +96,7 @@ export class Recoveries {
    */
   #contradiction(from: ReplicaId, link: RecoveryLink): void {
     const { counters, logger } = this.#modules
-    this.#ignoredUntilMs.set(from, this.#nowMs() + IGNORE_MS)
+    this.#ignoredUntilMs.set(from, this.#nowMs() + RECOVERY_BAN_MS)
     counters.add('recovery.contradictions')
     const other = new TextDecoder().decode(encodeViewLinks([link]))
     logger.error({ peer: from, view: link.view.id, other }, 'administrators signed a second recovery of one view')

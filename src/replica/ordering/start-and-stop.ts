@@ -1,12 +1,9 @@
 import { quorumOf } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import type { OrderingParts } from './parts.js'
 import { eraseOldKeys } from './erase-keys.js'
+import type { OrderingParts } from './parts.js'
 import type { RestoredLog } from './restored-log.js'
-
-/** Longest time that a resigning leader waits for the next regency, in ms. */
-const HAND_OVER_MS_MAX = 1_000
-const HAND_OVER_POLL_MS = 5
+import { HAND_OVER_MS_MAX, HAND_OVER_POLL_MS } from './timing.js'
 
 /** Starts the core with the state restored from the log. The log is synced before any message is sent. */
 export async function startCore(parts: OrderingParts, log: RestoredLog): Promise<void> {
@@ -46,4 +43,3 @@ export async function stepDown({ clock, context, cores, health, runner, transpor
     await new Promise<void>((resolve) => clock.after(HAND_OVER_POLL_MS, resolve))
   }
 }
-

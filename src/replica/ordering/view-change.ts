@@ -1,8 +1,8 @@
 import type { WalRecord } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import type { OrderingParts } from './parts.js'
 import type { CoreChange } from './current-core.js'
 import { eraseOldKeys } from './erase-keys.js'
+import type { OrderingParts } from './parts.js'
 
 /**
  * Enters the next view once the current one's last block is written. Any speculative blocks are discarded (rule V2).

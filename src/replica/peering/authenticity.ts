@@ -3,8 +3,8 @@ import { verifyCertificate } from '../../protocol/chain/index.js'
 import { signedStatement } from '../../protocol/codec/consensus.js'
 import { statementBytes } from '../../protocol/codec/statements.js'
 import type { Certificate, ReplicaId, Signed, VoteKind } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import type { ViewInForce } from '../common/view-schedule.js'
+import type { ReplicaContext } from '../context.js'
 
 /** Maximum number of valid certificates that the verification cache remembers. */
 const PROVEN_MAX = 1_024

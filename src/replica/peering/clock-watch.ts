@@ -2,23 +2,12 @@ import { EtalonError } from '../../base/errors.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
 import { timeText } from '../../base/time-text.js'
 import { DAY_MS, MINUTE_MS } from '../../base/units.js'
-import type { Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import type { ClockJump, GuardedClock } from '../host/guarded-clock.js'
+import type { ClockJump } from '../host/index.js'
+import type { Dependencies } from './dependencies.js'
+import { CLOCK_WARN_MS, PONG_VALID_MS } from './timing.js'
 
-/**
- * Maximum difference between a replica's clock and the clocks of most of its peers.
- * @limit ms. Beyond the limit: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
- */
-export const CLOCK_WARN_MS = 1_000
-/** How long a clock sample remains valid, in ms. */
-const CLOCK_SAMPLE_MS = 30_000
-
-interface ClockWatchModules {
-  readonly clock: GuardedClock
-  readonly counters: Counters
-  readonly logger: Logger
-}
+type ClockWatchModules = Pick<Dependencies, 'clock' | 'counters' | 'logger'>
 
 /**
  * Estimates the offset between this replica's clock and its peers', so that transactions expire by network time rather
@@ -50,7 +39,7 @@ export class ClockWatch {
     const { clock } = this.#modules
     const atMs = clock.monotonicMs()
     const roundTripMs = atMs - ping
-    if (roundTripMs < 0 || roundTripMs > CLOCK_SAMPLE_MS) return
+    if (roundTripMs < 0 || roundTripMs > PONG_VALID_MS) return
     this.#samples.set(from, { aheadMs: clock.nowMs() - roundTripMs / 2 - peerMs, atMs })
   }
 
@@ -61,7 +50,7 @@ export class ClockWatch {
   get aheadMs(): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const recent: number[] = []
-    for (const { aheadMs, atMs } of this.#samples.values()) if (nowMs - atMs <= CLOCK_SAMPLE_MS) recent.push(aheadMs)
+    for (const { aheadMs, atMs } of this.#samples.values()) if (nowMs - atMs <= PONG_VALID_MS) recent.push(aheadMs)
     const f = this.#faultyMax()
     if (recent.length <= f) return 0
     sortNumbers(recent)

@@ -1,13 +1,20 @@
-import type { Dependencies } from './dependencies.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { ReplicaOptions } from '../options.js'
 import { ClockWatch } from './clock-watch.js'
+import type { Dependencies } from './dependencies.js'
 import { Ingress } from './ingress.js'
 import { Measures } from './measures.js'
 import { defaultBudgets, PeerBudgets } from './peer-budgets.js'
 import { PeerStatuses } from './peer-statuses.js'
 import { PeerTime } from './peer-time.js'
 import { TwinWatch } from './twin-watch.js'
+
+export { HighWaterMark, ServedParts } from './first-times.js'
+export { Ingress } from './ingress.js'
+export type { Measures } from './measures.js'
+export type { HeardStatus } from './peer-statuses.js'
+export { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
+export { SHADOWED } from './twin-watch.js'
 
 /** What this replica knows about its peers, and what each peer may cost it. */
 export interface Peering {

@@ -3,23 +3,12 @@ import { sortNumbers } from '../../base/sort-numbers.js'
 import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
+import { PING_MS, PONG_VALID_MS, PROPOSAL_MS_MAX } from './timing.js'
 
-/**
- * Age at which a round-trip sample expires, in ms. An expired sample is no longer published, but it is dropped only
- * when the peer next answers.
- */
-const SAMPLES_MS = 30_000
 /** Number of recent round-trip samples kept per peer. */
 const SAMPLES_MAX = 16
-/** Minimum interval between two pings of an idle replica, in ms. */
-const PING_MS = 3_000
 /** Weight of a new measurement in the moving averages of execution and sync time. */
 const NEW_SHARE = 0.1
-/**
- * Cap on the estimated time to process a proposal, in ms. Without it, a few blocks with one expensive call each could
- * stretch the leader's timeout to minutes. Timeouts still back off if proposals really take longer.
- */
-const PROPOSAL_MS_MAX = 2_000
 
 interface Sample {
   readonly ms: number
@@ -61,7 +50,7 @@ export class Measures {
     const nowMs = this.#clock.monotonicMs()
     const ms = nowMs - ping
     if (ms < 0 || ms > ROUND_TRIP_MS_MAX) return
-    const samples = (this.#samples.get(from) ?? []).filter(({ atMs }) => nowMs - atMs <= SAMPLES_MS)
+    const samples = (this.#samples.get(from) ?? []).filter(({ atMs }) => nowMs - atMs <= PONG_VALID_MS)
     samples.push({ ms, atMs: nowMs })
     if (samples.length > SAMPLES_MAX) samples.shift()
     this.#samples.set(from, samples)
@@ -79,7 +68,7 @@ export class Measures {
   /** Median of the latest round trips to a peer, in ms. Returns `undefined` if it has not answered lately. */
   roundTripTo(id: ReplicaId): number | undefined {
     const nowMs = this.#clock.monotonicMs()
-    return median(this.#samples.get(id)?.filter(({ atMs }) => nowMs - atMs <= SAMPLES_MS))
+    return median(this.#samples.get(id)?.filter(({ atMs }) => nowMs - atMs <= PONG_VALID_MS))
   }
 
   /**

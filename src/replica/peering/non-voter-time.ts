@@ -1,14 +1,5 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
-
-/**
- * A voter's main-thread CPU time budget for all observers, candidates and former voters together.
- * @limit ms per second. Beyond the limit: The voter pauses reading from those that use more than their share.
- */
-export const NON_VOTERS_MS_PER_SECOND = 80
-/**
- * CPU debt that a peer may have without being paused, in ms. It is enough for a status, a fetch and an ordinary reply.
- */
-const FREE_MS = 5
+import { FREE_DEBT_MS, NON_VOTERS_MS_PER_SECOND } from './timing.js'
 
 /**
  * Shares one CPU budget fairly among all non-voting peers (rule O3). Each peer accumulates its own debt, and the budget
@@ -26,9 +17,9 @@ export class NonVoterTime {
   }
 
   isOverdrawn(peer: ReplicaId, nowMs: number): boolean {
-    if ((this.#debts.get(peer) ?? 0) <= FREE_MS) return false
+    if ((this.#debts.get(peer) ?? 0) <= FREE_DEBT_MS) return false
     this.#pay(nowMs)
-    return (this.#debts.get(peer) ?? 0) > FREE_MS
+    return (this.#debts.get(peer) ?? 0) > FREE_DEBT_MS
   }
 
   /**

@@ -1,9 +1,10 @@
 import { memoize } from '../../base/memoize.js'
 import { KIB, MIB } from '../../base/units.js'
-import type { Clock, Transport } from '../../protocol/ports.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaModules } from '../context.js'
+import { LOG_INTERVAL_MS } from '../common/timing.js'
 import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
+import type { Dependencies } from './dependencies.js'
+import { PEER_PAUSE_MS_MIN } from './timing.js'
 
 /**
  * Returns the default budgets. They are sized so that a correct peer stays within them under these loads:
@@ -29,10 +30,6 @@ export function defaultBudgets(n: number, window: number): PeerBudgetOptions {
 
 /** Fixed cost of a frame in bytes, so that empty frames are limited too. */
 const FRAME_OVERHEAD_BYTES = 64
-/** Shortest pause, in ms. */
-const PAUSE_MS_MIN = 50
-/** Minimum interval between two log lines about the same peer and class, in ms. */
-const LOG_INTERVAL_MS = 60_000
 
 const checksCounter = memoize((of: FrameClass) => `peers.checks.${of}`)
 const bytesCounter = memoize((of: FrameClass) => `peers.bytes.${of}`)
@@ -48,10 +45,7 @@ interface Bucket {
   loggedMs: number
 }
 
-export interface PeerBudgetModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
-  readonly clock: Pick<Clock, 'monotonicMs' | 'after'>
-  readonly transport: Pick<Transport, 'bar'>
-}
+export type PeerBudgetModules = Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'transport'>
 
 /**
  * Rate-limits each peer's signature checks and bytes, per frame class, and tracks bans (rule P1).
@@ -81,7 +75,7 @@ export class PeerBudgets {
     const { perSecond } = this.#options
     const recoveryMs = Math.max(-checks / perSecond[of].checks, -bytes / perSecond[of].bytes) * 1_000
     this.#logPause(peer, of, recoveryMs)
-    return this.#pause(Math.max(PAUSE_MS_MIN, Math.ceil(recoveryMs)))
+    return this.#pause(Math.max(PEER_PAUSE_MS_MIN, Math.ceil(recoveryMs)))
   }
 
   /** Charges a peer for a frame, or for the reply to one. */

@@ -1,8 +1,6 @@
 import type { Status } from '../../protocol/codec/peer-status.js'
 import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
-
-/** How long a status remains valid, in ms. A peer without a newer one is considered offline. */
-export const STATUS_MS_MAX = 5_000
+import { STATUS_MS_MAX } from './timing.js'
 
 /** The last status of a peer, and when it arrived on the monotonic clock. */
 export interface HeardStatus {

@@ -2,11 +2,12 @@ import { evictOldest } from '../../base/evict-oldest.js'
 import { memoize } from '../../base/memoize.js'
 import { TokenBucket } from '../../base/token-bucket.js'
 import { MIB } from '../../base/units.js'
-import type { Clock } from '../../protocol/ports.js'
 import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaModules } from '../context.js'
+import { LOG_INTERVAL_MS } from '../common/timing.js'
 import type { FrameClass } from '../options.js'
+import type { Dependencies } from './dependencies.js'
 import { NonVoterTime } from './non-voter-time.js'
+import { MEASURED_MS_MAX, PAUSED_PEER_POLL_MS } from './timing.js'
 
 type Work = FrameClass | 'tasks' | 'views'
 
@@ -67,11 +68,6 @@ export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
  * the garbage collector.
  */
 const PRICES_MS = { ed25519: 0.1, p256: 0.3, costUnit: 0.1, mebibyte: 4, frame: 0.005 } as const
-/**
- * Cap on a single time measurement, in ms, plus the same again per MiB handled. Anything longer probably includes a
- * garbage collection or a long transaction.
- */
-const MEASURED_MS_MAX = 50
 /** Maximum number of refundable charges tracked per account. Beyond that, the oldest is forfeited. */
 const DEPOSITS_MAX = 256
 /**
@@ -79,10 +75,6 @@ const DEPOSITS_MAX = 256
  * send one late copy of it without being charged.
  */
 const FINAL_MAX = 4_096
-/** Interval at which a paused peer is checked, because a refund can end the pause at any time, in ms. */
-const PAUSE_MS = 25
-/** Minimum interval between two log lines about the same account, in ms. */
-const LOG_INTERVAL_MS = 60_000
 
 /** Returns the estimated CPU time for receiving or sending a frame, in ms. */
 export const transportMs = (bytes: number): number => PRICES_MS.frame + (bytes / MIB) * PRICES_MS.mebibyte
@@ -97,9 +89,7 @@ interface Account {
   loggedMs: number
 }
 
-export interface PeerTimeModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
-  readonly clock: Pick<Clock, 'monotonicMs' | 'after' | 'busyMs'>
-}
+export type PeerTimeModules = Pick<Dependencies, 'clock' | 'counters' | 'logger'>
 
 /**
  * Limits the CPU time that each peer may waste (rule P3). Work whose usefulness is not known yet is charged as a
@@ -148,7 +138,7 @@ export class PeerTime {
     return new Promise((resolve) => {
       const check = (): void => {
         if (this.#stopped || !isOverdrawn(clock.monotonicMs())) resolve(!this.#stopped)
-        else clock.after(PAUSE_MS, check)
+        else clock.after(PAUSED_PEER_POLL_MS, check)
       }
       check()
     })

@@ -1,25 +1,15 @@
 import type { Status, Twin } from '../../protocol/codec/peer-status.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
+import { DEAD_LINK_MS, INSTANCE_RETURN_MS, SHADOWED_MS, STATUS_MS_MAX } from './timing.js'
 
 /**
  * How many times a peer's process id must switch back to an earlier one before the peer counts as two processes.
  * Delayed frames alone cause fewer switches.
  */
 const RETURNS = 3
-/** How long a return to an earlier process id is remembered, in ms. */
-const RETURN_MS = 60_000
 /** Maximum number of remembered processes per replica. */
 const INSTANCES_MAX = 4
-/** How long a peer's report of a duplicate process remains valid, in ms. */
-const REPORT_MS = 5_000
-/**
- * How long connected peers may stay silent before this process assumes that they are talking to another process with
- * the same key, in ms. The first `DEAD_LINK_MS` after the last contact do not count.
- */
-const SHADOWED_MS = 10_000
-/** How long a dead connection can still appear open: one ping interval plus one ping timeout, in ms. */
-export const DEAD_LINK_MS = 15_000
 
 /** Advice for the operator when the peers appear to be talking to another process with this key. */
 export const SHADOWED =
@@ -37,7 +27,7 @@ interface Seen {
  * includes it in its statuses. A restart changes the id for good, so ids that alternate reveal two live processes.
  *
  * Invariants: the history kept per peer is bounded, and a twin is reported only after `RETURNS` alternations within
- * `RETURN_MS`, or if the peer itself reports having one.
+ * `INSTANCE_RETURN_MS`, or if the peer itself reports having one.
  */
 export class TwinWatch {
   readonly #own: Twin
@@ -91,7 +81,7 @@ export class TwinWatch {
   #noteAdmission(from: ReplicaId, nowMs: number): void {
     const lastMs = this.#admissions.get(from) ?? Number.NEGATIVE_INFINITY
     this.#admissions.set(from, nowMs)
-    if (nowMs - lastMs > RETURN_MS && !this.replicas(nowMs).includes(from)) this.#report(from)
+    if (nowMs - lastMs > INSTANCE_RETURN_MS && !this.replicas(nowMs).includes(from)) this.#report(from)
   }
 
   #report(replica: ReplicaId): void {
@@ -151,9 +141,9 @@ export class TwinWatch {
   /** Returns how many of these members report that two processes use the key of this replica. */
   reporters(members: Pick<ReadonlySet<ReplicaId>, 'has'>, nowMs: number): number {
     if (this.#reports.size === 0) return 0
-    return [...this.#reports].filter(([peer, atMs]) => members.has(peer) && nowMs - atMs <= REPORT_MS).length
+    return [...this.#reports].filter(([peer, atMs]) => members.has(peer) && nowMs - atMs <= STATUS_MS_MAX).length
   }
 }
 
 const current = ({ returns }: Seen, nowMs: number): Seen['returns'] =>
-  returns.filter(({ atMs }) => nowMs - atMs <= RETURN_MS)
+  returns.filter(({ atMs }) => nowMs - atMs <= INSTANCE_RETURN_MS)

@@ -3,11 +3,9 @@ import { proposals, register, views } from '../../contracts/governance/records.j
 import { governanceState } from '../../contracts/governance/wanted-versions.js'
 import type { Logger, StateReader } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-import { orNone } from './releases.js'
 import type { AwaitedVote } from '../common/status-types.js'
-
-/** A proposal that still awaits the vote this long before it expires is logged a second time. */
-export const REMINDER_MS = 24 * 3_600_000
+import { orNone } from './releases.js'
+import { VOTE_REMINDER_MS } from './timing.js'
 
 interface VotingParts {
   readonly context: { readonly organization: string }
@@ -55,7 +53,7 @@ export class VoteNotices {
       if (!this.#reminders.has(proposal)) {
         parts.logger.warn(fields, "a proposal awaits this organization's vote: etalon org proposals --open")
         // With less than four days left, the reminder comes in the last quarter of the time.
-        next.set(proposal, expiresMs - Math.min(REMINDER_MS, (expiresMs - timeMs) / 4))
+        next.set(proposal, expiresMs - Math.min(VOTE_REMINDER_MS, (expiresMs - timeMs) / 4))
       } else if (reminderMs !== undefined && timeMs >= reminderMs) {
         parts.logger.warn(
           fields,

@@ -4,13 +4,6 @@ import type { TimeMs } from '../../protocol/types/index.js'
 
 /** The wording that the log and the commands share for block time that is ahead of the clocks. */
 
-/**
- * How far block time may be ahead of the clocks. Tolerated drift stays well below it: a proposal is at most 60 s ahead
- * of a voter's clock (rule L7), and healthy clocks differ by at most another 60 s.
- * @limit ms. Beyond the limit: The log, `etalon why` and `etalon doctor` warn. The replica stays healthy.
- */
-export const BLOCK_TIME_AHEAD_MS_MAX = 300_000
-
 export const BLOCK_TIME_REMEDY =
   'If the clocks are wrong, correct them. Otherwise leave them alone, because block time cannot be set back, and tell those who rely on the dates of receipts (docs/how-to/monitor.md).'
 

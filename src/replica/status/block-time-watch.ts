@@ -1,13 +1,10 @@
 import { quorumOf } from '../../consensus/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { ClockWatch } from '../peering/clock-watch.js'
-import type { Measures } from '../peering/measures.js'
-import { aheadText, BLOCK_TIME_AHEAD_MS_MAX, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.js'
+import type { ReplicaContext } from '../context.js'
+import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.js'
+import type { Dependencies } from './dependencies.js'
+import { BLOCK_TIME_AHEAD_MS_MAX } from './timing.js'
 
-interface BlockTimeModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
-  readonly clocks: Pick<ClockWatch, 'networkMs'>
-  readonly measures: Pick<Measures, 'roundTripTo'>
-}
+type BlockTimeModules = Pick<Dependencies, 'clock' | 'clocks' | 'ledger' | 'logger' | 'measures'>
 
 /**
  * Detects block time that is ahead of the clocks. Block time never decreases (rule L7), so after the voters' clocks were

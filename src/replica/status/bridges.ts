@@ -1,24 +1,17 @@
 import { assert } from '../../base/assert.js'
 import type { Status, WitnessedMember } from '../../protocol/codec/peer-status.js'
-import type { Clock } from '../../protocol/ports.js'
 import type { Height, PeerStatus, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { TwinWatch } from '../peering/twin-watch.js'
+import { STATUS_MS_MAX } from '../peering/timing.js'
+import type { Dependencies } from './dependencies.js'
 import { hears } from './link-watch.js'
-import { type PeerStatuses, STATUS_MS_MAX } from '../peering/peer-statuses.js'
 
 /** What is known about a member that this replica does not hear, and the peer that does hear it. */
 export interface Bridged extends WitnessedMember {
   readonly via: ReplicaId
 }
 
-interface BridgesModules {
-  readonly chain: Pick<Chain, 'certificate' | 'final'>
-  readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly peers: PeerStatuses
-  readonly twins: Pick<TwinWatch, 'replicas'>
-}
+type BridgesModules = Pick<Dependencies, 'chain' | 'clock' | 'peers' | 'twins'>
 
 /**
  * Tells peers whether the members that they do not hear are voting, and evaluates what they tell this replica (rule T4).

@@ -1,6 +1,6 @@
 import type { Effect } from '../../consensus/index.js'
-import type { Counters, Logger } from '../../protocol/ports.js'
 import { changedError, problemText } from '../common/problem-text.js'
+import type { Dependencies } from './dependencies.js'
 import type { LeaderChanges } from './leader-changes.js'
 
 /** What an operator must do if two processes use one key (rule T5). */
@@ -8,12 +8,13 @@ export const TWIN_REMEDY =
   "Another process is using this replica's key, so this one has stopped voting: stop both, find the data folder that was used last, and start that one alone."
 
 /** The core's effects that only inform the operator. */
-export type CoreNotice = Extract<Effect, { kind: 'abstention' | 'execution-changed' | 'regency-installed' | 'unknown-vote' }>
+export type CoreNotice = Extract<
+  Effect,
+  { kind: 'abstention' | 'execution-changed' | 'regency-installed' | 'unknown-vote' }
+>
 
-interface NoticeModules {
-  readonly counters: Counters
+interface NoticeModules extends Pick<Dependencies, 'counters' | 'logger'> {
   readonly leaderChanges: LeaderChanges
-  readonly logger: Logger
 }
 
 export function logNotice(modules: NoticeModules, notice: CoreNotice): void {

@@ -1,23 +1,11 @@
-import type { Ledger, Logger } from '../../protocol/ports.js'
-import type { ReplicaContext } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
 import { expulsionOf } from '../common/expulsion.js'
-import type { DiskWatchdog } from '../host/disk-watchdog.js'
-import type { CurrentCore } from '../ordering/current-core.js'
-import type { Observing } from '../ordering/observing.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
+import type { Dependencies } from './dependencies.js'
 import type { QuorumWatch } from './quorum-watch.js'
 
-interface FollowingParts {
-  readonly chain: Pick<Chain, 'final'>
-  readonly context: ReplicaContext
-  readonly cores: Pick<CurrentCore, 'isLostCandidate' | 'signer'>
-  readonly ledger: Ledger
-  readonly logger: Logger
-  readonly observing: Observing
-  readonly peers: PeerStatuses
-  readonly watchdog: DiskWatchdog
-}
+type FollowingParts = Pick<
+  Dependencies,
+  'chain' | 'context' | 'cores' | 'ledger' | 'logger' | 'observing' | 'peers' | 'watchdog'
+>
 
 const ADMISSION =
   'The other replicas will accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'

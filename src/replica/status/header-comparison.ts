@@ -1,22 +1,19 @@
 import type { HeaderConflict } from '../../consensus/index.js'
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { PeerRoles } from '../ordering/peer-roles.js'
-import { trySendFrame } from '../common/send-frame.js'
 import { conflictError, problemText } from '../common/problem-text.js'
+import { trySendFrame } from '../common/send-frame.js'
+import type { ReplicaContext } from '../context.js'
 import {
   type BlockDifference,
+  type Diverged,
   differenceOf,
   differenceText,
   type ExecutedBlock,
   summaryOf,
-} from '../execution/block-difference.js'
-import type { Diverged } from '../execution/executor.js'
-import type { Chain } from '../execution/staged-chain.js'
-
-/** Minimum interval between comparison requests, in ms. A peer gets at most one response per half of this interval. */
-const COMPARE_MS_MIN = 1_000
+} from '../execution/index.js'
+import type { Dependencies } from './dependencies.js'
+import { COMPARE_MS_MIN } from './timing.js'
 
 /** The comparison in progress: the local block, the conflicting header, and the peers that computed that header. */
 interface Subject {
@@ -27,10 +24,10 @@ interface Subject {
   difference?: BlockDifference
 }
 
-export interface HeaderComparisonModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
-  readonly chain: Pick<Chain, 'executed'>
-  readonly roles: Pick<PeerRoles, 'observers'>
-}
+export type HeaderComparisonModules = Pick<
+  Dependencies,
+  'chain' | 'clock' | 'counters' | 'logger' | 'roles' | 'transport'
+>
 
 /**
  * Helps operators diagnose a header mismatch. It exchanges block summaries with a peer that disagrees, and logs the

@@ -1,24 +1,15 @@
 import type { Status } from '../../protocol/codec/peer-status.js'
-import type { Logger } from '../../protocol/ports.js'
 import type { OperatedReplica, ReplicaId, View } from '../../protocol/types/index.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
 import type { MissingLinks } from '../common/status-types.js'
+import type { Dependencies } from './dependencies.js'
+import { LINK_MISSING_SECONDS_MIN } from './timing.js'
 
-/**
- * A link is reported as missing only after this many seconds, because statuses disagree briefly whenever a voter starts
- * or stops.
- */
-const MISSING_SECONDS_MIN = 10
-
-interface LinkWatchModules {
-  readonly logger: Logger
-  readonly peers: PeerStatuses
-}
+type LinkWatchModules = Pick<Dependencies, 'logger' | 'peers'>
 
 /**
  * Finds running voters that lack a direct link to each other, based on their own unverified reports (rule L10).
  *
- * Invariant: a link is reported only after it has been down for `MISSING_SECONDS_MIN` consecutive checks.
+ * Invariant: a link is reported only after it has been down for `LINK_MISSING_SECONDS_MIN` consecutive checks.
  */
 export class LinkWatch {
   readonly #self: ReplicaId
@@ -54,7 +45,7 @@ export class LinkWatch {
         const key = `${report.replica} ${peer.replica}`
         const count = (this.#seconds.get(key) ?? 0) + 1
         seconds.set(key, count)
-        if (count >= MISSING_SECONDS_MIN) unheard.push(peer)
+        if (count >= LINK_MISSING_SECONDS_MIN) unheard.push(peer)
       }
       if (unheard.length > 0) missing.push({ ...report, unheard })
     }

@@ -1,12 +1,12 @@
 import { type ChangedExecution, type HeaderConflict, quorumOf } from '../../consensus/index.js'
 import type { Abstention, Height, ReplicaId, View } from '../../protocol/types/index.js'
-import { type BlockDifference, differenceText } from '../execution/block-difference.js'
-import { SHADOWED } from '../peering/twin-watch.js'
-import { TWIN_REMEDY } from './core-notices.js'
-import type { Bridged } from './bridges.js'
-import { type HeardStatus, STATUS_MS_MAX } from '../peering/peer-statuses.js'
 import { changedError, conflictError, problemText } from '../common/problem-text.js'
 import type { AbstainingMember, NetworkView, RelayedMember } from '../common/status-types.js'
+import { type BlockDifference, differenceText } from '../execution/index.js'
+import { type HeardStatus, SHADOWED } from '../peering/index.js'
+import { STATUS_MS_MAX } from '../peering/timing.js'
+import type { Bridged } from './bridges.js'
+import { TWIN_REMEDY } from './core-notices.js'
 
 /** This replica's information about its peers. */
 export interface Heard {

@@ -1,7 +1,7 @@
 import { defined } from '../../base/defined.js'
+import type { PeerSummary } from '../common/status-types.js'
 import type { StatusParts } from './parts.js'
 import { releaseIn } from './releases.js'
-import type { PeerSummary } from '../common/status-types.js'
 
 export function peersOf({ context, measures, peers, transport }: StatusParts): readonly PeerSummary[] {
   const connected = transport.connected()

@@ -1,9 +1,7 @@
 import type { Clock, Logger } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { NetworkView } from '../common/status-types.js'
-
-/** Grace period after startup, during which some peers' first statuses may still be missing, in ms. */
-export const FIRST_STATUSES_MS = 10_000
+import { FIRST_STATUSES_MS } from './timing.js'
 
 /**
  * Logs when the network loses its voting quorum, and when it regains it.

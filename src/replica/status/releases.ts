@@ -2,21 +2,15 @@ import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
 import { deployedNow, takeovers } from '../../contracts/governance/v2-4/records.js'
 import { governanceState, wantedCode, wantedVersions } from '../../contracts/governance/wanted-versions.js'
-import type { Runtime } from '../../contracts/index.js'
 import type { Release } from '../../protocol/codec/release.js'
-import type { Ledger } from '../../protocol/ports.js'
 import type { ContractVersion, Height } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { HeardStatus, PeerStatuses } from '../peering/peer-statuses.js'
 import type { LackingMember, Releases } from '../common/status-types.js'
+import type { Chain } from '../execution/index.js'
+import type { HeardStatus } from '../peering/index.js'
+import type { Dependencies } from './dependencies.js'
 
-interface ReleasesInput {
-  readonly context: ReplicaContext
-  readonly peers: PeerStatuses
-  readonly runtime: Runtime
+interface ReleasesInput extends Pick<Dependencies, 'context' | 'ledger' | 'peers' | 'runtime'> {
   readonly sandboxProblem?: string | undefined
-  readonly ledger: Pick<Ledger, 'tip'>
   /**
    * Used instead of the ledger's state, so that an admin who has the receipt for a vote sees its effect even before the
    * block is written.

@@ -1,13 +1,13 @@
 import { defined } from '../../base/defined.js'
 import type { Writable } from '../../base/writable.js'
-import { differenceText } from '../execution/block-difference.js'
-import type { ReplicaStatus } from '../interface.js'
-import { DISK_HUNG } from '../host/disk-watchdog.js'
-import type { StatusParts } from './parts.js'
-import { followingText } from './following.js'
-import { networkView } from './network-view.js'
 import { problemText } from '../common/problem-text.js'
 import type { NetworkView } from '../common/status-types.js'
+import { differenceText } from '../execution/index.js'
+import { DISK_HUNG } from '../host/index.js'
+import type { ReplicaStatus } from '../interface.js'
+import { followingText } from './following.js'
+import { networkView } from './network-view.js'
+import type { StatusParts } from './parts.js'
 
 export function statusOf(parts: StatusParts): ReplicaStatus {
   const {

@@ -1,45 +1,33 @@
-import type { Runtime } from '../../contracts/index.js'
 import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Release } from '../../protocol/codec/release.js'
-import type { Clock, Counters, Ledger, Transport } from '../../protocol/ports.js'
 import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { HistoryWatch } from '../sync/history/history-watch.js'
-import type { DiskWatchdog } from '../host/disk-watchdog.js'
-import type { Readiness } from '../intake/governance/readiness.js'
-import type { CurrentCore } from '../ordering/current-core.js'
-import type { Measures } from '../peering/measures.js'
-import type { PeerRoles } from '../ordering/peer-roles.js'
-import type { TwinWatch } from '../peering/twin-watch.js'
 import { sendFrame } from '../common/send-frame.js'
-import type { SnapshotServer } from '../sync/transfer/snapshot-server.js'
 import type { Bridges } from './bridges.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
+import type { Dependencies } from './dependencies.js'
 import { ownRelease } from './releases.js'
+import { OBSERVER_NOTIFY_MS } from './timing.js'
 
-/**
- * Minimum interval between extra statuses to observers, in ms. The delay lets an observer fetch several blocks at once.
- */
-const TELL_MS = 100
-
-export interface StatusSenderModules {
+export interface StatusSenderModules
+  extends Pick<
+    Dependencies,
+    | 'chain'
+    | 'clock'
+    | 'cores'
+    | 'counters'
+    | 'history'
+    | 'ledger'
+    | 'measures'
+    | 'peers'
+    | 'readiness'
+    | 'roles'
+    | 'runtime'
+    | 'snapshots'
+    | 'transport'
+    | 'twins'
+    | 'watchdog'
+  > {
   readonly bridges: Pick<Bridges, 'witnessed'>
-  readonly chain: Chain
-  readonly clock: Clock
-  readonly cores: Pick<CurrentCore, 'core'>
-  readonly roles: PeerRoles
-  readonly counters: Counters
-  readonly history: Pick<HistoryWatch, 'claim'>
-  readonly ledger: Ledger
-  readonly measures: Measures
-  readonly peers: PeerStatuses
-  readonly readiness: Pick<Readiness, 'statement'>
-  readonly runtime: Runtime
   readonly sandboxProblem: string | undefined
-  readonly snapshots: Pick<SnapshotServer, 'newest'>
-  readonly transport: Transport
-  readonly twins: TwinWatch
-  readonly watchdog: DiskWatchdog
 }
 
 /**
@@ -47,7 +35,7 @@ export interface StatusSenderModules {
  * up.
  *
  * Invariants: an attached certificate always proves the status's final height, and extra statuses to observers are at
- * least `TELL_MS` apart.
+ * least `OBSERVER_NOTIFY_MS` apart.
  */
 export class StatusSender {
   readonly #modules: StatusSenderModules
@@ -117,7 +105,7 @@ export class StatusSender {
     const { ping: _, ...last } = this.#last
     const status = { ...last, final, executed: Math.max(last.executed, final) }
     sendFrame(this.#modules, behind, 'transfer', { kind: 'status', status })
-    this.#cancelPause = clock.after(TELL_MS, () => {
+    this.#cancelPause = clock.after(OBSERVER_NOTIFY_MS, () => {
       this.#cancelPause = undefined
       this.tellObservers()
     })

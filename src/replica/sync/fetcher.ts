@@ -1,23 +1,15 @@
 import { assert } from '../../base/assert.js'
 import { SerialQueue } from '../../base/serial-queue.js'
 import { isReplyTo, type Purpose, purposeOf, type ReplyFrame } from '../../protocol/codec/download.js'
-import type { Clock, Transport } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import type { ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { Ingress } from '../peering/ingress.js'
 import { trySendFrame } from '../common/send-frame.js'
-import type { PeerStatuses } from '../peering/peer-statuses.js'
+import type { Dependencies } from './dependencies.js'
 import type { Failure, Job, Verdict, Wanted } from './fetch-job.js'
 import type { PeerSpeeds, Pull } from './transfer/peer-speeds.js'
 
-export interface FetcherModules extends Pick<ReplicaModules, 'counters'> {
-  readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly ingress: Pick<Ingress, 'reject'>
-  readonly peers: Pick<PeerStatuses, 'all'>
-  readonly report: Report
+export interface FetcherModules
+  extends Pick<Dependencies, 'clock' | 'counters' | 'ingress' | 'peers' | 'report' | 'transport'> {
   readonly speeds: PeerSpeeds
-  readonly transport: Pick<Transport, 'connected' | 'send'>
 }
 
 /** How a reply was received. `reading` is present if reading from the peer must pause until it settles. */

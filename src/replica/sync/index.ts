@@ -1,15 +1,15 @@
-import type { Dependencies } from './dependencies.js'
 import type { FetchReply } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import { attemptAll } from '../common/subsystem.js'
 import { type ReplicaOptions, SNAPSHOT_EVERY_BLOCKS } from '../options.js'
+import type { Dependencies } from './dependencies.js'
+import { Fetcher } from './fetcher.js'
 import { Backfill } from './history/backfill.js'
 import { BlockRepair } from './history/block-repair.js'
 import { HistoryWatch } from './history/history-watch.js'
 import { PruneWait } from './history/prune-wait.js'
 import { Pruning } from './history/pruning.js'
 import { Scrub } from './history/scrub.js'
-import { Fetcher } from './fetcher.js'
 import { takeReply } from './peer-replies.js'
 import { PeerRequests } from './peer-requests.js'
 import { type AdoptSnapshot, adoptSnapshot } from './transfer/adopt-snapshot.js'
@@ -20,6 +20,8 @@ import { ReplyPacer } from './transfer/reply-pacer.js'
 import { SnapshotLeases } from './transfer/snapshot-leases.js'
 import { SnapshotServer } from './transfer/snapshot-server.js'
 import { SnapshotTransfer } from './transfer/snapshot-transfer.js'
+
+export { isProbe } from './transfer/reply-pacer.js'
 
 /** Keeps the ledger complete: downloads what it lacks, serves what peers lack, and prunes and scrubs the history. */
 export interface Sync {
@@ -41,10 +43,7 @@ export interface Sync {
   stop(): Promise<void>
 }
 
-export function createSync(
-  dependencies: Dependencies,
-  options: ReplicaOptions,
-): Sync {
+export function createSync(dependencies: Dependencies, options: ReplicaOptions): Sync {
   const { context, report } = dependencies
   const { snapshots: { everyBlocks = SNAPSHOT_EVERY_BLOCKS, ...maintenance } = {}, answerBytesMax } = options
   const isFull = maintenance.retainBlocks === undefined

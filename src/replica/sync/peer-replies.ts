@@ -2,13 +2,14 @@ import { decodeValue } from '../../protocol/codec/block.js'
 import type { FetchReply } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
+import type { Dependencies } from './dependencies.js'
 import type { Fetcher } from './fetcher.js'
-import type { Ingress } from '../peering/ingress.js'
 import type { PeerRequestsModules } from './peer-requests.js'
 
-export interface PeerRepliesModules extends Pick<PeerRequestsModules, 'chain' | 'cores' | 'report'> {
+export interface PeerRepliesModules
+  extends Pick<PeerRequestsModules, 'chain' | 'cores' | 'report'>,
+    Pick<Dependencies, 'ingress'> {
   readonly fetcher: Fetcher
-  readonly ingress: Ingress
 }
 
 /**

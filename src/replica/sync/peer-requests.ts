@@ -3,21 +3,13 @@ import { purposeOf } from '../../protocol/codec/download.js'
 import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
-import type { Chain } from '../execution/staged-chain.js'
-import type { Uplink } from '../ordering/flow/uplink.js'
-import type { CurrentCore } from '../ordering/current-core.js'
-import type { PeerRoles } from '../ordering/peer-roles.js'
-import type { Health } from '../host/health.js'
+import type { ReplicaContext } from '../context.js'
+import { HighWaterMark, ServedParts, transportMs } from '../peering/index.js'
+import type { Dependencies } from './dependencies.js'
 import { answerFetch } from './transfer/answer-fetch.js'
 import type { ReplyPacer } from './transfer/reply-pacer.js'
 import type { SnapshotLeases } from './transfer/snapshot-leases.js'
 import type { SnapshotServer } from './transfer/snapshot-server.js'
-import type { BatchStore } from '../execution/batch-store.js'
-import { HighWaterMark, ServedParts } from '../peering/first-times.js'
-import type { PeerBudgets } from '../peering/peer-budgets.js'
-import { type PeerTime, transportMs } from '../peering/peer-time.js'
 
 /**
  * Maximum size of the blocks in a reply to a non-voter. Smaller replies block the voter's main thread for less time
@@ -25,18 +17,13 @@ import { type PeerTime, transportMs } from '../peering/peer-time.js'
  */
 const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
 
-export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
-  readonly budgets: PeerBudgets
-  readonly cores: CurrentCore
-  readonly chain: Chain
+export interface PeerRequestsModules
+  extends Pick<
+    Dependencies,
+    'budgets' | 'chain' | 'cores' | 'health' | 'report' | 'roles' | 'store' | 'time' | 'transport' | 'uplink'
+  > {
   readonly leases: SnapshotLeases
   readonly pacer: ReplyPacer
-  readonly report: Report
-  readonly roles: PeerRoles
-  readonly store: BatchStore
-  readonly time: PeerTime
-  readonly uplink: Uplink
-  readonly health: Health
   readonly snapshots: SnapshotServer
 }
 
@@ -53,7 +40,11 @@ export class PeerRequests {
   readonly #servedBlocks = memoize((_: ReplicaId) => new HighWaterMark())
   readonly #servedParts = memoize((_: ReplicaId) => new ServedParts())
 
-  constructor(context: ReplicaContext, modules: PeerRequestsModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
+  constructor(
+    context: ReplicaContext,
+    modules: PeerRequestsModules,
+    answerBytesMax: number = LIMITS.fetchReplyBytesMax,
+  ) {
     this.#context = context
     this.#modules = modules
     this.#answerBytesMax = answerBytesMax

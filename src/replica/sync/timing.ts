@@ -109,3 +109,21 @@ export const RETAINED_MS_MAX = DAY_MS
 export const PRUNE_WAIT_MS = 30 * DAY_MS
 /** Minimum interval between two saves that only update the peers' history claims. */
 export const SAVE_MS = 10_000
+
+// Scrub
+
+/**
+ * Time in which the scrub should read the whole ledger.
+ * @limit ms. Beyond the limit: `etalon status` and an alert report it as overdue.
+ */
+export const SCRUB_PASS_MS_MAX = 30 * DAY_MS
+/** Time over which a pass ramps up to its full share of a CPU core. */
+export const SCRUB_RAMP_MS = 2 * DAY_MS
+/**
+ * Once a pass has run for this long, it stops hashing each receipt, so that it finishes in time even on a large ledger.
+ */
+export const SCRUB_THOROUGH_MS = 10 * DAY_MS
+/** How much idle time the scrub may save up as credit, in ms. This covers the interval between ticks. */
+export const SCRUB_CREDIT_MS = 1_000
+/** Pause after a step that failed for another reason than damage, such as too many open files, in ms. */
+export const SCRUB_RETRY_MS = 60_000

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
-import { IN_TRANSIT_MS_MAX } from '../../../src/replica/ordering/flow/peer-link.js'
 import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
 import { Uplink } from '../../../src/replica/ordering/flow/uplink.js'
+import { IN_TRANSIT_MS_MAX } from '../../../src/replica/ordering/timing.js'
 
 const PEERS = [1, 2, 3]
 const DATA = new Uint8Array(256 * 1024)

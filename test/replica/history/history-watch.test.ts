@@ -5,9 +5,9 @@ import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
 import type { Status } from '../../../src/protocol/codec/peer-status.js'
 import type { Ledger } from '../../../src/protocol/ports.js'
 import { type HeightRanges, heightsFrom, union } from '../../../src/protocol/types/index.js'
-import { HistoryWatch } from '../../../src/replica/sync/history/history-watch.js'
 import { contextOf } from '../../../src/replica/index.js'
 import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
+import { HistoryWatch } from '../../../src/replica/sync/history/history-watch.js'
 import { silent, statusOf, testGenesis } from '../../support/in-process.js'
 
 const genesis = testGenesis(4)

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { OBSERVER_LAG_MS_MAX } from '../../../src/replica/ordering/observing.js'
+import { OBSERVER_LAG_MS_MAX } from '../../../src/replica/ordering/timing.js'
 import { type InProcessNetwork, until } from '../../support/in-process.js'
 import { numberOf, observedNetwork } from '../../support/observed-network.js'
 import { skippingClock } from '../../support/skipping-clock.js'

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { Replica } from '../../../src/replica/index.js'
 import { GuardedClock } from '../../../src/replica/host/guarded-clock.js'
+import { Replica } from '../../../src/replica/index.js'
 import { KeyAnnouncer } from '../../../src/replica/intake/governance/key-announcer.js'
 import { FATES } from '../../../src/sim/clients/operators.js'
 import { type Fault, type FaultKind, ROUTINE_KINDS, type Round } from '../../../src/sim/faults/fault.js'

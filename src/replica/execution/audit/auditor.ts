@@ -5,10 +5,10 @@ import { foreignVouching } from '../../../protocol/chain/index.js'
 import { encodeBlockBody } from '../../../protocol/codec/block.js'
 import { certificateDocument, viewLinkDocument } from '../../../protocol/codec/view-links.js'
 import type { Digest, Height, Transaction } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import type { CarriedBlock, CarriedSegment } from '../block-transfer.js'
 import { viewLinks } from '../../common/view-links.js'
+import type { ReplicaContext } from '../../context.js'
+import type { CarriedBlock, CarriedSegment } from '../block-transfer.js'
+import type { Dependencies } from '../dependencies.js'
 import { DIVERGENCE_FILE, type DivergenceDocument, type DivergenceStore } from './divergence-file.js'
 import { executeAgain } from './execute-again.js'
 import { PartialState } from './partial-state.js'
@@ -18,9 +18,7 @@ export const EVIDENCE_SAVED: ErrorOptions = {
   remedy: `The evidence is ${DIVERGENCE_FILE} in the data folder. Check it with \`etalon verify\`. To continue, move the file elsewhere and restart this observer.`,
 }
 
-interface AuditorModules extends Pick<ReplicaModules, 'ledger' | 'logger'> {
-  readonly ingress: Pick<Ingress, 'verifyTransactions'>
-}
+type AuditorModules = Pick<Dependencies, 'ingress' | 'ledger' | 'logger'>
 
 /**
  * Lets an observer audit the voters. Other replicas trust that the quorum checked the client signatures in a certified

@@ -1,9 +1,9 @@
 import type { Runtime } from '../../../contracts/index.js'
 import type { Digest, SealedHeader } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import { type Below, executeBlock } from '../executor.js'
 import { ViewSchedule } from '../../common/view-schedule.js'
+import type { ReplicaContext } from '../../context.js'
 import type { CarriedBlock } from '../block-transfer.js'
+import { type Below, executeBlock } from '../executor.js'
 import type { PartialState } from './partial-state.js'
 
 /** A range of consecutive blocks, with everything from the earlier chain that is needed to execute them. */

@@ -10,8 +10,7 @@ import {
 } from '../../../protocol/codec/transaction.js'
 import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-
-const VALIDITY_MS = 30_000
+import { OWN_CALL_VALIDITY_MS } from '../timing.js'
 
 /**
  * Encodes a `governance` call that this replica submits and vouches for itself.
@@ -30,7 +29,7 @@ export function governanceCall(
     contract: 'governance',
     method,
     args: utf8(text),
-    validUntilMs: nowMs + validityMs(genesis.parameters, VALIDITY_MS),
+    validUntilMs: nowMs + validityMs(genesis.parameters, OWN_CALL_VALIDITY_MS),
     nonce: taggedHash(sha256, 'etalon/announcement/1', utf8(`${text} ${nowMs}`)).subarray(0, 12),
   })
   return encodeTransaction(body, new Uint8Array(0))

@@ -4,12 +4,11 @@ import { GOVERNANCE, usedKeyKey } from '../../../contracts/governance/records.js
 import { governanceKeys, type RegisterRecord } from '../../../contracts/index.js'
 import { keyStatement } from '../../../protocol/codec/key-statement.js'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Report } from '../../events.js'
-import type { Submissions } from '../submissions.js'
-import type { CurrentCore } from '../../ordering/current-core.js'
-import { governanceCall } from './governance-call.js'
 import { tipRecord } from '../../common/tip-record.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
+import type { Submissions } from '../submissions.js'
+import { governanceCall } from './governance-call.js'
 
 /**
  * Maximum number of announced keys that one process replaces. Without it, two processes with the same identity would
@@ -18,9 +17,7 @@ import { tipRecord } from '../../common/tip-record.js'
  */
 export const KEY_REPLACEMENTS_MAX = 4
 
-interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger' | 'logger'> {
-  readonly cores: Pick<CurrentCore, 'signer'>
-  readonly report: Report
+interface KeyAnnouncerModules extends Pick<Dependencies, 'cores' | 'keys' | 'ledger' | 'logger' | 'report'> {
   readonly submissions: Submissions
 }
 

@@ -5,15 +5,14 @@ import { RETIRED_PER_CALL_MAX, type Takeover, takeovers } from '../../../contrac
 import { IDENTITY, type MemberRecord, members } from '../../../contracts/identity/records.js'
 import { decodeReceipt } from '../../../protocol/codec/block.js'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Submissions } from '../submissions.js'
-import type { Outcome } from '../../interface.js'
-import type { CurrentCore } from '../../ordering/current-core.js'
-import { governanceCall } from './governance-call.js'
 import { tipRecord } from '../../common/tip-record.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Outcome } from '../../interface.js'
+import type { Dependencies } from '../dependencies.js'
+import type { Submissions } from '../submissions.js'
+import { governanceCall } from './governance-call.js'
 
-interface OldKeysModules extends Pick<ReplicaModules, 'ledger' | 'logger'> {
-  readonly cores: Pick<CurrentCore, 'signer'>
+interface OldKeysModules extends Pick<Dependencies, 'cores' | 'ledger' | 'logger'> {
   readonly submissions: Submissions
 }
 

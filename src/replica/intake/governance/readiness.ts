@@ -4,29 +4,15 @@ import { type CandidateRecord, type CandidatesRecord, governanceKeys } from '../
 import type { SignedReady } from '../../../protocol/codec/peer-status.js'
 import { readyStatement } from '../../../protocol/codec/ready-statement.js'
 import { REPLICA_CLIENT, type ReplicaId } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Chain } from '../../execution/staged-chain.js'
-import type { Submissions } from '../submissions.js'
-import type { CurrentCore } from '../../ordering/current-core.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
-import { governanceCall } from './governance-call.js'
 import { tipRecord } from '../../common/tip-record.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
+import type { Submissions } from '../submissions.js'
+import { READINESS_RENEW_MS, READINESS_RESUBMIT_MS } from '../timing.js'
+import { governanceCall } from './governance-call.js'
 
-/**
- * Age in block time at which a readiness statement is renewed, in ms. This is half the time for which the contract
- * considers a statement valid.
- */
-const RENEW_MS = 30_000
-/**
- * Interval at which a member resubmits another replica's readiness statement, in ms. The leader submits the statement
- * at once, and the other members wait one interval first.
- */
-const CARRY_MS = 5_000
-
-export interface ReadinessModules extends Pick<ReplicaModules, 'clock' | 'keys' | 'ledger'> {
-  readonly chain: Pick<Chain, 'final'>
-  readonly cores: CurrentCore
-  readonly peers: PeerStatuses
+export interface ReadinessModules
+  extends Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'keys' | 'ledger' | 'peers'> {
   readonly submissions: Submissions
 }
 
@@ -37,7 +23,7 @@ export interface ReadinessModules extends Pick<ReplicaModules, 'clock' | 'keys' 
  *
  * Invariants:
  * - This replica issues a statement only while it is caught up.
- * - It submits each replica's statement at most once per `CARRY_MS`.
+ * - It submits each replica's statement at most once per `READINESS_RESUBMIT_MS`.
  */
 export class Readiness {
   readonly #context: ReplicaContext
@@ -69,7 +55,7 @@ export class Readiness {
     if (cores.isLostCandidate) return undefined
     cores.noteReady()
     const known = this.#own
-    if (known?.key === key && header.timeMs - known.said.timeMs < RENEW_MS) return known.said
+    if (known?.key === key && header.timeMs - known.said.timeMs < READINESS_RENEW_MS) return known.said
     const said = { height: header.height, timeMs: header.timeMs, header: hash }
     const signed = { ...said, signature: signer.sign(utf8(readyStatement({ replica, ...said }))) }
     this.#own = { key, said: signed }
@@ -87,7 +73,7 @@ export class Readiness {
 
   /**
    * Submits a replica's readiness statement to `governance`, if an open proposal has a key for that replica and lacks a
-   * recent statement. Only voters submit, at the pace set by `CARRY_MS`.
+   * recent statement. Only voters submit, at the pace set by `READINESS_RESUBMIT_MS`.
    */
   heard(replica: ReplicaId, { signature, ...said }: SignedReady): void {
     const { clock, cores, submissions } = this.#modules
@@ -95,10 +81,11 @@ export class Readiness {
     if (cores.signer === undefined || candidates.every((candidate) => isKnown(candidate, said))) return
     const nowMs = clock.monotonicMs()
     const carryMs =
-      this.#carryMs.get(replica) ?? (cores.core.status().leader === this.#context.self ? nowMs : nowMs + CARRY_MS)
+      this.#carryMs.get(replica) ??
+      (cores.core.status().leader === this.#context.self ? nowMs : nowMs + READINESS_RESUBMIT_MS)
     this.#carryMs.set(replica, carryMs)
     if (nowMs < carryMs) return
-    this.#carryMs.set(replica, nowMs + CARRY_MS)
+    this.#carryMs.set(replica, nowMs + READINESS_RESUBMIT_MS)
     const args = { replica, ...said, signature: toHex(signature) }
     const call = governanceCall(this.#context, submissions.timeMs, 'ready', args)
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
@@ -128,4 +115,4 @@ export class Readiness {
 }
 
 const isKnown = ({ ready }: CandidateRecord, { height, timeMs }: Omit<SignedReady, 'signature'>): boolean =>
-  ready !== undefined && (ready.height >= height || timeMs - ready.timeMs < RENEW_MS)
+  ready !== undefined && (ready.height >= height || timeMs - ready.timeMs < READINESS_RENEW_MS)

@@ -1,10 +1,6 @@
 import type { Digest } from '../../../protocol/types/index.js'
+import { IN_TRANSIT_MS_MAX } from '../timing.js'
 
-/**
- * Time for which an unacknowledged batch is assumed to be in transit to a peer.
- * @limit ms. Beyond the limit: It may be sent again.
- */
-export const IN_TRANSIT_MS_MAX = 10_000
 /** Maximum number of unacknowledged batches tracked per peer. */
 const IN_TRANSIT_MAX = 256
 

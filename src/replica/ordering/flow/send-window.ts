@@ -1,8 +1,7 @@
 import { assert } from '../../../base/assert.js'
 import { KIB, MIB } from '../../../base/units.js'
+import { BASE_DELAY_VALID_MS, GOOD_DELAY_VALID_MS, TARGET_DELAY_MS, UNFILLED_WINDOW_MS } from '../timing.js'
 
-/** Target for the queueing delay that a lane causes on the links to a quorum, in ms. */
-const TARGET_DELAY_MS = 90
 /** The initial window, which is about 50 ms of data on a 10 Mbit/s link. */
 const INITIAL_BYTES = 64 * KIB
 /** The smallest window, which is also the size of a probe: a batch that is sent alone to measure the base delay. */
@@ -11,17 +10,6 @@ export const WINDOW_BYTES_MIN = 8 * KIB
 const WINDOW_BYTES_MAX = 1_024 * MIB
 /** Maximum ratio of a window estimate to the bytes that were actually in flight during its measurement. */
 const GROWTH_MAX = 4
-/**
- * How long a good measurement takes precedence over worse ones, in ms. Real congestion lasts longer than this, while a
- * receiver's brief pause does not.
- */
-const MEMORY_MS = 400
-/**
- * The window is halved, though not below `INITIAL_BYTES`, if the load stays too light to fill it for this long, in ms.
- */
-const UNTESTED_MS = 10_000
-/** Age at which the base delays are measured again, because clocks drift and routes change, in ms. */
-const PROBE_INTERVAL_MS = 10_000
 /** Persistent congestion triggers an early probe once it has shrunk the window to this fraction of its former size. */
 const YIELDED_SHARE = 0.7
 
@@ -88,7 +76,9 @@ export class SendWindow {
     const headroom = TARGET_DELAY_MS / Math.max(queuedMs, roundTripMs - this.#lowestRoundTripMs)
     const growth = Math.max(idealMs / roundTripMs, this.#isSlowStart && !wasAlone ? headroom : 0)
     const estimate = bytes * Math.min(growth, GROWTH_MAX)
-    this.#estimates = this.#estimates.filter((older) => older.bytes > estimate && nowMs - older.atMs < MEMORY_MS)
+    this.#estimates = this.#estimates.filter(
+      (older) => older.bytes > estimate && nowMs - older.atMs < GOOD_DELAY_VALID_MS,
+    )
     this.#estimates.push({ bytes: estimate, atMs: nowMs })
     const best = this.#estimates[0]?.bytes ?? estimate
     // A low estimate may just reflect a light load, so shrink the window only on congestion, and by at most half per
@@ -107,9 +97,11 @@ export class SendWindow {
    * bandwidth.
    */
   isProbeDue(nowMs: number): boolean {
-    if (nowMs - this.#probedMs >= PROBE_INTERVAL_MS) return true
+    if (nowMs - this.#probedMs >= BASE_DELAY_VALID_MS) return true
     if (this.#congestion === undefined) return false
-    return nowMs - this.#congestion.sinceMs >= 2 * MEMORY_MS && this.bytes < YIELDED_SHARE * this.#congestion.bytes
+    return (
+      nowMs - this.#congestion.sinceMs >= 2 * GOOD_DELAY_VALID_MS && this.bytes < YIELDED_SHARE * this.#congestion.bytes
+    )
   }
 
   probed(nowMs: number): void {
@@ -119,7 +111,7 @@ export class SendWindow {
 
   /** Ages out old measurements, because the link may have changed. Called periodically. */
   decay(nowMs: number): void {
-    if (nowMs - this.#testedMs < UNTESTED_MS) return
+    if (nowMs - this.#testedMs < UNFILLED_WINDOW_MS) return
     this.#testedMs = nowMs
     this.#isSlowStart = true
     this.#lowestRoundTripMs = Number.POSITIVE_INFINITY

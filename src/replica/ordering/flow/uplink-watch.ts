@@ -1,16 +1,9 @@
 import { sortNumbers } from '../../../base/sort-numbers.js'
 import type { ReplicaId } from '../../../protocol/types/index.js'
+import { LOG_INTERVAL_MS } from '../../common/timing.js'
 import type { ReplicaModules } from '../../context.js'
+import { LIMITED_AFTER_MS, UPLINK_STATISTICS_MS } from '../timing.js'
 import type { Delivery } from './send-window.js'
-
-/**
- * Length of the sliding window for uplink statistics, in ms. While transactions are waiting, it is extended to twice
- * the latest round-trip time, if that is longer.
- */
-const RECENT_MS = 2_000
-/** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, in ms. */
-const LIMITED_AFTER_MS = 1_000
-const WARNING_INTERVAL_MS = 60_000
 
 /**
  * Summarizes recent batch deliveries for the status and the timeouts, and reports when the uplink is the bottleneck or
@@ -43,7 +36,7 @@ export class UplinkWatch {
 
   noteWithheld(peers: readonly ReplicaId[], nowMs: number): void {
     this.#modules.counters.add('catch-up.frames-withheld', peers.length)
-    if (nowMs - this.#withheldLoggedMs < WARNING_INTERVAL_MS) return
+    if (nowMs - this.#withheldLoggedMs < LOG_INTERVAL_MS) return
     this.#withheldLoggedMs = nowMs
     this.#modules.logger.info({ peers: peers.join(', ') }, 'withheld batches and votes from peers that are catching up')
   }
@@ -51,14 +44,14 @@ export class UplinkWatch {
   /** Called periodically. @param blockedMs how long transactions have been waiting for the window without a break */
   check(blockedMs: number, nowMs: number): void {
     const lastMs = blockedMs > 0 ? (this.#recent.at(-1)?.roundTripMs ?? 0) : 0
-    const periodMs = Math.max(RECENT_MS, 2 * lastMs)
+    const periodMs = Math.max(UPLINK_STATISTICS_MS, 2 * lastMs)
     const recent = this.#recent.filter(({ atMs }) => nowMs - atMs < periodMs)
     this.#recent = recent
     this.bytesPerS = Math.round((1_000 * recent.reduce((sum, { arrivedBytes }) => sum + arrivedBytes, 0)) / periodMs)
     this.roundTripMs = median(recent.map(({ roundTripMs }) => roundTripMs))
     this.queuedMs = median(recent.map(({ queuedMs }) => queuedMs))
     this.isLimited = blockedMs >= LIMITED_AFTER_MS && recent.length > 0
-    if (!this.isLimited || nowMs - this.#warnedMs < WARNING_INTERVAL_MS) return
+    if (!this.isLimited || nowMs - this.#warnedMs < LOG_INTERVAL_MS) return
     this.#warnedMs = nowMs
     this.#modules.logger.warn({ bytesPerS: this.bytesPerS }, 'the uplink is the bottleneck, so transactions wait')
   }

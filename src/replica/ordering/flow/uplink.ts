@@ -3,33 +3,18 @@ import { memoize } from '../../../base/memoize.js'
 import { sortNumbers } from '../../../base/sort-numbers.js'
 import { quorumOf } from '../../../consensus/index.js'
 import type { Batch, Digest, ReplicaId } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { CurrentCore } from '../current-core.js'
 import { sendFrame } from '../../common/send-frame.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
 import type { UplinkStatus } from '../../common/status-types.js'
+import type { ReplicaContext } from '../../context.js'
+import type { CurrentCore } from '../current-core.js'
+import type { Dependencies } from '../dependencies.js'
+import { DELAY_VALID_MS, SENDING_MS_MAX, UNQUEUED_SENDING_MS_MAX } from '../timing.js'
 import { PeerLink, type Transmission } from './peer-link.js'
 import { SendWindow, WINDOW_BYTES_MIN } from './send-window.js'
 import { UplinkWatch } from './uplink-watch.js'
 
-/** How long a peer's measured queueing delay remains valid for later batches, in ms. */
-const DELAY_VALID_MS = 1_000
-/**
- * Maximum estimated time for the uplink to send all accepted transactions to all voters, not counting an allowance of
- * three round trips.
- * @limit ms. Beyond the limit: Further transactions are queued.
- */
-const SENDING_MS_MAX = 2_000
-/**
- * Maximum estimated time for the uplink to send the transactions accepted from callers that cannot be queued
- * (`replica.submit` and `wait=accepted`). This limit applies only while the uplink is the bottleneck.
- * @limit ms. Beyond the limit: `replica/busy`
- */
-const UNQUEUED_SENDING_MS_MAX = 6_000
-
-export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
+export interface UplinkModules extends Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'peers' | 'transport'> {
   readonly cores: Pick<CurrentCore, 'core'>
-  readonly peers: Pick<PeerStatuses, 'all'>
 }
 
 /**

@@ -12,16 +12,13 @@ import {
   rangesText,
   type TimeMs,
 } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import type { DiskWatch } from '../../host/disk-watch.js'
-import type { PeerRoles } from '../../ordering/peer-roles.js'
-import type { Health } from '../../host/health.js'
-import { type PeerStatuses, STATUS_MS_MAX } from '../../peering/peer-statuses.js'
+import type { ReplicaContext } from '../../context.js'
+import { STATUS_MS_MAX } from '../../peering/timing.js'
+import type { Dependencies } from '../dependencies.js'
 import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
-import { FIRST_BLOCKS, type PeerSpeeds } from '../transfer/peer-speeds.js'
 import { ARRIVING_MS_MAX, BACKFILL_SESSION_MS, PEER_BACKOFF_MS, SILENT_MS_MAX, SLICE_MS } from '../timing.js'
+import { FIRST_BLOCKS, type PeerSpeeds } from '../transfer/peer-speeds.js'
 import { claimOf, heldBy } from './claims.js'
 import { GapFill } from './gap-fill.js'
 import type { BackfillState } from './history-status.js'
@@ -47,13 +44,11 @@ const STATE_TEXTS: Readonly<Record<BackfillState, string>> = {
 }
 
 export interface BackfillModules
-  extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
-  readonly disk: Pick<DiskWatch, 'hasRoomForHistory'>
+  extends Pick<
+    Dependencies,
+    'clock' | 'counters' | 'disk' | 'health' | 'ingress' | 'ledger' | 'logger' | 'peers' | 'roles' | 'transport'
+  > {
   readonly fetcher: Fetcher
-  readonly health: Pick<Health, 'isRunning'>
-  readonly ingress: Ingress
-  readonly peers: PeerStatuses
-  readonly roles: Pick<PeerRoles, 'onlyReads'>
   readonly speeds: PeerSpeeds
 }
 

@@ -16,23 +16,19 @@ import {
   rangesText,
   union,
 } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import type { Scrub } from './scrub.js'
-import type { PeerRoles } from '../../ordering/peer-roles.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
-import { BlockAssembler } from '../transfer/block-parts.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
 import type { Demand, Verdict, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
-import type { PeerSpeeds } from '../transfer/peer-speeds.js'
 import { PEER_BACKOFF_MS, RECHECK_MS, RECHECK_PAUSE_MS, SILENT_MS_MAX, USELESS_BACKOFF_MS } from '../timing.js'
+import { BlockAssembler } from '../transfer/block-parts.js'
+import type { PeerSpeeds } from '../transfer/peer-speeds.js'
 import { claimOf, heldBy } from './claims.js'
+import type { Scrub } from './scrub.js'
 
-export interface BlockRepairModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger' | 'transport'> {
+export interface BlockRepairModules
+  extends Pick<Dependencies, 'clock' | 'ingress' | 'ledger' | 'logger' | 'peers' | 'roles' | 'transport'> {
   readonly fetcher: Fetcher
-  readonly ingress: Ingress
-  readonly peers: Pick<PeerStatuses, 'all'>
-  readonly roles: Pick<PeerRoles, 'onlyReads'>
   readonly scrub: Pick<Scrub, 'countRepaired' | 'onError'>
   readonly speeds: PeerSpeeds
 }

@@ -9,7 +9,7 @@ import {
   union,
 } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { PeerRoles } from '../../ordering/peer-roles.js'
+import type { PeerRoles } from '../../ordering/index.js'
 
 /**
  * Describes this replica's history for its status. Damaged blocks count as gaps. If there are too many gaps, the newest

@@ -11,7 +11,7 @@ import {
   type SealedHeader,
 } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
+import type { Ingress } from '../../peering/index.js'
 import { type Anchor, BlockDescent } from '../transfer/block-descent.js'
 
 /**

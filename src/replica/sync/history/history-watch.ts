@@ -2,9 +2,9 @@ import { defined } from '../../../base/defined.js'
 import { quorumOf } from '../../../consensus/index.js'
 import type { HistoryClaim } from '../../../protocol/codec/peer-status.js'
 import { complement, type TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { PeerRoles } from '../../ordering/peer-roles.js'
-import { type PeerStatuses, STATUS_MS_MAX } from '../../peering/peer-statuses.js'
+import type { ReplicaContext } from '../../context.js'
+import { STATUS_MS_MAX } from '../../peering/timing.js'
+import type { Dependencies } from '../dependencies.js'
 import type { Backfill } from './backfill.js'
 import { claimants, claimOf, ownClaim } from './claims.js'
 import type { HistoryHolder, HistoryStatus } from './history-status.js'
@@ -13,12 +13,10 @@ import type { PruneWait } from './prune-wait.js'
 /** Maximum number of blocks by which a replica may lag and still count as holding the whole history. */
 const HOLDER_LAG_BLOCKS_MAX = 1_000
 
-export interface HistoryWatchModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
+export interface HistoryWatchModules extends Pick<Dependencies, 'clock' | 'ledger' | 'logger' | 'peers' | 'roles'> {
   readonly backfill: Pick<Backfill, 'state'>
   readonly isFull: boolean
-  readonly peers: PeerStatuses
   readonly pruneWait: Pick<PruneWait, 'status'>
-  readonly roles: Pick<PeerRoles, 'observers' | 'onlyReads'>
 }
 
 type Claimant = HistoryHolder & { readonly claim: HistoryClaim }

@@ -3,12 +3,17 @@ import type { Runtime } from '../../../contracts/index.js'
 import { isCertificateOf, isRecovery, recoveryProblem } from '../../../protocol/chain/index.js'
 import type { NewBlock, StateReader } from '../../../protocol/ports.js'
 import { type Digest, type Height, hasHeight, LIMITS } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import { DedupWindow, pausedError } from '../../execution/dedup-window.js'
-import { Diverged, executeBlock } from '../../execution/executor.js'
 import { leftBehindError } from '../../common/view-schedule.js'
-import { recoveryChecks } from '../../ordering/recoveries.js'
-import { type CarriedBlock, openBlock } from '../../execution/block-transfer.js'
+import type { ReplicaContext } from '../../context.js'
+import {
+  type CarriedBlock,
+  DedupWindow,
+  Diverged,
+  executeBlock,
+  openBlock,
+  pausedError,
+} from '../../execution/index.js'
+import { recoveryChecks } from '../../ordering/index.js'
 import {
   forkError,
   IMPORT_WRITE_BYTES,

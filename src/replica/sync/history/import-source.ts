@@ -10,7 +10,7 @@ import {
   type SealedHeader,
   type ViewLink,
 } from '../../../protocol/types/index.js'
-import type { Ingress } from '../../peering/ingress.js'
+import type { Ingress } from '../../peering/index.js'
 
 /** Bytes of blocks that an import buffers per ledger write. */
 export const IMPORT_WRITE_BYTES = 4 * 1024 * 1024

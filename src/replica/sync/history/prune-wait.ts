@@ -3,11 +3,8 @@ import { EtalonError } from '../../../base/errors.js'
 import type { HistoryClaim } from '../../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../../protocol/ports.js'
 import { type Height, intersection, type ReplicaId, type TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { ClockWatch } from '../../peering/clock-watch.js'
-import type { DiskWatch } from '../../host/disk-watch.js'
-import type { PeerRoles } from '../../ordering/peer-roles.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
 import { PRUNE_WAIT_MS, SAVE_MS } from '../timing.js'
 import { claimants, claimOf, wantedBy } from './claims.js'
 import type { AwaitedReplica, PruneWaitStatus } from './history-status.js'
@@ -15,12 +12,10 @@ import type { AwaitedReplica, PruneWaitStatus } from './history-status.js'
 /** The claim assumed for a replica that has never sent a status: it may be a full replica that needs every block. */
 const UNKNOWN: HistoryClaim = { isFull: true, floor: 1, written: 0, gaps: [] }
 
-export interface PruneWaitModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger'> {
-  readonly clocks: Pick<ClockWatch, 'networkMs'>
-  readonly disk: Pick<DiskWatch, 'hasRoomForHistory' | 'isShort'>
-  readonly peers: PeerStatuses
-  readonly roles: Pick<PeerRoles, 'observers'>
-}
+export type PruneWaitModules = Pick<
+  Dependencies,
+  'clock' | 'clocks' | 'counters' | 'disk' | 'ledger' | 'logger' | 'peers' | 'roles'
+>
 
 /** The state that is persisted across restarts. */
 interface Notes {

@@ -1,11 +1,11 @@
 import { isDamage } from '../../../base/damage.js'
 import { countHeights, heightsFrom, intersection, nextHeight } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Report } from '../../events.js'
-import type { PruneWait } from './prune-wait.js'
+import type { ReplicaContext } from '../../context.js'
 import type { LedgerMaintenanceOptions } from '../../options.js'
+import type { Dependencies } from '../dependencies.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
+import type { PruneWait } from './prune-wait.js'
 
 /** Number of blocks per pruning step, unless a large backlog calls for more. */
 const PRUNE_STEP_BLOCKS_MIN = 32
@@ -16,9 +16,8 @@ const PRUNE_STEP_SHARE = 0.01
 /** Pruning is postponed while blocks wait for execution, but runs anyway after this many busy ticks in a row. */
 const POSTPONEMENTS_MAX = 20
 
-export interface PruningModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
+export interface PruningModules extends Pick<Dependencies, 'clock' | 'counters' | 'ledger' | 'report'> {
   readonly pruneWait: Pick<PruneWait, 'limit' | 'save'>
-  readonly report: Report
   readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
 }
 

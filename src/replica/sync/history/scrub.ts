@@ -1,44 +1,26 @@
 import { AssertionFailed } from '../../../base/assert.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
-import { DAY_MS } from '../../../base/units.js'
 import type { Damage } from '../../../protocol/ports.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaModules } from '../../context.js'
-import type { Report } from '../../events.js'
-import type { LedgerMaintenanceOptions } from '../../options.js'
 import type { ScrubStatus } from '../../common/status-types.js'
+import type { LedgerMaintenanceOptions } from '../../options.js'
+import type { Dependencies } from '../dependencies.js'
+import { SCRUB_CREDIT_MS, SCRUB_PASS_MS_MAX, SCRUB_RAMP_MS, SCRUB_RETRY_MS, SCRUB_THOROUGH_MS } from '../timing.js'
 
 /** Maximum number of ledger rows that one scrub step reads. */
 const SCRUB_ROWS_MAX = 200
-/**
- * Time in which the scrub should read the whole ledger.
- * @limit ms. Beyond the limit: `etalon status` and an alert report it as overdue.
- */
-const SCRUB_PASS_MS_MAX = 30 * DAY_MS
 /** Fraction of a CPU core that a scrub pass starts with. It is enough for a small ledger. */
 const FIRST_SHARE = 0.002
-/** Maximum fraction of a CPU core that the scrub uses. Each pass ramps up to it linearly over `RAMP_MS`. */
+/** Maximum fraction of a CPU core that the scrub uses. Each pass ramps up to it linearly over `SCRUB_RAMP_MS`. */
 const FULL_SHARE = 0.05
-/** Time over which a pass ramps up to its full share of a CPU core. */
-const RAMP_MS = 2 * DAY_MS
-/**
- * Once a pass has run for this long, it stops hashing each receipt, so that it finishes in time even on a large ledger.
- */
-const THOROUGH_MS = 10 * DAY_MS
-/** How much idle time the scrub may save up as credit, in ms. This covers the interval between ticks. */
-const CREDIT_MS = 1_000
 /**
  * Maximum steps per tick at `FIRST_SHARE`, scaled up with the current share. It ensures that a tick ends even if the
  * clock does not advance.
  */
 const STEPS_PER_SHARE = 2
-/** Pause after a step that failed for another reason than damage, such as too many open files, in ms. */
-const RETRY_MS = 60_000
 
-export interface ScrubModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger'> {
-  readonly report: Report
-}
+export type ScrubModules = Pick<Dependencies, 'clock' | 'counters' | 'ledger' | 'logger' | 'report'>
 
 /**
  * Paces the background integrity check of the ledger (the scrub), and handles the damage that it or any other reader
@@ -107,13 +89,13 @@ export class Scrub {
   async #steps(nowMs: TimeMs): Promise<void> {
     const { clock } = this.#modules
     const ageMs = this.#ageMs()
-    const ramp = this.#counts.rounds < this.#hurriesUntilRound ? 1 : Math.min(1, ageMs / RAMP_MS)
+    const ramp = this.#counts.rounds < this.#hurriesUntilRound ? 1 : Math.min(1, ageMs / SCRUB_RAMP_MS)
     const share = FIRST_SHARE + ramp * (FULL_SHARE - FIRST_SHARE)
     this.#tickedMs = nowMs
-    this.#restedMs = Math.max(this.#restedMs, nowMs - CREDIT_MS)
+    this.#restedMs = Math.max(this.#restedMs, nowMs - SCRUB_CREDIT_MS)
     for (let left = Math.round((STEPS_PER_SHARE * share) / FIRST_SHARE); left > 0 && this.#restedMs <= nowMs; left--) {
       const startedMs = clock.monotonicMs()
-      const hasEnded = await this.#step(ageMs > THOROUGH_MS)
+      const hasEnded = await this.#step(ageMs > SCRUB_THOROUGH_MS)
       this.#restedMs += (clock.monotonicMs() - startedMs) / share
       if (hasEnded) return
       await new Promise<void>((resolve) => clock.soon(resolve))
@@ -160,7 +142,7 @@ export class Scrub {
       report({ kind: 'failed', error })
       return
     }
-    this.#restedMs = clock.monotonicMs() + RETRY_MS
+    this.#restedMs = clock.monotonicMs() + SCRUB_RETRY_MS
     counters.add('scrub.postponed')
     logger.warn({ problem: String(error) }, 'the scrub cannot read the ledger now, and will try again')
   }

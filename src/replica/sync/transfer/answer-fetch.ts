@@ -3,8 +3,7 @@ import { omitBatches } from '../../../protocol/chain/index.js'
 import type { FetchReply, FetchRequest } from '../../../protocol/codec/frame.js'
 import type { Sha256 } from '../../../protocol/codec/statements.js'
 import { type BlockRecord, LIMITS } from '../../../protocol/types/index.js'
-import type { Chain } from '../../execution/staged-chain.js'
-import type { BatchStore } from '../../execution/batch-store.js'
+import type { BatchStore, Chain } from '../../execution/index.js'
 
 /** Estimated overhead per block, counted against a reply's size limit, in bytes. */
 const RECORD_OVERHEAD_BYTES = 1_024

@@ -1,23 +1,14 @@
 import { quorumOf, UNWRITTEN_MAX } from '../../../consensus/index.js'
 import type { BlockRecord, Height, ReplicaId } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Chain } from '../../execution/staged-chain.js'
-import type { BatchStore } from '../../execution/batch-store.js'
-import type { Ingress } from '../../peering/ingress.js'
-import type { PeerBudgets } from '../../peering/peer-budgets.js'
-import type { CurrentCore } from '../../ordering/current-core.js'
-import type { Health } from '../../host/health.js'
-import { cutAtCertificates, openChain } from '../../execution/block-transfer.js'
+import type { ReplicaContext } from '../../context.js'
+import { cutAtCertificates, openChain } from '../../execution/index.js'
+import type { Dependencies } from '../dependencies.js'
 import { LongRun } from './long-run.js'
 
-export interface BlockAdopterModules extends Pick<ReplicaModules, 'ledger'> {
-  readonly budgets: PeerBudgets
-  readonly chain: Chain
-  readonly cores: CurrentCore
-  readonly health: Health
-  readonly ingress: Ingress
-  readonly store: BatchStore
-}
+export type BlockAdopterModules = Pick<
+  Dependencies,
+  'budgets' | 'chain' | 'cores' | 'health' | 'ingress' | 'ledger' | 'store'
+>
 
 /**
  * Validates downloaded blocks, and queues them for execution.

@@ -2,7 +2,7 @@ import type { BlockRequest } from '../../../protocol/codec/download.js'
 import type { WholeBlock } from '../../../protocol/codec/snapshot.js'
 import { type BlockRecord, type Digest, type Height, LIMITS } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
+import type { Ingress } from '../../peering/index.js'
 import { BlockAssembler } from './block-parts.js'
 
 /** What is already proven about the next block to verify: its hash, and where the certificate that covers it is. */

@@ -1,6 +1,5 @@
 import { KIB, MIB } from '../../../base/units.js'
 import { FETCH_HELD_MAX, type FetchReply } from '../../../protocol/codec/frame.js'
-import type { Clock, Transport } from '../../../protocol/ports.js'
 import {
   type BlockRecord,
   difference,
@@ -11,15 +10,13 @@ import {
   type ReplicaId,
   type TimeMs,
 } from '../../../protocol/types/index.js'
-import type { ReplicaModules } from '../../context.js'
-import type { BatchStore } from '../../execution/batch-store.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
-import type { BlockAdopter } from './block-adopter.js'
+import type { Dependencies } from '../dependencies.js'
 import type { Demand, Failure, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
+import { DURING_SNAPSHOT_MS, PEER_BACKOFF_MS, USELESS_BACKOFF_MS } from '../timing.js'
+import type { BlockAdopter } from './block-adopter.js'
 import { itemsOf, type PeerSpeeds, PULLS_MAX } from './peer-speeds.js'
 import type { SnapshotTransfer } from './snapshot-transfer.js'
-import { DURING_SNAPSHOT_MS, PEER_BACKOFF_MS, USELESS_BACKOFF_MS } from '../timing.js'
 
 /** How many blocks ahead of the next needed one a request may start. */
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
@@ -38,15 +35,12 @@ const REPLY_OVERHEAD_BYTES = 64 * KIB
  */
 const OVERLAP_FACTOR = 8
 
-export interface BlockDownloadModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
+export interface BlockDownloadModules
+  extends Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'peers' | 'store' | 'transport'> {
   readonly adopter: Pick<BlockAdopter, 'adopt' | 'isReady' | 'next'>
-  readonly clock: Pick<Clock, 'monotonicMs'>
   readonly fetcher: Fetcher
-  readonly peers: Pick<PeerStatuses, 'all'>
   readonly speeds: PeerSpeeds
-  readonly store: Pick<BatchStore, 'digests'>
   readonly transfer: Pick<SnapshotTransfer, 'height'>
-  readonly transport: Pick<Transport, 'connected'>
 }
 
 type Request = Wanted & HeightRange

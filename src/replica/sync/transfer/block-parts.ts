@@ -11,7 +11,7 @@ import {
 import type { Sha256 } from '../../../protocol/codec/statements.js'
 import type { BlockRecord, Digest } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
+import type { Ingress } from '../../peering/index.js'
 import { openHead, openWhole } from './snapshot-window.js'
 
 /**

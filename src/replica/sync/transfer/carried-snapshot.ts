@@ -5,7 +5,7 @@ import { decodeBlockPart, decodeManifest } from '../../../protocol/codec/snapsho
 import type { Ledger, Logger } from '../../../protocol/ports.js'
 import type { SealedHeader } from '../../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import { Ingress } from '../../peering/ingress.js'
+import { Ingress } from '../../peering/index.js'
 import { openManifest } from './open-manifest.js'
 import { SnapshotParts } from './snapshot-parts.js'
 import { SnapshotServer } from './snapshot-server.js'

@@ -1,8 +1,8 @@
 import { chainProblem } from '../../../protocol/chain/index.js'
 import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import type { CarriedBlock, CarriedSegment } from '../../execution/block-transfer.js'
+import type { CarriedBlock, CarriedSegment } from '../../execution/index.js'
+import type { Ingress } from '../../peering/index.js'
 
 interface ProvenRun {
   readonly headers: readonly SealedHeader[]

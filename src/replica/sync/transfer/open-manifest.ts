@@ -4,8 +4,8 @@ import { decodeViewLinks, encodeViewLinks } from '../../../protocol/codec/view-l
 import type { Ledger } from '../../../protocol/ports.js'
 import type { ViewId } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import { recoveryChecks } from '../../ordering/recoveries.js'
+import { recoveryChecks } from '../../ordering/index.js'
+import type { Ingress } from '../../peering/index.js'
 
 /**
  * Verifies a manifest against the genesis. This is the only place that decides whether a snapshot belongs to the

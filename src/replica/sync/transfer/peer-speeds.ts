@@ -1,9 +1,6 @@
 import type { ReplyFrame } from '../../../protocol/codec/download.js'
-import type { Clock, Transport } from '../../../protocol/ports.js'
 import { LIMITS, type ReplicaId, type TimeMs } from '../../../protocol/types/index.js'
-import type { Measures } from '../../peering/measures.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
-import { GROWTH, ReplySize } from './reply-size.js'
+import type { Dependencies } from '../dependencies.js'
 import {
   ARRIVING_MS_MAX,
   LATE_MS_MIN,
@@ -14,6 +11,7 @@ import {
   SILENT_MS_MAX,
   SOLE_SOURCE_MS,
 } from '../timing.js'
+import { GROWTH, ReplySize } from './reply-size.js'
 
 /**
  * Base timeout for a silent peer, as a multiple of the fastest peer's last reply time. `isSlow` applies the same factor
@@ -51,12 +49,7 @@ interface Speed {
   readonly atMs: TimeMs
 }
 
-export interface PeerSpeedsModules {
-  readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly measures: Pick<Measures, 'shortestRoundTripTo'>
-  readonly peers: Pick<PeerStatuses, 'all'>
-  readonly transport: Pick<Transport, 'arrivingBytes'>
-}
+export type PeerSpeedsModules = Pick<Dependencies, 'clock' | 'measures' | 'peers' | 'transport'>
 
 /**
  * Measures each peer's download speed, to tell catch-up, snapshot transfer and backfill how much to request and when to

@@ -1,12 +1,10 @@
 import { utf8 } from '../../../base/bytes.js'
 import type { Purpose } from '../../../protocol/codec/download.js'
-import type { Clock, Transport } from '../../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Chain } from '../../execution/staged-chain.js'
-import type { Measures } from '../../peering/measures.js'
-import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
 import { LOG_INTERVAL_MS, ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
+import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
 const PROBE_MIN = 2 ** 52
@@ -41,11 +39,8 @@ interface Requester {
   cancelPause: (() => void) | undefined
 }
 
-export interface ReplyPacerModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
-  readonly chain: Pick<Chain, 'final'>
-  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
-  readonly measures: Pick<Measures, 'shortestRoundTripTo'>
-  readonly transport: Pick<Transport, 'connected'>
+export interface ReplyPacerModules
+  extends Pick<Dependencies, 'chain' | 'clock' | 'counters' | 'logger' | 'measures' | 'transport'> {
   /** Sends a status with a ping that the peer must echo. */
   readonly statuses: { probe(peer: ReplicaId, ping: number): void }
 }

@@ -1,9 +1,6 @@
 import { assert } from '../../../base/assert.js'
-import type { Clock } from '../../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaModules } from '../../context.js'
-import type { DiskWatch } from '../../host/disk-watch.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
+import type { Dependencies } from '../dependencies.js'
 import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.js'
 
 /**
@@ -13,11 +10,7 @@ import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.js'
  */
 export const RETAINED_SNAPSHOTS_MAX = 2
 
-export interface SnapshotLeasesModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
-  readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly disk: Pick<DiskWatch, 'hasRoomForHistory'>
-  readonly peers: Pick<PeerStatuses, 'all'>
-}
+export type SnapshotLeasesModules = Pick<Dependencies, 'clock' | 'counters' | 'disk' | 'logger' | 'peers'>
 
 interface Lease {
   /** Height of the snapshot that the peer is using. */

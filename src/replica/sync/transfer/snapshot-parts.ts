@@ -8,15 +8,13 @@ import {
   type SnapshotManifest,
 } from '../../../protocol/codec/snapshot.js'
 import type { BlockRecord, Height } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import { BlockDescent } from './block-descent.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
 import type { Verdict } from '../fetch-job.js'
+import { BlockDescent } from './block-descent.js'
 import { inSnapshotWindow } from './snapshot-window.js'
 
-export interface SnapshotPartsModules extends Pick<ReplicaModules, 'counters' | 'ledger'> {
-  readonly ingress: Ingress
-}
+export type SnapshotPartsModules = Pick<Dependencies, 'counters' | 'ingress' | 'ledger'>
 
 export const byPath = (roots: readonly ChunkRoot[]): Map<string, ChunkRoot> =>
   new Map(roots.map((root) => [root.path, root]))

@@ -1,10 +1,8 @@
 import { quorumOf } from '../../../consensus/index.js'
 import type { Status } from '../../../protocol/codec/peer-status.js'
-import type { Ledger } from '../../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { PeerRoles } from '../../ordering/peer-roles.js'
-import type { PeerStatuses } from '../../peering/peer-statuses.js'
+import type { Dependencies } from '../dependencies.js'
 import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
 
 /**
@@ -13,11 +11,7 @@ import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
  */
 const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
 
-export interface SnapshotPeersModules {
-  readonly ledger: Ledger
-  readonly peers: Pick<PeerStatuses, 'all'>
-  readonly roles: Pick<PeerRoles, 'onlyReads'>
-}
+export type SnapshotPeersModules = Pick<Dependencies, 'ledger' | 'peers' | 'roles'>
 
 type Reason = 'no-blocks' | 'stalled' | 'far-behind'
 

@@ -6,13 +6,13 @@ import { encodeChunk, encodeManifest } from '../../../protocol/codec/snapshot.js
 import { encodeViewLinks } from '../../../protocol/codec/view-links.js'
 import type { Ledger, LedgerSnapshot, Logger } from '../../../protocol/ports.js'
 import { type Height, LIMITS } from '../../../protocol/types/index.js'
+import type { SnapshotSummary } from '../../common/status-types.js'
+import { viewLinks } from '../../common/view-links.js'
 import type { ReplicaContext } from '../../context.js'
 import type { SnapshotServerOptions } from '../../options.js'
-import type { SnapshotSummary } from '../../common/status-types.js'
 import { receiptsPart, wholeOrHead } from './block-parts.js'
 import type { SnapshotLeases } from './snapshot-leases.js'
 import { snapshotFirstHeight } from './snapshot-window.js'
-import { viewLinks } from '../../common/view-links.js'
 
 /**
  * Number of newest snapshots that are always served. Older ones are superseded. Each open snapshot keeps its data on

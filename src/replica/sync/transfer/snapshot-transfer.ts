@@ -3,20 +3,21 @@ import { type BlockRequest, manifestFrame, snapshotFrame } from '../../../protoc
 import type { SnapshotReply } from '../../../protocol/codec/frame.js'
 import type { ChunkRoot } from '../../../protocol/codec/snapshot.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import type { AdoptSnapshot } from './adopt-snapshot.js'
-import type { Ingress } from '../../peering/ingress.js'
+import type { ReplicaContext } from '../../context.js'
+import type { Dependencies } from '../dependencies.js'
 import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
+import { BAN_MS_PER_MIB, FETCH_MS_MAX, MANIFEST_MS_MAX, PEER_BACKOFF_MS, SOLE_SOURCE_MS } from '../timing.js'
+import type { AdoptSnapshot } from './adopt-snapshot.js'
 import { openManifest } from './open-manifest.js'
 import { type PeerSpeeds, PULLS_MAX } from './peer-speeds.js'
 import { byPath, SnapshotParts } from './snapshot-parts.js'
 import { SnapshotPeers, type SnapshotPeersModules } from './snapshot-peers.js'
-import { BAN_MS_PER_MIB, FETCH_MS_MAX, MANIFEST_MS_MAX, PEER_BACKOFF_MS, SOLE_SOURCE_MS } from '../timing.js'
 
-export interface TransferModules extends SnapshotPeersModules, Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
+export interface TransferModules
+  extends SnapshotPeersModules,
+    Pick<Dependencies, 'clock' | 'counters' | 'ingress' | 'logger'> {
   readonly fetcher: Fetcher
-  readonly ingress: Ingress
   readonly adopt: AdoptSnapshot
   readonly speeds: PeerSpeeds
 }

@@ -5,8 +5,8 @@ import type { BlockHead, WholeBlock } from '../../../protocol/codec/snapshot.js'
 import type { Ledger } from '../../../protocol/ports.js'
 import type { Digest, Height, SealedHeader } from '../../../protocol/types/index.js'
 import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/ingress.js'
-import { type CarriedBlock, openBlock } from '../../execution/block-transfer.js'
+import { type CarriedBlock, openBlock } from '../../execution/index.js'
+import type { Ingress } from '../../peering/index.js'
 
 /**
  * Returns whether a snapshot must also include the next older block. It includes the deduplication window, in which

@@ -1,0 +1,80 @@
+// The time constants around the consensus core, whose own timeouts are in `CoreTimings`.
+
+// Batches
+
+/**
+ * A batch that follows a gap in its lane is skipped if verifying its signatures would cost at least this much, in ms.
+ * Cheaper batches are kept, which saves a correct author a round trip after a lost frame.
+ */
+export const COSTLY_BATCH_MS = 10
+
+// Flow control
+
+/**
+ * Time for which an unacknowledged batch is assumed to be in transit to a peer.
+ * @limit ms. Beyond the limit: It may be sent again.
+ */
+export const IN_TRANSIT_MS_MAX = 10_000
+/** Target for the queueing delay that a lane causes on the links to a quorum, in ms. */
+export const TARGET_DELAY_MS = 90
+/**
+ * How long a good measurement takes precedence over worse ones, in ms. Real congestion lasts longer than this, while a
+ * receiver's brief pause does not.
+ */
+export const GOOD_DELAY_VALID_MS = 400
+/**
+ * The window is halved, though not below `INITIAL_BYTES`, if the load stays too light to fill it for this long, in ms.
+ */
+export const UNFILLED_WINDOW_MS = 10_000
+/** Age at which the base delays are measured again, because clocks drift and routes change, in ms. */
+export const BASE_DELAY_VALID_MS = 10_000
+/**
+ * Length of the sliding window for uplink statistics, in ms. While transactions are waiting, it is extended to twice
+ * the latest round-trip time, if that is longer.
+ */
+export const UPLINK_STATISTICS_MS = 2_000
+/** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, in ms. */
+export const LIMITED_AFTER_MS = 1_000
+/** How long a peer's measured queueing delay remains valid for later batches, in ms. */
+export const DELAY_VALID_MS = 1_000
+/**
+ * Maximum estimated time for the uplink to send all accepted transactions to all voters, not counting an allowance of
+ * three round trips.
+ * @limit ms. Beyond the limit: Further transactions are queued.
+ */
+export const SENDING_MS_MAX = 2_000
+/**
+ * Maximum estimated time for the uplink to send the transactions accepted from callers that cannot be queued
+ * (`replica.submit` and `wait=accepted`). This limit applies only while the uplink is the bottleneck.
+ * @limit ms. Beyond the limit: `replica/busy`
+ */
+export const UNQUEUED_SENDING_MS_MAX = 6_000
+
+// Roles
+
+/**
+ * Time by which a replica may lag behind the voters.
+ * @limit ms. Beyond the limit: The replica is unhealthy, and marks its responses as stale.
+ */
+export const OBSERVER_LAG_MS_MAX = 5_000
+/**
+ * How long a removed peer may still fetch blocks, in ms. This lets the peer fetch the block that removed it, and report
+ * the removal to its operator.
+ */
+export const REMOVED_PEER_GRACE_MS = 3_000
+
+// Recovery
+
+/** Interval at which a peer in an old view is sent the recovery, in ms. */
+export const RECOVERY_RESEND_MS = 2_000
+/** Minimum interval between two recovery statements accepted from the same peer, in ms. */
+export const RECOVERY_INTERVAL_MS_MIN = 1_000
+/** Time for which a peer that sent an invalid recovery is ignored, in ms. Verifying one costs many signature checks. */
+export const RECOVERY_BAN_MS = 10_000
+
+// Graceful shutdown
+
+/** Longest time that a resigning leader waits for the next regency, in ms. */
+export const HAND_OVER_MS_MAX = 1_000
+/** Interval at which a resigning leader checks for the next regency, in ms. */
+export const HAND_OVER_POLL_MS = 5
