@@ -48,7 +48,6 @@ export type { HealthState } from './replica/host/health.js'
 export type { Latency } from './replica/intake/latencies.js'
 export type { OnOutcome, Outcome, Refusal, ReplicaInterface, ReplicaStatus, Submitter } from './replica/interface.js'
 export type { ForwardingTarget, ObserverStatus, ObserverSummary } from './replica/ordering/observer-status.js'
-export type { LeaderChange } from './replica/status/leader-changes.js'
 export type {
   AwaitedReplica,
   BackfillState,

@@ -56,7 +56,7 @@ function transportOf(onSent: (traffic: string, frame: Uint8Array) => void) {
     addresses: () => [],
     counters: () => ({}),
     setPeers: ignore,
-    bar: ignore,
+    ban: ignore,
     stop: async () => undefined,
   }
   const deliver = async (frames: readonly PeerFrame[]): Promise<void> => {

@@ -78,7 +78,7 @@ export class Adversary {
       start: (handler) => transport.start(this.#listen(transport, handler)),
       setPeers: (peers) => transport.setPeers(peers),
       send: (to, traffic, frame) => this.#send(transport, clock, to, traffic, frame),
-      bar: (peer, forMs) => transport.bar(peer, forMs),
+      ban: (peer, forMs) => transport.ban(peer, forMs),
       arrivingBytes: (peer) => transport.arrivingBytes?.(peer) ?? 0,
       connected: () => transport.connected(),
       strangers: () => transport.strangers(),

@@ -19,6 +19,11 @@ export class TokenBucket {
     return Math.min(this.#burst, this.#left + (Math.max(0, nowMs - this.#atMs) / 1_000) * this.#perSecond)
   }
 
+  /** Returns the time until an overdraft is paid off, or 0 if there is none. */
+  recoveryMs(nowMs: number): number {
+    return (Math.max(0, -this.left(nowMs)) / this.#perSecond) * 1_000
+  }
+
   /**
    * Spends tokens, or refunds them if `amount` is negative. Returns the new balance. After a refund, the returned value
    * may exceed the burst, whereas `left` caps it.

@@ -130,7 +130,7 @@ class HostTransport implements Libp2pTransport {
    * Time until which each peer is banned, on the clock of `performance.now()`. A peer is banned for a framing error, an
    * invalid message, or exceeding a transport budget.
    */
-  readonly #barredUntilMs = new Map<ReplicaId, number>()
+  readonly #bannedUntilMs = new Map<ReplicaId, number>()
   readonly #churnOf = memoize((_: ReplicaId) => new TokenBucket(CHURN_MS_PER_SECOND, CHURN_MS_MAX, performance.now()))
   #host: Libp2p | undefined
   #starting: Promise<void> | undefined
@@ -186,13 +186,13 @@ class HostTransport implements Libp2pTransport {
    * Bans a peer, and closes all its connections. This replica still redials the peer, but on the new connection it
    * accepts neither traffic streams nor view link requests from the peer.
    */
-  bar(peer: ReplicaId, forMs: number): void {
-    this.#barredUntilMs.set(peer, performance.now() + forMs)
+  ban(peer: ReplicaId, forMs: number): void {
+    this.#bannedUntilMs.set(peer, performance.now() + forMs)
     for (const [connection, id] of this.#connections) if (id === peer) cutConnection(connection, 'barred')
   }
 
-  #isBarred(peer: ReplicaId): boolean {
-    return performance.now() < (this.#barredUntilMs.get(peer) ?? 0)
+  #isBanned(peer: ReplicaId): boolean {
+    return performance.now() < (this.#bannedUntilMs.get(peer) ?? 0)
   }
 
   arrivingBytes(peer: ReplicaId): number {
@@ -308,17 +308,17 @@ class HostTransport implements Libp2pTransport {
    */
   #chargeChurn(peer: ReplicaId, ms: number): void {
     const leftMs = this.#churnOf(peer).spend(ms, performance.now())
-    if (leftMs >= 0 || this.#isBarred(peer) || this.#stopping !== undefined) return
-    const forMs = Math.ceil(Math.max(this.#limits.barMs, (-leftMs / CHURN_MS_PER_SECOND) * 1_000))
+    if (leftMs >= 0 || this.#isBanned(peer) || this.#stopping !== undefined) return
+    const forMs = Math.ceil(Math.max(this.#limits.banMs, (-leftMs / CHURN_MS_PER_SECOND) * 1_000))
     this.#counters.add('violations.churn')
     this.#options.logger.warn({ peer, forMs }, 'peer banned: too many connections or undelivered frames')
-    this.bar(peer, forMs)
+    this.ban(peer, forMs)
   }
 
   #onFlood(peer: ReplicaId, { message }: NegotiationFlood): void {
     this.#counters.add('violations.negotiation')
     this.#options.logger.warn({ peer }, `closed a connection: ${message}`)
-    this.bar(peer, this.#limits.barMs)
+    this.ban(peer, this.#limits.banMs)
   }
 
   /** Returns the older inbound connections of a peer. */
@@ -354,7 +354,7 @@ class HostTransport implements Libp2pTransport {
       this.#chargeChurn(from, PRICES_MS.viewsRequest)
       // Check the ban here too, because a banned peer can still open streams on the connection that this replica
       // dialled.
-      if (this.#isBarred(from) || this.#churnOf(from).left(startedMs) < VIEWS_RESERVE_MS) {
+      if (this.#isBanned(from) || this.#churnOf(from).left(startedMs) < VIEWS_RESERVE_MS) {
         this.#counters.add('refused.viewsRequest')
         this.#options.logger.debug({ peer: from }, 'refused a request for view links: the peer is over its budget')
         throw new Error('over budget')
@@ -369,7 +369,7 @@ class HostTransport implements Libp2pTransport {
 
   #onStream(stream: Stream, connection: Connection, traffic: TrafficClass, handler: FrameHandler): void {
     const from = this.#connections.get(connection)
-    if (from === undefined || this.#isBarred(from)) {
+    if (from === undefined || this.#isBanned(from)) {
       stream.abort(new Error('not a peer'))
       return
     }
@@ -382,7 +382,7 @@ class HostTransport implements Libp2pTransport {
       frameBytesMax: this.#limits.frameBytesMax[traffic],
       onOversize: () => {
         this.#options.logger.warn({ peer: from, traffic }, 'closed a connection: the peer announced an oversized frame')
-        this.bar(from, this.#limits.barMs)
+        this.ban(from, this.#limits.banMs)
       },
     }
     const reader = new FrameReader(libp2pReceiveEnd(stream), options, this.#counters)
@@ -397,7 +397,7 @@ class HostTransport implements Libp2pTransport {
   #refusal(peerId: string): 'unknownPeer' | 'barred' | undefined {
     const peer = this.#peers.admitted(peerId)
     if (peer === undefined) return 'unknownPeer'
-    return this.#isBarred(peer.id) ? 'barred' : undefined
+    return this.#isBanned(peer.id) ? 'barred' : undefined
   }
 
   /** Keeps one connector per peer, replacing it if the peer's transport key has changed. */

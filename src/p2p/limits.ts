@@ -49,7 +49,7 @@ export interface TransportLimits {
    * How long a peer is banned after a framing error or a flood of stream negotiations. It is also the shortest ban for
    * exceeding `CHURN_MS_PER_SECOND`.
    */
-  readonly barMs: number
+  readonly banMs: number
   /** Maximum interval between DNS lookups of peers' names. The resulting IP addresses get reserved handshake slots. */
   readonly resolveIntervalMs: number
   /** Maximum concurrent handshakes from all unknown hosts together. The oldest socket is closed to make room. */
@@ -74,7 +74,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
   unreachableMsMax: 10_000,
   pingIntervalMs: 5_000,
   pingMsMax: 10_000,
-  barMs: 5_000,
+  banMs: 5_000,
   resolveIntervalMs: 30_000,
   pendingStrangersMax: 64,
   pendingPerPeerHostMax: 128,

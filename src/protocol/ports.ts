@@ -137,7 +137,7 @@ export interface Transport {
    * Closes a peer's connections, and refuses incoming ones from it for `forMs`. During that time, the handler receives
    * nothing from the peer, but frames sent to the peer may still reach it.
    */
-  bar(peer: ReplicaId, forMs: number): void
+  ban(peer: ReplicaId, forMs: number): void
   /** Returns how many bytes of a peer's next `transfer` frame have arrived, to tell a slow reply from no reply. */
   arrivingBytes?(peer: ReplicaId): number
   /** Peers with an open connection. */

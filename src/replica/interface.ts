@@ -10,12 +10,11 @@ import type {
   Transaction,
   ViewId,
 } from '../protocol/types/index.js'
-import type { MissingLinks, ScrubStatus, UplinkStatus } from './common/status-types.js'
+import type { LeaderChange, MissingLinks, ScrubStatus, UplinkStatus } from './common/status-types.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { HealthState } from './host/health.js'
 import type { Latency } from './intake/latencies.js'
 import type { ForwardingTarget, ObserverStatus, ObserverSummary } from './ordering/observer-status.js'
-import type { LeaderChange } from './status/leader-changes.js'
 import type { HistoryStatus } from './sync/history/history-status.js'
 
 /** The replica's interface to the HTTP API and to embedding programs. */

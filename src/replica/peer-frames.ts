@@ -264,12 +264,12 @@ export class PeerFrames {
 
   #onStatus(from: ReplicaId, status: Status): void {
     const { host, peering, ordering, intake } = this.#subsystems
-    const { ingress, measures, peers, twins } = peering
+    const { ingress, peers, twins } = peering
     if (status.ping !== undefined) {
       const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: host.clock.nowMs() })
       this.#environment.transport.send(from, 'transfer', pong)
     }
-    const atMs = measures.nowMs()
+    const atMs = host.clock.monotonicMs()
     peers.note(from, status, atMs)
     ordering.recoveries.onStatus(from, status)
     if (ordering.roles.onlyReads(from)) return

@@ -259,7 +259,7 @@ class SimEndpoint implements Transport {
   readonly process: SimProcess
   readonly #network: SimNetwork
   readonly #inbound = new Map<ReplicaId, PerClass<Inbound>>()
-  readonly #barredUntilMs = new Map<ReplicaId, number>()
+  readonly #bannedUntilMs = new Map<ReplicaId, number>()
   readonly #isObserver: boolean
   #peers: ReadonlySet<ReplicaId> = new Set()
   #handler: FrameHandler | undefined
@@ -291,8 +291,8 @@ class SimEndpoint implements Transport {
     return !this.process.dead && this.#network.send(this, to, traffic, frame)
   }
 
-  bar(peer: ReplicaId, forMs: number): void {
-    this.#barredUntilMs.set(peer, this.process.clock.monotonicMs() + forMs)
+  ban(peer: ReplicaId, forMs: number): void {
+    this.#bannedUntilMs.set(peer, this.process.clock.monotonicMs() + forMs)
   }
 
   arrivingBytes(peer: ReplicaId): number {
@@ -320,7 +320,7 @@ class SimEndpoint implements Transport {
   }
 
   receive(from: ReplicaId, traffic: TrafficClass, frame: Uint8Array, free: () => void): void {
-    if (this.process.clock.monotonicMs() < (this.#barredUntilMs.get(from) ?? 0)) {
+    if (this.process.clock.monotonicMs() < (this.#bannedUntilMs.get(from) ?? 0)) {
       free()
       return
     }

@@ -85,7 +85,7 @@ export function transportCompliance(name: string, createFabric: () => Fabric): v
         await until('the frame arrives', () => b.inbox.length === 1)
         await until('it is refused', () => {
           // Repeated, because the ban could end before a slow machine connects again.
-          b.transport.bar(a.id, 2_000)
+          b.transport.ban(a.id, 2_000)
           a.transport.send(b.id, 'consensus', frameOf(15))
           return b.count('refused.barred') > 0
         })

@@ -8,7 +8,7 @@ it.each(['checks', 'bytes'] as const)(
     let nowMs = 0
     const options = defaultBudgets(4, 8)
     const clock = { monotonicMs: () => nowMs, after: () => () => undefined }
-    const modules = { clock, logger: silent, counters: { add: () => undefined }, transport: { bar: () => undefined } }
+    const modules = { clock, logger: silent, counters: { add: () => undefined }, transport: { ban: () => undefined } }
     const budgets = new PeerBudgets(modules, options)
     const burst = { [unit]: options.perSecond.votes[unit] * options.burstSeconds }
     budgets.charge(1, 'votes', burst)

@@ -101,7 +101,7 @@ class Network implements MemoryNetwork {
     const target = this.#started.get(peer.peerId)
     if (target === undefined || this.#cuts.has(`${from.self}-${target.self}`)) return 'unreachable'
     if (target.peers.admitted(from.peerId) === undefined) return 'unknownPeer'
-    if (target.bars(from.peerId)) return 'barred'
+    if (target.bans(from.peerId)) return 'barred'
     return target.networkId === from.networkId ? undefined : 'otherNetwork'
   }
 }
@@ -125,7 +125,7 @@ class MemoryTransport implements Transport {
   readonly #network: Network
   readonly #limits: TransportLimits
   readonly #outgoing = new Map<ReplicaId, MemoryConnection>()
-  readonly #barredUntilMs = new Map<ReplicaId, number>()
+  readonly #bannedUntilMs = new Map<ReplicaId, number>()
   #handler: FrameHandler | undefined
   #stopped = false
 
@@ -156,17 +156,17 @@ class MemoryTransport implements Transport {
     return false
   }
 
-  bar(peer: ReplicaId, forMs: number): void {
-    this.#barredUntilMs.set(peer, performance.now() + forMs)
+  ban(peer: ReplicaId, forMs: number): void {
+    this.#bannedUntilMs.set(peer, performance.now() + forMs)
     this.#network.changed()
     // Timers and the clock round differently, so the peer is admitted a moment later.
     setTimeout(() => this.#network.changed(), forMs + UNBAR_MS).unref()
   }
 
   /** Returns whether the owner of a peer id is banned. */
-  bars(peerId: string): boolean {
+  bans(peerId: string): boolean {
     const peer = this.peers.admitted(peerId)
-    return peer !== undefined && performance.now() < (this.#barredUntilMs.get(peer.id) ?? 0)
+    return peer !== undefined && performance.now() < (this.#bannedUntilMs.get(peer.id) ?? 0)
   }
 
   connected(): readonly ReplicaId[] {

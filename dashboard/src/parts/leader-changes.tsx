@@ -1,5 +1,5 @@
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import type { LeaderChange } from '../../../src/replica/status/leader-changes.js'
+import type { LeaderChange } from '../../../src/replica/common/status-types.js'
 import { type TextKey, t } from '../texts.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'

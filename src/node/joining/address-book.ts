@@ -69,7 +69,7 @@ export class AddressBook {
       start: (handler) => inner.start(handler),
       setPeers: (peers) => this.#update(peers),
       send: (to, traffic, frame) => inner.send(to, traffic, frame),
-      bar: (peer, forMs) => inner.bar(peer, forMs),
+      ban: (peer, forMs) => inner.ban(peer, forMs),
       arrivingBytes: (peer) => inner.arrivingBytes?.(peer) ?? 0,
       connected: () => inner.connected(),
       strangers: () => inner.strangers(),

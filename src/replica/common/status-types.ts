@@ -1,3 +1,4 @@
+import type { RequestCause } from '../../consensus/index.js'
 import type { Takeover } from '../../contracts/governance/v2-4/records.js'
 import type { WantedVersion } from '../../contracts/governance/wanted-versions.js'
 import type {
@@ -202,4 +203,17 @@ export interface UplinkStatus {
   readonly windowBytes: number
   /** How long recent batches queued on their way to a quorum. */
   readonly queueingDelayMs: number
+}
+
+/** A leader change, which starts a new regency. */
+export interface LeaderChange {
+  readonly regency: Regency
+  readonly leader: ReplicaId
+  /** When it happened, by this replica's clock. */
+  readonly timeMs: TimeMs
+  /**
+   * Why this replica requested the change, or else the `barred` or `resign` reason that another replica gave. Absent if
+   * neither is known.
+   */
+  readonly cause?: RequestCause
 }

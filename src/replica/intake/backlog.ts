@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import { LOG_INTERVAL_MS } from '../common/timing.js'
+import { CoalescedTask, logThrottle } from '../common/scheduling.js'
 import type { OnEachOutcome, Submitter } from '../interface.js'
 import type { Admission } from './admission.js'
 import type { Dependencies } from './dependencies.js'
@@ -53,8 +53,8 @@ export class Backlog {
   readonly #queue = new FairQueue<Submission>(BACKLOG_BYTES_MAX)
   #granted = 0
   #grantedBytes = 0
-  #isDrainScheduled = false
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #draining = new CoalescedTask(() => this.#grant(this.#queue.take(this.#room(), this.#roomBytes(), sizeOf)))
+  readonly #mayWarn = logThrottle()
 
   /** @param pass receives each submission once. For each granted one, it must call `release` once, with its size. */
   constructor(
@@ -106,12 +106,7 @@ export class Backlog {
     assert(this.#granted > 0, 'only a granted submission may be released')
     this.#granted -= 1
     this.#grantedBytes -= bytes
-    if (this.#queue.size === 0 || this.#isDrainScheduled) return
-    this.#isDrainScheduled = true
-    this.#modules.clock.soon(() => {
-      this.#isDrainScheduled = false
-      this.#grant(this.#queue.take(this.#room(), this.#roomBytes(), sizeOf))
-    })
+    if (this.#queue.size > 0) this.#draining.schedule(this.#modules.clock)
   }
 
   /**
@@ -121,8 +116,7 @@ export class Backlog {
     if (this.size === 0) return
     const { clock, logger } = this.#modules
     const nowMs = clock.monotonicMs()
-    if (nowMs - this.#warnedMs >= LOG_INTERVAL_MS) {
-      this.#warnedMs = nowMs
+    if (this.#mayWarn(nowMs)) {
       logger.warn({ queued: this.size }, 'transactions arrive faster than they are ordered, so clients are queued')
     }
     this.#deny(this.#queue.takeWhile(({ sinceMs }) => nowMs - sinceMs >= BACKLOG_MS_MAX))

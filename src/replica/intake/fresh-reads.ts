@@ -150,10 +150,10 @@ export class FreshReads {
   #schedule(): void {
     if (this.#isScheduled || this.#round !== undefined || this.#waiting.size === 0) return
     const { clock } = this.#modules
-    const debt = -this.#budget.left(clock.monotonicMs())
+    const waitMs = this.#budget.recoveryMs(clock.monotonicMs())
     this.#isScheduled = true
-    if (debt <= 0) clock.soon(() => this.#start())
-    else this.#cancelTimer = clock.after((1_000 * debt) / READ_ROUNDS_PER_SECOND_MAX, () => this.#start())
+    if (waitMs === 0) clock.soon(() => this.#start())
+    else this.#cancelTimer = clock.after(waitMs, () => this.#start())
   }
 
   #start(): void {

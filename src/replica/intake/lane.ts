@@ -11,6 +11,7 @@ import {
   type TimeMs,
   type Transaction,
 } from '../../protocol/types/index.js'
+import { CoalescedTask } from '../common/scheduling.js'
 import type { ReplicaContext } from '../context.js'
 import { readHead } from '../execution/index.js'
 import type { LaneOptions } from '../options.js'
@@ -50,7 +51,8 @@ export class Lane {
   /** Number of transactions at the front of `#gathered` that an earlier incarnation has sent. */
   #repacked = 0
   #isBlocked = false
-  #flushSoon = false
+  /** Deferred until pending events are handled, so that transactions arriving together share a batch. */
+  readonly #flushing = new CoalescedTask(() => this.#flush())
   #cancelGather: (() => void) | undefined
 
   /** @param start counter that increases each time this replica starts */
@@ -99,7 +101,7 @@ export class Lane {
 
   /** Resumes packing if the lane was waiting for room on the uplink. */
   resume(): void {
-    if (this.#isBlocked) this.#flushInThisTurn()
+    if (this.#isBlocked) this.#flushing.schedule(this.#modules.clock)
   }
 
   /** Removes and returns the transactions that expire before `beforeMs` and have never been sent to a peer. */
@@ -166,22 +168,12 @@ export class Lane {
   #schedule(): void {
     if (this.#isBlocked || this.#gathered.length === 0 || !this.#mayPack()) return
     const full = this.#gathered.length >= LIMITS.batchTransactionsMax || this.#gatheredBytes >= GATHERED_BYTES_FULL
-    if (full || this.#inFlight.size === 0) this.#flushInThisTurn()
+    if (full || this.#inFlight.size === 0) this.#flushing.schedule(this.#modules.clock)
     else this.#cancelGather ??= this.#modules.clock.after(this.#options.gatherMs, () => this.#flush())
   }
 
   #mayPack(): boolean {
     return this.#inFlight.size < this.#options.batchesInFlightMax
-  }
-
-  /** Defers the flush until pending events are handled, so that transactions arriving together share a batch. */
-  #flushInThisTurn(): void {
-    if (this.#flushSoon) return
-    this.#flushSoon = true
-    this.#modules.clock.soon(() => {
-      this.#flushSoon = false
-      this.#flush()
-    })
   }
 
   #flush(): void {

@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.js'
 import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
 import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import { badSignature, busy } from '../common/refusals.js'
-import { LOG_INTERVAL_MS } from '../common/timing.js'
+import { CoalescedTask, logThrottle } from '../common/scheduling.js'
 import type { ReplicaContext } from '../context.js'
 import type { OnOutcome, Refusal, Submitter } from '../interface.js'
 import type { Dependencies } from './dependencies.js'
@@ -70,8 +70,8 @@ export class OrderedCalls {
   readonly #queues = new Map<string, Queue>()
   readonly #checks: SignatureChecks<{ readonly transaction: Transaction; readonly entry: Entry }>
   #size = 0
-  #isScheduled = false
-  #warnedMs = Number.NEGATIVE_INFINITY
+  readonly #admitting = new CoalescedTask(() => this.#admitAll())
+  readonly #mayWarn = logThrottle()
 
   constructor(context: ReplicaContext, modules: OrderedCallModules) {
     this.#context = context
@@ -116,17 +116,16 @@ export class OrderedCalls {
 
   /** Admits waiting calls soon. Called whenever the replica may have room again. */
   resume(): void {
-    if (this.#isScheduled || this.#size === 0) return
-    this.#isScheduled = true
-    this.#modules.clock.soon(() => {
-      this.#isScheduled = false
-      // A caller that was served moves to the end of the map, where this loop reaches it again.
-      for (const [caller, queue] of this.#queues) {
-        if (queue.first !== undefined && !this.#admitFirst(queue)) continue
-        this.#queues.delete(caller)
-        if (queue.first !== undefined) this.#queues.set(caller, queue)
-      }
-    })
+    if (this.#size > 0) this.#admitting.schedule(this.#modules.clock)
+  }
+
+  #admitAll(): void {
+    // A caller that was served moves to the end of the map, where this loop reaches it again.
+    for (const [caller, queue] of this.#queues) {
+      if (queue.first !== undefined && !this.#admitFirst(queue)) continue
+      this.#queues.delete(caller)
+      if (queue.first !== undefined) this.#queues.set(caller, queue)
+    }
   }
 
   /**
@@ -136,10 +135,8 @@ export class OrderedCalls {
   sweep(): void {
     const { clock, logger, submissions } = this.#modules
     const { stopped, timeMs } = submissions
-    const nowMs = clock.monotonicMs()
     for (const { first } of [...this.#queues.values()]) {
-      if (first?.state === 'ready' && nowMs - this.#warnedMs >= LOG_INTERVAL_MS) {
-        this.#warnedMs = nowMs
+      if (first?.state === 'ready' && this.#mayWarn(clock.monotonicMs())) {
         logger.warn(
           { queued: this.#size },
           "the program's calls arrive faster than they are ordered, so they are queued",
@@ -166,7 +163,7 @@ export class OrderedCalls {
     }
     const queue = this.#queues.get(entry.caller)
     // No other call is ahead of this one, so it need not wait for the next event-loop turn.
-    if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#admitFirst(queue)
+    if (queue?.first === entry && entry.next === undefined && !this.#admitting.isScheduled) this.#admitFirst(queue)
     else this.resume()
   }
 

@@ -75,7 +75,7 @@ export class BatchIntake {
   readonly #skipped = new Map<Digest, number>()
   #verifying = 0
   /** The lane that was served last. */
-  #turn: ReplicaId = -1
+  #lastAuthor: ReplicaId = -1
 
   constructor(context: ReplicaContext, modules: BatchIntakeModules) {
     this.#context = context
@@ -189,7 +189,7 @@ export class BatchIntake {
       const next = this.#next()
       if (next === undefined) return
       const [author, lane] = next
-      this.#turn = author
+      this.#lastAuthor = author
       const incoming = lane.waiting.shift()
       if (incoming === undefined) return
       lane.waitingBytes -= incoming.batch.bytes.length
@@ -203,7 +203,7 @@ export class BatchIntake {
     const ready = [...this.#lanes]
       .filter(([, { waiting, verifying }]) => waiting.length > 0 && verifying < LANE_VERIFYING_MAX)
       .sort(([a], [b]) => a - b)
-    return ready.find(([author]) => author > this.#turn) ?? ready[0]
+    return ready.find(([author]) => author > this.#lastAuthor) ?? ready[0]
   }
 
   #verify(incoming: Incoming, lane: IncomingLane): void {

@@ -5,7 +5,8 @@ import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../proto
 import type { Frame } from '../../protocol/codec/frame.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { TrafficClass } from '../../protocol/ports.js'
-import type { ReplicaId, WalRecord } from '../../protocol/types/index.js'
+import type { WalRecord } from '../../protocol/types/index.js'
+import { CoalescedTask } from '../common/scheduling.js'
 import { sendFrame } from '../common/send-frame.js'
 import type { ReplicaContext } from '../context.js'
 import type { BatchIntake } from './batch-intake.js'
@@ -52,7 +53,7 @@ export class EffectRunner {
   readonly #modules: EffectRunnerModules
   readonly #timers = new Map<Timer, () => void>()
   #waiting: Waiting[] = []
-  #scheduled = false
+  readonly #pumping = new CoalescedTask(() => this.#pump())
   #syncing: Promise<void> | undefined
   #stopped = false
   /** Sequence numbers of the last appended record, the last non-ACCEPT record, and the last durable record. */
@@ -76,12 +77,7 @@ export class EffectRunner {
       if (effect.kind === 'persist') this.#append(effect.record)
       else this.#waiting.push({ effect, after: this.#needs(effect) })
     }
-    if (this.#scheduled) return
-    this.#scheduled = true
-    this.#modules.clock.soon(() => {
-      this.#scheduled = false
-      this.#pump()
-    })
+    this.#pumping.schedule(this.#modules.clock)
   }
 
   /**
@@ -188,16 +184,16 @@ export class EffectRunner {
         return
       case 'send-certificate': {
         const { certificate, to } = effect
-        this.#post(to === 'view' ? this.#others() : to, 'consensus', { kind: 'certificate', certificate })
+        this.#post(to, 'consensus', { kind: 'certificate', certificate })
         return
       }
       case 'send-installation': {
         const stops = effect.stops.map(({ bytes }) => bytes)
-        this.#post(effect.to === 'view' ? this.#others() : effect.to, 'consensus', { kind: 'installation', stops })
+        this.#post(effect.to, 'consensus', { kind: 'installation', stops })
         return
       }
       case 'send-evidence':
-        this.#post(this.#others(), 'consensus', { kind: 'evidence', first: effect.first, second: effect.second })
+        this.#post('view', 'consensus', { kind: 'evidence', first: effect.first, second: effect.second })
         return
       case 'send-batch': {
         const batch = this.#modules.store.get(effect.digest)
@@ -224,7 +220,7 @@ export class EffectRunner {
     const signature = signer.sign(messageStatement(this.#context, view.id, message, body))
     this.#modules.counters.add('signatures-made')
     const bytes = encodeEnvelope(message.kind, self, view.id, body, signature, proofs)
-    const others = to === 'view' ? this.#others() : to.filter((replica) => replica !== self)
+    const others = to === 'view' ? views.othersThan(self) : to.filter((replica) => replica !== self)
     // A peer that is catching up would discard proposals and votes, but it takes part in leader changes (rule L9).
     const recipients = 'height' in message ? this.#modules.uplink.recipients(others) : others
     this.#post(recipients, 'consensus', { kind: 'envelope', bytes })
@@ -244,16 +240,13 @@ export class EffectRunner {
     this.#post(from, 'transfer', { kind: 'fetch', request })
   }
 
-  #post(to: readonly ReplicaId[], traffic: TrafficClass, frame: Frame): void {
-    sendFrame(this.#modules, to, traffic, frame)
+  #post(to: Send['to'], traffic: TrafficClass, frame: Frame): void {
+    const { self, views } = this.#context
+    sendFrame(this.#modules, to === 'view' ? views.othersThan(self) : to, traffic, frame)
   }
 
   #input(input: Input): void {
     this.#modules.report({ kind: 'input', input })
-  }
-
-  #others(): readonly ReplicaId[] {
-    return this.#context.views.othersThan(this.#context.self)
   }
 
   #setTimer(timer: Timer, afterMs: number): void {

@@ -157,7 +157,7 @@ export class Observing {
     const { clock, peers, roles, transport } = this.#modules
     const connected = roles.observers.size === 0 ? [] : transport.connected()
     return [...roles.observers.values()].map(({ id, organization }) => {
-      const finalized = peers.isHeard(id, clock.monotonicMs()) ? peers.all.get(id)?.status.final : undefined
+      const finalized = peers.recent(id, clock.monotonicMs())?.final
       const summary = { replica: id, organization, connected: connected.includes(id) }
       return finalized === undefined ? summary : { ...summary, finalized }
     })
@@ -165,9 +165,6 @@ export class Observing {
 
   #heardVoters(): readonly Status[] {
     const { clock, peers } = this.#modules
-    const heard = this.#context.views.newest.replicas
-      .map(({ id }) => id)
-      .filter((id) => peers.isHeard(id, clock.monotonicMs()))
-    return heard.flatMap((id) => peers.all.get(id)?.status ?? [])
+    return this.#context.views.newest.replicas.flatMap(({ id }) => peers.recent(id, clock.monotonicMs()) ?? [])
   }
 }

@@ -1,3 +1,5 @@
+import { memoize } from '../../base/memoize.js'
+import { TokenBucket } from '../../base/token-bucket.js'
 import type { Input } from '../../consensus/index.js'
 import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
@@ -28,7 +30,7 @@ export class OwnVotes {
   readonly #modules: OwnVotesModules
   /** Peers with an outstanding request. Only one response is accepted per request. */
   readonly #asked = new Set<ReplicaId>()
-  readonly #answered = new Map<ReplicaId, { sinceMs: number; count: number }>()
+  readonly #answersLeft = memoize((_: ReplicaId) => new TokenBucket(ANSWERS_PER_SECOND_MAX, ANSWERS_PER_SECOND_MAX, 0))
 
   constructor(context: ReplicaContext, modules: OwnVotesModules) {
     this.#context = context
@@ -45,11 +47,12 @@ export class OwnVotes {
    * earlier votes. Votes in memory take precedence, because they are newer than those in the ledger.
    */
   answer(peer: ReplicaId, view: ViewId): void {
-    if (!this.#mayAnswer(peer)) return
+    const nowMs = this.#modules.clock.monotonicMs()
+    if (this.#answersLeft(peer).left(nowMs) < 1) return
     const { accept, stopData } = this.newest.of(peer, view)
     const envelopes = [accept?.bytes ?? this.#acceptInLedger(peer, view), stopData?.bytes]
     const frame: Frame = { kind: 'told', view, envelopes: envelopes.filter((bytes) => bytes !== undefined) }
-    if (!this.#send(peer, frame)) this.#refund(peer)
+    if (this.#send(peer, frame)) this.#answersLeft(peer).spend(1, nowMs)
   }
 
   /**
@@ -70,21 +73,6 @@ export class OwnVotes {
 
   #send(to: ReplicaId, frame: Frame): boolean {
     return trySendFrame(this.#modules, to, 'consensus', frame) > 0
-  }
-
-  #mayAnswer(peer: ReplicaId): boolean {
-    const nowMs = this.#modules.clock.monotonicMs()
-    const known = this.#answered.get(peer)
-    const window = known === undefined || nowMs - known.sinceMs >= 1_000 ? { sinceMs: nowMs, count: 0 } : known
-    this.#answered.set(peer, window)
-    if (window.count >= ANSWERS_PER_SECOND_MAX) return false
-    window.count += 1
-    return true
-  }
-
-  #refund(peer: ReplicaId): void {
-    const window = this.#answered.get(peer)
-    if (window !== undefined) window.count -= 1
   }
 
   /**

@@ -45,9 +45,9 @@ async function resume(parts: OrderingParts): Promise<void> {
  * Replays the statuses of peers in later views to the new core. Otherwise a replica that is catching up would have to
  * wait for a fresh status each time it enters a view.
  */
-function recallStatuses({ context, measures, peers, report, roles }: OrderingParts): void {
+function recallStatuses({ clock, context, peers, report, roles }: OrderingParts): void {
   for (const [from, { status }] of peers.all) {
-    const isAhead = status.view > context.views.current.view.id && peers.isHeard(from, measures.nowMs())
+    const isAhead = status.view > context.views.current.view.id && peers.isHeard(from, clock.monotonicMs())
     const { finality: _, ...claims } = status
     if (isAhead && !roles.onlyReads(from)) report({ kind: 'input', input: { kind: 'status', from, status: claims } })
   }

@@ -51,7 +51,7 @@ export function createPeering(dependencies: Dependencies, options: ReplicaOption
     ingress: new Ingress(context, modules),
     tick() {
       clocks.check()
-      const nowMs = measures.nowMs()
+      const nowMs = modules.clock.monotonicMs()
       const isConnected = views.othersThan(self).some((id) => transport.connected().includes(id))
       const isHeard = views.othersThan(self).some((id) => peers.isHeard(id, nowMs))
       twins.checkShadow(isConnected, isHeard, nowMs)

@@ -42,10 +42,6 @@ export class Measures {
     return Math.max(1, Math.round(nowMs))
   }
 
-  nowMs(): number {
-    return this.#clock.monotonicMs()
-  }
-
   pong(from: ReplicaId, ping: number): void {
     const nowMs = this.#clock.monotonicMs()
     const ms = nowMs - ping

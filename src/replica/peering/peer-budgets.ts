@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.js'
+import { TokenBucket } from '../../base/token-bucket.js'
 import { KIB, MIB } from '../../base/units.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
-import { LOG_INTERVAL_MS } from '../common/timing.js'
+import { logThrottle } from '../common/scheduling.js'
 import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
 import type { Dependencies } from './dependencies.js'
 import { PEER_PAUSE_MS_MIN } from './timing.js'
@@ -34,15 +35,11 @@ const FRAME_OVERHEAD_BYTES = 64
 const checksCounter = memoize((of: FrameClass) => `peers.checks.${of}`)
 const bytesCounter = memoize((of: FrameClass) => `peers.bytes.${of}`)
 
-/**
- * A peer's remaining signature checks and bytes for one frame class, as of `atMs`. The peer is paused while either is
- * negative.
- */
-interface Bucket {
-  checks: number
-  bytes: number
-  atMs: number
-  loggedMs: number
+/** A peer's remaining signature checks and bytes for one frame class. The peer is paused while either is negative. */
+interface Account {
+  readonly checks: TokenBucket
+  readonly bytes: TokenBucket
+  readonly mayLog: (nowMs: number) => boolean
 }
 
 export type PeerBudgetModules = Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'transport'>
@@ -57,7 +54,7 @@ export type PeerBudgetModules = Pick<Dependencies, 'clock' | 'counters' | 'logge
 export class PeerBudgets {
   readonly #modules: PeerBudgetModules
   readonly #options: PeerBudgetOptions
-  readonly #bucketsOf = memoize((_: FrameClass) => new Map<ReplicaId, Bucket>())
+  readonly #accountsOf = memoize((of: FrameClass) => memoize((_: ReplicaId) => this.#newAccount(of)))
   readonly #bannedUntilMs = new Map<ReplicaId, number>()
   readonly #waits = new Set<() => void>()
 
@@ -70,28 +67,31 @@ export class PeerBudgets {
    * @returns a promise if the peer has overdrawn its budget. Its next frame of this class must wait until that settles.
    */
   hold(peer: ReplicaId, of: FrameClass): Promise<void> | undefined {
-    const { checks, bytes } = this.#bucket(peer, of)
-    if (checks >= 0 && bytes >= 0) return undefined
-    const { perSecond } = this.#options
-    const recoveryMs = Math.max(-checks / perSecond[of].checks, -bytes / perSecond[of].bytes) * 1_000
-    this.#logPause(peer, of, recoveryMs)
-    return this.#pause(Math.max(PEER_PAUSE_MS_MIN, Math.ceil(recoveryMs)))
+    const { clock, counters, logger } = this.#modules
+    const account = this.#accountsOf(of)(peer)
+    const nowMs = clock.monotonicMs()
+    const waitMs = Math.ceil(Math.max(account.checks.recoveryMs(nowMs), account.bytes.recoveryMs(nowMs)))
+    if (waitMs === 0) return undefined
+    counters.add(`peers.paused.${of}`)
+    if (account.mayLog(nowMs)) logger.warn({ peer, class: of, waitMs }, 'peer paused: over its budget')
+    return this.#pause(Math.max(PEER_PAUSE_MS_MIN, waitMs))
   }
 
   /** Charges a peer for a frame, or for the reply to one. */
   charge(peer: ReplicaId, of: FrameClass, { checks = 0, bytes = 0 }: Partial<Spending>): void {
-    const bucket = this.#bucket(peer, of)
-    bucket.checks -= checks
-    bucket.bytes -= bytes
+    const account = this.#accountsOf(of)(peer)
+    const nowMs = this.#modules.clock.monotonicMs()
+    account.checks.spend(checks, nowMs)
+    account.bytes.spend(bytes, nowMs)
     if (checks > 0) this.#modules.counters.add(checksCounter(of), checks)
     if (bytes > 0) this.#modules.counters.add(bytesCounter(of), bytes)
   }
 
   /** Charges a peer for a frame that was handled. */
   chargeFrame(peer: ReplicaId, of: FrameClass, bytes: number, checks: number, forgeries: number): void {
-    const { forgeryChecks } = this.#options
+    const penalty = forgeries * this.#options.forgeryChecks
     this.charge(peer, of, { bytes: bytes + FRAME_OVERHEAD_BYTES, checks })
-    if (forgeries > 0) this.#bucket(peer, of).checks -= forgeries * forgeryChecks
+    if (penalty > 0) this.#accountsOf(of)(peer).checks.spend(penalty, this.#modules.clock.monotonicMs())
   }
 
   /**
@@ -105,7 +105,7 @@ export class PeerBudgets {
     this.#bannedUntilMs.set(peer, clock.monotonicMs() + banMs)
     counters.add('peers.banned')
     logger.warn({ peer, forMs: banMs }, 'peer banned: invalid signature under its own name')
-    transport.bar(peer, banMs)
+    transport.ban(peer, banMs)
   }
 
   isBanned(peer: ReplicaId): boolean {
@@ -117,23 +117,11 @@ export class PeerBudgets {
     for (const end of [...this.#waits]) end()
   }
 
-  #bucket(peer: ReplicaId, of: FrameClass): Bucket {
+  #newAccount(of: FrameClass): Account {
     const { burstSeconds, perSecond } = this.#options
-    const nowMs = this.#modules.clock.monotonicMs()
-    const rate = perSecond[of]
-    const [checksMax, bytesMax] = [rate.checks * burstSeconds, rate.bytes * burstSeconds]
-    const buckets = this.#bucketsOf(of)
-    const known = buckets.get(peer)
-    if (known === undefined) {
-      const full = { checks: checksMax, bytes: bytesMax, atMs: nowMs, loggedMs: Number.NEGATIVE_INFINITY }
-      buckets.set(peer, full)
-      return full
-    }
-    const seconds = Math.max(0, nowMs - known.atMs) / 1_000
-    known.checks = Math.min(checksMax, known.checks + seconds * rate.checks)
-    known.bytes = Math.min(bytesMax, known.bytes + seconds * rate.bytes)
-    known.atMs = nowMs
-    return known
+    const bucket = (rate: number): TokenBucket =>
+      new TokenBucket(rate, rate * burstSeconds, this.#modules.clock.monotonicMs())
+    return { checks: bucket(perSecond[of].checks), bytes: bucket(perSecond[of].bytes), mayLog: logThrottle() }
   }
 
   #pause(forMs: number): Promise<void> {
@@ -146,15 +134,5 @@ export class PeerBudgets {
       const cancel = this.#modules.clock.after(forMs, end)
       this.#waits.add(end)
     })
-  }
-
-  #logPause(peer: ReplicaId, of: FrameClass, recoveryMs: number): void {
-    const { clock, counters, logger } = this.#modules
-    counters.add(`peers.paused.${of}`)
-    const bucket = this.#bucket(peer, of)
-    if (clock.monotonicMs() - bucket.loggedMs < LOG_INTERVAL_MS) return
-    bucket.loggedMs = clock.monotonicMs()
-    const waitMs = Math.ceil(recoveryMs)
-    logger.warn({ peer, class: of, waitMs }, 'peer paused: over its budget')
   }
 }

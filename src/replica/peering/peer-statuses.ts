@@ -38,10 +38,14 @@ export class PeerStatuses {
     return this.#heard
   }
 
-  /** Returns whether a recent status of a peer exists. */
-  isHeard(peer: ReplicaId, nowMs: number): boolean {
+  /** Returns a peer's latest status, unless it has expired. */
+  recent(peer: ReplicaId, nowMs: number): Status | undefined {
     const heard = this.#heard.get(peer)
-    return heard !== undefined && nowMs - heard.atMs <= STATUS_MS_MAX
+    return heard !== undefined && nowMs - heard.atMs <= STATUS_MS_MAX ? heard.status : undefined
+  }
+
+  isHeard(peer: ReplicaId, nowMs: number): boolean {
+    return this.recent(peer, nowMs) !== undefined
   }
 
   /** Highest final height in any peer's latest status. */

@@ -3,7 +3,7 @@ import { memoize } from '../../base/memoize.js'
 import { TokenBucket } from '../../base/token-bucket.js'
 import { MIB } from '../../base/units.js'
 import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
-import { LOG_INTERVAL_MS } from '../common/timing.js'
+import { logThrottle } from '../common/scheduling.js'
 import type { FrameClass } from '../options.js'
 import type { Dependencies } from './dependencies.js'
 import { NonVoterTime } from './non-voter-time.js'
@@ -86,7 +86,7 @@ export const signaturesMs = ({ transactions }: Batch): number =>
 interface Account {
   readonly budget: TokenBucket
   readonly deposits: Map<Digest, number>
-  loggedMs: number
+  readonly mayLog: (nowMs: number) => boolean
 }
 
 export type PeerTimeModules = Pick<Dependencies, 'clock' | 'counters' | 'logger'>
@@ -102,7 +102,15 @@ export class PeerTime {
   readonly sharesBudget: (peer: ReplicaId) => boolean
   readonly #modules: PeerTimeModules
   readonly #nonVoters = new NonVoterTime()
-  readonly #accountsOf = memoize((_: Work) => new Map<ReplicaId, Account>())
+  readonly #accountsOf = memoize((of: Work) =>
+    memoize(
+      (_: ReplicaId): Account => ({
+        budget: new TokenBucket(WASTE_MS_PER_SECOND[of], SAVED_MS_MAX[of], this.#modules.clock.monotonicMs()),
+        deposits: new Map(),
+        mayLog: logThrottle(),
+      }),
+    ),
+  )
   readonly #withDeposits = new Set<Account>()
   #final = new Set<Digest>()
   #finalBefore = new Set<Digest>()
@@ -130,7 +138,7 @@ export class PeerTime {
    */
   hold(peer: ReplicaId, of: FrameClass): Promise<boolean> | undefined {
     const { clock } = this.#modules
-    const { budget } = this.#account(peer, of)
+    const { budget } = this.#accountsOf(of)(peer)
     const isOverdrawn = (nowMs: number): boolean =>
       budget.left(nowMs) < 0 || (this.sharesBudget(peer) && this.#nonVoters.isOverdrawn(peer, nowMs))
     if (!isOverdrawn(clock.monotonicMs())) return undefined
@@ -148,13 +156,13 @@ export class PeerTime {
    * Returns whether a peer has CPU budget left for optional work. If not, the peer is counted and logged as throttled.
    */
   mayWork(peer: ReplicaId, of: Work): boolean {
-    const isOverdrawn = this.#account(peer, of).budget.left(this.#modules.clock.monotonicMs()) < 0
+    const isOverdrawn = this.#accountsOf(of)(peer).budget.left(this.#modules.clock.monotonicMs()) < 0
     if (isOverdrawn) this.#report(peer, of)
     return !isOverdrawn
   }
 
   charge(peer: ReplicaId, of: Work, ms: number): void {
-    this.#account(peer, of).budget.spend(ms, this.#modules.clock.monotonicMs())
+    this.#accountsOf(of)(peer).budget.spend(ms, this.#modules.clock.monotonicMs())
     this.chargeUseful(peer, ms)
   }
 
@@ -170,7 +178,7 @@ export class PeerTime {
    * for it.
    */
   deposit(peer: ReplicaId, of: Work, digest: Digest, ms: number): void {
-    const account = this.#account(peer, of)
+    const account = this.#accountsOf(of)(peer)
     const { deposits } = account
     deposits.set(digest, ms)
     this.#withDeposits.add(account)
@@ -187,7 +195,7 @@ export class PeerTime {
     const isFree = freeCopies.delete(digest)
     if (isFree) return
     this.charge(lane, of, ms)
-    if (!this.#account(lane, of).deposits.has(digest)) this.deposit(lane, of, digest, ms)
+    if (!this.#accountsOf(of)(lane).deposits.has(digest)) this.deposit(lane, of, digest, ms)
   }
 
   /** Refunds the deposits for batches or blocks that have become final. */
@@ -212,7 +220,7 @@ export class PeerTime {
    */
   payTasks({ lane, digest }: Batch, cost: number): boolean {
     const ms = cost * PRICES_MS.costUnit
-    if (this.#account(lane, 'tasks').budget.left(this.#modules.clock.monotonicMs()) < ms) {
+    if (this.#accountsOf('tasks')(lane).budget.left(this.#modules.clock.monotonicMs()) < ms) {
       this.#modules.counters.add('peers.throttled.tasks')
       return false
     }
@@ -226,22 +234,10 @@ export class PeerTime {
     this.#stopped = true
   }
 
-  #account(peer: ReplicaId, of: Work): Account {
-    const accounts = this.#accountsOf(of)
-    const known = accounts.get(peer)
-    if (known !== undefined) return known
-    const budget = new TokenBucket(WASTE_MS_PER_SECOND[of], SAVED_MS_MAX[of], this.#modules.clock.monotonicMs())
-    const account: Account = { budget, deposits: new Map(), loggedMs: Number.NEGATIVE_INFINITY }
-    accounts.set(peer, account)
-    return account
-  }
-
   #report(peer: ReplicaId, of: Work): void {
     const { clock, counters, logger } = this.#modules
-    const account = this.#account(peer, of)
     counters.add(`peers.throttled.${of}`)
-    if (clock.monotonicMs() - account.loggedMs < LOG_INTERVAL_MS) return
-    account.loggedMs = clock.monotonicMs()
+    if (!this.#accountsOf(of)(peer).mayLog(clock.monotonicMs())) return
     logger.warn({ peer, class: of }, 'peer paused: over its processor time')
   }
 }

@@ -1,7 +1,11 @@
+import { defined } from '../../base/defined.js'
 import type { Effect } from '../../consensus/index.js'
 import { changedError, problemText } from '../common/problem-text.js'
+import type { LeaderChange } from '../common/status-types.js'
 import type { Dependencies } from './dependencies.js'
-import type { LeaderChanges } from './leader-changes.js'
+
+/** Number of leader changes that the status lists. */
+const LEADER_CHANGES_MAX = 16
 
 /** What an operator must do if two processes use one key (rule T5). */
 export const TWIN_REMEDY =
@@ -13,16 +17,19 @@ export type CoreNotice = Extract<
   { kind: 'abstention' | 'execution-changed' | 'regency-installed' | 'unknown-vote' }
 >
 
-interface NoticeModules extends Pick<Dependencies, 'counters' | 'logger'> {
-  readonly leaderChanges: LeaderChanges
+interface NoticeModules extends Pick<Dependencies, 'clock' | 'counters' | 'logger'> {
+  /** Newest first. */
+  readonly leaderChanges: LeaderChange[]
 }
 
 export function logNotice(modules: NoticeModules, notice: CoreNotice): void {
-  const { counters, leaderChanges, logger } = modules
+  const { clock, counters, leaderChanges, logger } = modules
   if (notice.kind === 'regency-installed') {
     counters.add('regency-changes')
-    leaderChanges.note(notice)
-    logger.warn({ regency: notice.regency, leader: notice.leader, cause: notice.cause }, 'regency installed')
+    const { regency, leader, cause } = notice
+    leaderChanges.unshift({ regency, leader, timeMs: clock.nowMs(), ...defined({ cause }) })
+    leaderChanges.splice(LEADER_CHANGES_MAX)
+    logger.warn({ regency, leader, cause }, 'regency installed')
   } else if (notice.kind === 'execution-changed')
     logger.error({ height: notice.change.height }, problemText(changedError(notice.change)))
   else logAbstention(modules, notice)

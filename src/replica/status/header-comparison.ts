@@ -73,7 +73,7 @@ export class HeaderComparison {
 
   /** Starts a comparison for the block on which this replica diverged. The other members have the certified version. */
   diverged({ own, certified }: Diverged): void {
-    const peers = [...this.#context.views.current.members.keys()].filter((id) => id !== this.#context.self)
+    const peers = this.#context.views.othersThan(this.#context.self)
     this.#subject = { own, other: certified.hash, peers, asked: 0 }
     this.ask()
   }

@@ -42,7 +42,7 @@ export function createStatus(dependencies: Dependencies, options: ReplicaOptions
     tick() {
       parts.bridges.check()
       parts.blockTime.check()
-      parts.links.check(context.views.newest, parts.measures.nowMs())
+      parts.links.check(context.views.newest, parts.clock.monotonicMs())
       // Only voters and caught-up observers check for a quorum. Other replicas may know only an outdated view.
       const seesNetwork = cores.signer !== undefined || observing.status()?.lagMs === 0
       if (health.isRunning && seesNetwork && !context.views.isOutdated) parts.quorums.check(networkOf(parts))

@@ -67,8 +67,8 @@ export class LinkWatch {
     const { peers } = this.#modules
     const others = voters.filter(({ replica }) => replica !== voter)
     if (voter === this.#self) return others.filter(({ replica }) => !peers.isHeard(replica, nowMs))
-    const status = peers.all.get(voter)?.status
-    if (status?.view !== view.id || !peers.isHeard(voter, nowMs)) return undefined
+    const status = peers.recent(voter, nowMs)
+    if (status?.view !== view.id) return undefined
     return others.filter(({ replica }) => !hears(status, replica))
   }
 

@@ -1,10 +1,10 @@
+import type { LeaderChange } from '../common/status-types.js'
 import type { ReplicaOptions } from '../options.js'
 import { Ages } from './ages.js'
 import { BlockTimeWatch } from './block-time-watch.js'
 import { Bridges } from './bridges.js'
 import type { Dependencies } from './dependencies.js'
 import { HeaderComparison } from './header-comparison.js'
-import { LeaderChanges } from './leader-changes.js'
 import { LinkWatch } from './link-watch.js'
 import { QuorumWatch } from './quorum-watch.js'
 
@@ -20,7 +20,7 @@ export function statusParts(dependencies: Dependencies, { sandboxProblem }: Repl
     blockTime: new BlockTimeWatch(context, modules),
     bridges: new Bridges(context, modules),
     comparison: new HeaderComparison(context, modules),
-    leaderChanges: new LeaderChanges(modules),
+    leaderChanges: [] as LeaderChange[],
     links: new LinkWatch(context.self, modules),
     quorums: new QuorumWatch(modules),
   }

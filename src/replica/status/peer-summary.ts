@@ -3,7 +3,7 @@ import type { PeerSummary } from '../common/status-types.js'
 import type { StatusParts } from './parts.js'
 import { releaseIn } from './releases.js'
 
-export function peersOf({ context, measures, peers, transport }: StatusParts): readonly PeerSummary[] {
+export function peersOf({ clock, context, measures, peers, transport }: StatusParts): readonly PeerSummary[] {
   const connected = transport.connected()
   const { members, view } = context.views.current
   const others = view.replicas.filter(({ id }) => id !== context.self)
@@ -19,7 +19,7 @@ export function peersOf({ context, measures, peers, transport }: StatusParts): r
       ...(heard === undefined
         ? {}
         : {
-            silentForMs: measures.nowMs() - heard.atMs,
+            silentForMs: clock.monotonicMs() - heard.atMs,
             release: releaseIn(heard).version,
             finalized: heard.status.final,
             view: heard.status.view,

@@ -18,7 +18,7 @@ export function statusOf(parts: StatusParts): ReplicaStatus {
     disk,
     health,
     ledger,
-    measures,
+    clock,
     snapshots,
     store,
     submissions,
@@ -42,11 +42,11 @@ export function statusOf(parts: StatusParts): ReplicaStatus {
     clockAheadMs: clocks.aheadMs + clocks.jumpMs,
     connected: transport.connected().filter((id) => !parts.roles.observers.has(id)),
     observers: parts.observing.others(),
-    twins: parts.twins.replicas(measures.nowMs()),
+    twins: parts.twins.replicas(clock.monotonicMs()),
     waiting: submissions.size,
     ...(queued === 0 ? {} : { queued }),
     uplink: parts.uplink.status(parts.lane.gatheredBytes),
-    leaderChanges: parts.leaderChanges.all,
+    leaderChanges: [...parts.leaderChanges],
     heldBatches: store.size,
     heldBytes: store.bytes,
     oldest: ledger.oldest(),
@@ -100,7 +100,7 @@ function problemOf({
  * T4).
  */
 export function networkOf(parts: StatusParts): NetworkView {
-  const { comparison, context, cores, measures, peers, quorums, transport, twins } = parts
+  const { clock, comparison, context, cores, peers, quorums, transport, twins } = parts
   const { self: id, views } = context
   const { silent, silentUntil, headerConflict: conflict, changedExecution: changed } = cores.core.status()
   const { difference } = comparison
@@ -117,7 +117,7 @@ export function networkOf(parts: StatusParts): NetworkView {
     ...(changed === undefined ? {} : { changed }),
     ...(difference === undefined ? {} : { difference }),
   }
-  const nowMs = measures.nowMs()
+  const nowMs = clock.monotonicMs()
   const heard = {
     statuses: peers.all,
     bridged: parts.bridges.members(),

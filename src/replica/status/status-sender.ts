@@ -117,7 +117,7 @@ export class StatusSender {
   }
 
   #complete(core: PeerStatus): Status {
-    const { bridges, history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
+    const { bridges, clock, history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
     const ready = readiness.statement()
     // Ping more often while batches are pending, because pongs also show which batches are no longer in transit (rule
     // L9).
@@ -128,7 +128,7 @@ export class StatusSender {
       snapshot: snapshots.newest(),
       instance: this.#instance,
       release: this.#release,
-      twins: twins.twins(measures.nowMs()),
+      twins: twins.twins(clock.monotonicMs()),
       roundTrips: measures.roundTrips(),
       witnessed: bridges.witnessed(core),
       ...core,

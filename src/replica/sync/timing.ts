@@ -90,8 +90,6 @@ export const REPLY_PAUSE_MS_MAX = 10_000
 export const REPROBE_MS = 1_000
 /** Consensus is assumed to need the uplink for this long after the last final block. */
 export const ORDERING_MS = 5_000
-/** Minimum interval between two log lines about delayed replies. */
-export const LOG_INTERVAL_MS = 60_000
 
 // Keeping data for peers
 

@@ -183,7 +183,7 @@ describe('a hostile peer', () => {
     ['opens and resets streams', often(open, reset)],
     ['asks for unknown protocols', [open, ...often(unknownProtocol)]],
   ])('that endlessly %s is banned', async (_, messages) => {
-    const [a, b] = await honestPair(createFabric({ barMs: 3_600_000, handshakeMsMax: 3_600_000 }))
+    const [a, b] = await honestPair(createFabric({ banMs: 3_600_000, handshakeMsMax: 3_600_000 }))
     const hostile = await hostilePeer(a, b)
     const connection = await dial(hostile, a)
     await connection.newStream(PROTOCOLS.consensus)
@@ -226,7 +226,7 @@ describe('a hostile peer', () => {
     'is disconnected and banned if it announces a frame of %i bytes, and honest peers are unaffected',
     async (length) => {
       // Long, so that the ban lasts until a slow machine connects again. Every transport must also end a ban (compliance.ts).
-      const [a, b] = await honestPair(createFabric({ barMs: 3_600_000 }))
+      const [a, b] = await honestPair(createFabric({ banMs: 3_600_000 }))
       const hostile = await hostilePeer(a, b)
       const connection = await dial(hostile, a)
       const stream = await connection.newStream(PROTOCOLS.consensus)

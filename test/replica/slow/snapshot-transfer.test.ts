@@ -21,7 +21,6 @@ import {
   type ReplicaId,
   type Verified,
 } from '../../../src/protocol/types/index.js'
-import type { NewBase } from '../../../src/replica/events.js'
 import { contextOf, type ReplicaContext } from '../../../src/replica/index.js'
 import type { Ingress } from '../../../src/replica/peering/ingress.js'
 import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
@@ -148,16 +147,14 @@ class Fetching {
         logger: silent,
         ledger: this.target,
         roles: { onlyReads: () => false },
-        rebase: (base) => this.#adopt(base),
+        adopt: (manifest, first) => this.#adopt(manifest, first),
       },
       true,
     )
   }
 
-  async #adopt(base: NewBase): Promise<void> {
-    if (base.kind !== 'snapshot') throw new Error(`expected a snapshot, got a ${base.kind}`)
+  async #adopt(manifest, first): Promise<void> {
     if (this.ends) return
-    const { manifest, first } = base
     await this.target.adopt(manifest, first)
     this.adopted = { height: manifest.sealed.header.height, first }
   }

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../../base/evict-oldest.js'
 import type { Digest } from '../../../protocol/types/index.js'
 import { IN_TRANSIT_MS_MAX } from '../timing.js'
 
@@ -39,8 +40,7 @@ export class PeerLink {
   sent(batch: Digest, { sequence, sentMs }: Transmission, isProbe = false): void {
     this.#inTransit.delete(batch)
     this.#inTransit.set(batch, { sequence, sentMs, isProbe })
-    const [oldest] = this.#inTransit.keys()
-    if (this.#inTransit.size > IN_TRANSIT_MAX && oldest !== undefined) this.#inTransit.delete(oldest)
+    evictOldest(this.#inTransit, IN_TRANSIT_MAX)
   }
 
   isInTransit(batch: Digest, nowMs: number): boolean {

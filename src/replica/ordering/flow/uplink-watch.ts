@@ -1,6 +1,6 @@
-import { sortNumbers } from '../../../base/sort-numbers.js'
+import { upperMedian } from '../../../base/median.js'
 import type { ReplicaId } from '../../../protocol/types/index.js'
-import { LOG_INTERVAL_MS } from '../../common/timing.js'
+import { logThrottle } from '../../common/scheduling.js'
 import type { ReplicaModules } from '../../context.js'
 import { LIMITED_AFTER_MS, UPLINK_STATISTICS_MS } from '../timing.js'
 import type { Delivery } from './send-window.js'
@@ -23,8 +23,8 @@ export class UplinkWatch {
   queuedMs = 0
   readonly #modules: Pick<ReplicaModules, 'counters' | 'logger'>
   #recent: (Delivery & { readonly atMs: number })[] = []
-  #warnedMs = Number.NEGATIVE_INFINITY
-  #withheldLoggedMs = Number.NEGATIVE_INFINITY
+  readonly #mayWarn = logThrottle()
+  readonly #mayLogWithheld = logThrottle()
 
   constructor(modules: Pick<ReplicaModules, 'counters' | 'logger'>) {
     this.#modules = modules
@@ -36,8 +36,7 @@ export class UplinkWatch {
 
   noteWithheld(peers: readonly ReplicaId[], nowMs: number): void {
     this.#modules.counters.add('catch-up.frames-withheld', peers.length)
-    if (nowMs - this.#withheldLoggedMs < LOG_INTERVAL_MS) return
-    this.#withheldLoggedMs = nowMs
+    if (!this.#mayLogWithheld(nowMs)) return
     this.#modules.logger.info({ peers: peers.join(', ') }, 'withheld batches and votes from peers that are catching up')
   }
 
@@ -51,10 +50,9 @@ export class UplinkWatch {
     this.roundTripMs = median(recent.map(({ roundTripMs }) => roundTripMs))
     this.queuedMs = median(recent.map(({ queuedMs }) => queuedMs))
     this.isLimited = blockedMs >= LIMITED_AFTER_MS && recent.length > 0
-    if (!this.isLimited || nowMs - this.#warnedMs < LOG_INTERVAL_MS) return
-    this.#warnedMs = nowMs
+    if (!this.isLimited || !this.#mayWarn(nowMs)) return
     this.#modules.logger.warn({ bytesPerS: this.bytesPerS }, 'the uplink is the bottleneck, so transactions wait')
   }
 }
 
-const median = (values: number[]): number => Math.round(sortNumbers(values)[values.length >> 1] ?? 0)
+const median = (values: number[]): number => Math.round(upperMedian(values) ?? 0)

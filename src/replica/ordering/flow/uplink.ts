@@ -282,7 +282,6 @@ export class Uplink {
   }
 
   #others(): readonly ReplicaId[] {
-    const { self, views } = this.#context
-    return views.current.view.replicas.map(({ id }) => id).filter((id) => id !== self)
+    return this.#context.views.othersThan(this.#context.self)
   }
 }

@@ -155,7 +155,7 @@ export class Backfill {
   #nextSession(wanted: HeightRanges, nowMs: TimeMs): Session | undefined {
     const { peers, roles, transport } = this.#modules
     for (const peer of this.#queue.available(transport.connected().filter((id) => !roles.onlyReads(id)))) {
-      const status = peers.isHeard(peer, nowMs) ? peers.all.get(peer)?.status : undefined
+      const status = peers.recent(peer, nowMs)
       const fill = status && this.#fillFrom(heldBy(claimOf(status)), wanted)
       // The first block may be large, and arrive in many parts. Once it is complete, the session gets shorter.
       if (fill !== undefined)

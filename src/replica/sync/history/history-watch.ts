@@ -81,7 +81,7 @@ export class HistoryWatch {
     const { clock, peers, roles } = this.#modules
     const { self, organization } = this.#context
     const others = claimants(this.#context, roles).flatMap(({ id, organization }) => {
-      const status = peers.isHeard(id, clock.monotonicMs()) ? peers.all.get(id)?.status : undefined
+      const status = peers.recent(id, clock.monotonicMs())
       return status === undefined ? [] : { replica: id, organization, claim: claimOf(status) }
     })
     return [{ replica: self, organization, claim: this.claim() }, ...others].sort((a, b) => a.replica - b.replica)

@@ -35,7 +35,7 @@ export class Scrub {
   readonly #careMs: number
   readonly #counts = { rows: 0, rounds: 0, damaged: 0, repaired: 0 }
   /** The earliest time for the next step. */
-  #restedMs = Number.NEGATIVE_INFINITY
+  #resumeMs = Number.NEGATIVE_INFINITY
   #tickedMs = Number.NEGATIVE_INFINITY
   /**
    * Damage often comes in clusters. After a finding, the scrub therefore runs at full speed until the pass counter
@@ -92,11 +92,11 @@ export class Scrub {
     const ramp = this.#counts.rounds < this.#hurriesUntilRound ? 1 : Math.min(1, ageMs / SCRUB_RAMP_MS)
     const share = FIRST_SHARE + ramp * (FULL_SHARE - FIRST_SHARE)
     this.#tickedMs = nowMs
-    this.#restedMs = Math.max(this.#restedMs, nowMs - SCRUB_CREDIT_MS)
-    for (let left = Math.round((STEPS_PER_SHARE * share) / FIRST_SHARE); left > 0 && this.#restedMs <= nowMs; left--) {
+    this.#resumeMs = Math.max(this.#resumeMs, nowMs - SCRUB_CREDIT_MS)
+    for (let left = Math.round((STEPS_PER_SHARE * share) / FIRST_SHARE); left > 0 && this.#resumeMs <= nowMs; left--) {
       const startedMs = clock.monotonicMs()
       const hasEnded = await this.#step(ageMs > SCRUB_THOROUGH_MS)
-      this.#restedMs += (clock.monotonicMs() - startedMs) / share
+      this.#resumeMs += (clock.monotonicMs() - startedMs) / share
       if (hasEnded) return
       await new Promise<void>((resolve) => clock.soon(resolve))
     }
@@ -124,7 +124,7 @@ export class Scrub {
     const { clock, counters, logger, report } = this.#modules
     this.#counts.damaged += 1
     counters.add('scrub.damaged')
-    if (this.#counts.rounds >= this.#hurriesUntilRound) this.#restedMs = Math.min(this.#restedMs, clock.monotonicMs())
+    if (this.#counts.rounds >= this.#hurriesUntilRound) this.#resumeMs = Math.min(this.#resumeMs, clock.monotonicMs())
     this.#hurriesUntilRound = this.#counts.rounds + 2
     logger.error({ height, table, problem: detail }, 'ledger damaged')
     if (table !== undefined) report({ kind: 'table-damaged' })
@@ -142,7 +142,7 @@ export class Scrub {
       report({ kind: 'failed', error })
       return
     }
-    this.#restedMs = clock.monotonicMs() + SCRUB_RETRY_MS
+    this.#resumeMs = clock.monotonicMs() + SCRUB_RETRY_MS
     counters.add('scrub.postponed')
     logger.warn({ problem: String(error) }, 'the scrub cannot read the ledger now, and will try again')
   }

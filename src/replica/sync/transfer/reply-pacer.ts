@@ -1,9 +1,10 @@
 import { utf8 } from '../../../base/bytes.js'
 import type { Purpose } from '../../../protocol/codec/download.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
+import { logThrottle } from '../../common/scheduling.js'
 import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
-import { LOG_INTERVAL_MS, ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
+import { ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
 import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
@@ -59,7 +60,7 @@ export class ReplyPacer {
   readonly #requesters = new Map<ReplicaId, Requester>()
   #probes = 0
   #advanced: { readonly height: Height; readonly atMs: TimeMs }
-  #loggedMs = Number.NEGATIVE_INFINITY
+  readonly #mayLog = logThrottle()
 
   /** @param secret makes probe ids unpredictable, so that a peer cannot answer a probe before receiving it */
   constructor(context: Pick<ReplicaContext, 'sha256' | 'views'>, modules: ReplyPacerModules, secret = '') {
@@ -185,8 +186,7 @@ export class ReplyPacer {
       this.#serveNext(requester)
     })
     counters.add('peers.replies-paced')
-    if (requester.waiting.size === 0 || clock.monotonicMs() - this.#loggedMs < LOG_INTERVAL_MS) return
-    this.#loggedMs = clock.monotonicMs()
+    if (requester.waiting.size === 0 || !this.#mayLog(clock.monotonicMs())) return
     logger.info({ peer: requester.peer, waitMs: Math.ceil(pauseMs) }, 'reply delayed to leave room on the uplink')
   }
 

@@ -141,7 +141,7 @@ describe('P4: a request for view links', () => {
   it('is refused if the peer is banned, even over a connection that the replica dialled itself', async () => {
     const views = vi.fn(() => '{}')
     const [a, b] = await Promise.all([open(0), open(1, { views })])
-    b.transport.bar(0, 600_000)
+    b.transport.ban(0, 600_000)
     a.transport.setPeers([{ ...b.info, addresses: [] }])
     b.transport.setPeers([a.info])
     await until('it is connected', () => a.transport.connections().length > 0)
