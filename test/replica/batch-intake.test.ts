@@ -59,7 +59,8 @@ function intake() {
   const named = new Set<Digest>()
   const held = { incarnation: 0, number: 0 }
   const core = { namesBatch: (digest: Digest) => named.has(digest), heldPosition: () => held } as ReplicaCore
-  const one = new BatchIntake(context, {
+  const one = new BatchIntake({
+    context,
     budgets: { ban: () => undefined, charge: () => undefined },
     cores: { changing: undefined, core, wantsBatch: () => true },
     evidence: { add: (evidence) => accused.push(evidence) },

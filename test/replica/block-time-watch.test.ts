@@ -12,16 +12,14 @@ function watching(changes: object) {
   const world = { blockMs: 0, ownMs: 0, peersMs: 0, responding: [1, 2, 3], ...changes }
   const log: string[] = []
   const note = (_: object, text: string) => log.push(text)
-  const watch = new BlockTimeWatch(
-    { self: 0, views: { newest: { replicas: [0, 1, 2, 3].map((id) => ({ id })) } } },
-    {
-      clock: { nowMs: () => NOW_MS + world.ownMs },
-      clocks: { networkMs: () => NOW_MS + world.peersMs },
-      ledger: { tip: () => ({ header: { timeMs: NOW_MS + world.blockMs } }) },
-      logger: { info: note, warn: note },
-      measures: { roundTripTo: (id: number) => (world.responding.includes(id) ? 1 : undefined) },
-    },
-  )
+  const watch = new BlockTimeWatch({
+    context: { self: 0, views: { newest: { replicas: [0, 1, 2, 3].map((id) => ({ id })) } } },
+    clock: { nowMs: () => NOW_MS + world.ownMs },
+    clocks: { networkMs: () => NOW_MS + world.peersMs },
+    ledger: { tip: () => ({ header: { timeMs: NOW_MS + world.blockMs } }) },
+    logger: { info: note, warn: note },
+    measures: { roundTripTo: (id: number) => (world.responding.includes(id) ? 1 : undefined) },
+  })
   return { log, watch, world }
 }
 

@@ -59,7 +59,8 @@ beforeEach(async () => {
     lookAhead: nothing,
     stop: nothing,
   } as unknown as Executor
-  chain = new Chain(context, {
+  chain = new Chain({
+    context,
     ...modules,
     auditor: { isActive: () => false },
     executor,

@@ -32,7 +32,7 @@ it('D2: a record that is logged just before the consensus core is replaced survi
     watchdog: { watch: (_, result) => result },
     report: () => undefined,
   }
-  const runner = new EffectRunner({} as ReplicaContext, modules as EffectRunnerModules)
+  const runner = new EffectRunner({ ...(modules as EffectRunnerModules), context: {} as ReplicaContext })
   const record = { kind: 'stop', regency: 2 } as const
   runner.run([{ kind: 'persist', record }])
   await finish(runner.reset())
@@ -68,7 +68,7 @@ it.each([
     cores: { core: { liveBatches: () => new Set(), durableRecords: () => [] } },
     report: (event) => event.kind === 'decided' || failures.push(event),
   }
-  const runner = new EffectRunner({} as ReplicaContext, modules as never)
+  const runner = new EffectRunner({ ...(modules as never), context: {} as ReplicaContext })
   runner.run([{ kind: 'persist', record: { kind: 'stop', regency: 2 } }])
   await new Promise(setImmediate)
   expect([rewrites, failures]).toEqual([expected, []])

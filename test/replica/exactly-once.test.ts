@@ -32,7 +32,8 @@ it.each(['staged', 'written'])(
       measures: new Measures(systemClock),
     }
     const executor = new Executor(context, { ...modules, runtime })
-    const chain = new Chain(context, {
+    const chain = new Chain({
+      context,
       ...modules,
       auditor: { isActive: () => false },
       executor,

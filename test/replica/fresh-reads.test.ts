@@ -28,7 +28,7 @@ function reader() {
     send: (to, _, bytes) => sent.push({ to, ...decodeFrame(undefined, bytes) }) > 0,
   }
   const modules = { chain, clock, cores, peers, transport, counters: { add() {} } }
-  const reads = new FreshReads({ self: 0, views }, modules, INSTANCE)
+  const reads = new FreshReads({ ...modules, context: { self: 0, views } }, INSTANCE)
   const wait = (ms = 0) => scheduler.runUntil(scheduler.nowMs + ms)
   const begin = () => {
     const outcomes = []

@@ -21,7 +21,8 @@ function announcing() {
   const submitted: string[] = []
   const warnings: string[] = []
   let height = 0
-  const announcer = new KeyAnnouncer(context, {
+  const announcer = new KeyAnnouncer({
+    context,
     keys,
     cores: { signer: {} },
     logger: { ...silent, warn: (_, message) => warnings.push(message) },

@@ -24,7 +24,7 @@ function live(start: number, head: LanePlace, room = () => Infinity): { readonly
     uplink: { room, unblocked() {}, finalized() {}, reset() {} },
     runtime: { highestCostOf: () => 1 },
   } as unknown as LaneModules
-  const lane = new Lane(context, modules, OPTIONS, start)
+  const lane = new Lane({ ...modules, context }, OPTIONS, start)
   const pack = (): LanePlace => {
     lane.add(TRANSACTION)
     const { incarnation, number } = packed.at(-1) as Batch

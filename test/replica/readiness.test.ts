@@ -20,7 +20,7 @@ function candidate() {
     ledger: { tip: () => RECORD.sealed, get: () => candidates },
   } as unknown as ReadinessModules
   const context = contextOf(testGenesis(4), { id: 4, organization: 'new' }, nativeSuite)
-  return { readiness: new Readiness(context, modules), cores, peers, views: context.views }
+  return { readiness: new Readiness({ ...modules, context }), cores, peers, views: context.views }
 }
 
 it.each([

@@ -20,7 +20,8 @@ function voter(bytesPerMs: number) {
   const probe = (peer: ReplicaId, ping: number): void => {
     if (!link.losesProbes) clock.after(queueMs(), () => pacer.onPong(peer, ping))
   }
-  const pacer: ReplyPacer = new ReplyPacer(context, {
+  const pacer: ReplyPacer = new ReplyPacer({
+    context,
     chain,
     clock,
     counters: { add: () => undefined },

@@ -34,6 +34,6 @@ export function createExecution(dependencies: Dependencies, options: ReplicaOpti
   const { context } = dependencies
   const store = new BatchStore(context)
   const modules = { ...dependencies, store }
-  const auditor = new Auditor(context, modules, audits, options.divergence)
-  return { store, chain: new Chain(context, { ...modules, auditor, executor: new Executor(context, modules) }) }
+  const auditor = new Auditor(modules, audits, options.divergence)
+  return { store, chain: new Chain({ ...modules, auditor, executor: new Executor(context, modules) }) }
 }

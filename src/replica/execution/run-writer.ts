@@ -1,7 +1,6 @@
 import { assert } from '../../base/assert.js'
 import type { NewBlock } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import type { Dependencies } from './dependencies.js'
 import { bytesOf } from './staged-block.js'
 import type { StagedBlocks } from './staged-blocks.js'
@@ -20,8 +19,6 @@ const RUN_BYTES_MAX = 16 * 1024 * 1024
  */
 const RUN_GATHER_BYTES_MAX = 1024 * 1024
 
-export type WriterModules = Pick<Dependencies, 'clock' | 'counters' | 'ledger' | 'measures' | 'report' | 'watchdog'>
-
 export interface WriterEvents {
   /** Called once the oldest `count` staged blocks are in the ledger. It must remove them before it returns. */
   written(count: number): void
@@ -38,8 +35,7 @@ export interface WriterEvents {
  *   certificate.
  */
 export class RunWriter {
-  readonly #context: ReplicaContext
-  readonly #modules: WriterModules
+  readonly #modules: Dependencies
   readonly #blocks: StagedBlocks
   readonly #events: WriterEvents
   #writing: Promise<void> | undefined
@@ -49,8 +45,7 @@ export class RunWriter {
   #awaited: Height = 0
   #mayWrite = true
 
-  constructor(context: ReplicaContext, modules: WriterModules, blocks: StagedBlocks, events: WriterEvents) {
-    this.#context = context
+  constructor(modules: Dependencies, blocks: StagedBlocks, events: WriterEvents) {
     this.#modules = modules
     this.#blocks = blocks
     this.#events = events
@@ -100,7 +95,7 @@ export class RunWriter {
    * ledger (rule N5), or a view change, which needs the view's last block on disk.
    */
   #mayGather(): boolean {
-    const { genesis, views } = this.#context
+    const { genesis, views } = this.#modules.context
     return (
       this.#cancelGather !== undefined &&
       this.#awaited <= this.#modules.ledger.tip().header.height &&

@@ -13,7 +13,6 @@ import type {
   Transaction,
 } from '../../protocol/types/index.js'
 import { otherContractsError } from '../common/problem-text.js'
-import type { ReplicaContext } from '../context.js'
 import type { Auditor } from './audit/auditor.js'
 import type { BatchStore } from './batch-store.js'
 import type { ExecutedBlock } from './block-difference.js'
@@ -32,11 +31,7 @@ type Job =
   | { readonly kind: 'execute'; readonly effect: Execute }
   | { readonly kind: 'carried'; readonly run: CarriedRun }
 
-export interface ChainModules
-  extends Pick<
-    Dependencies,
-    'clock' | 'counters' | 'ingress' | 'ledger' | 'measures' | 'report' | 'runtime' | 'watchdog'
-  > {
+export interface ChainModules extends Dependencies {
   readonly auditor: Auditor
   readonly executor: Executor
   readonly store: BatchStore
@@ -52,7 +47,6 @@ export interface ChainModules
  * - A block becomes final only if the locally computed header is the certified one, and is reported in height order.
  */
 export class Chain {
-  readonly #context: ReplicaContext
   readonly #modules: ChainModules
   readonly #jobs: Job[] = []
   readonly #blocks: StagedBlocks
@@ -65,11 +59,10 @@ export class Chain {
   #state: StateReader
   #finalState: StateReader
 
-  constructor(context: ReplicaContext, modules: ChainModules) {
-    this.#context = context
+  constructor(modules: ChainModules) {
     this.#modules = modules
-    this.#blocks = new StagedBlocks(context, modules)
-    this.#writer = new RunWriter(context, modules, this.#blocks, {
+    this.#blocks = new StagedBlocks(modules.context, modules)
+    this.#writer = new RunWriter(modules, this.#blocks, {
       written: (count) => this.#noteWritten(count),
       failed: (error) => this.#fail(error),
     })
@@ -285,7 +278,7 @@ export class Chain {
     for (const { blocks, certificate: carried } of segments) {
       if (this.#stopped || carried.cid <= this.final) continue
       // Blocks from the next view must wait for that view's core, which will request them again.
-      if (carried.view !== this.#context.views.current.view.id) return
+      if (carried.view !== this.#modules.context.views.current.view.id) return
       const needed = blocks.filter(({ sealed }) => sealed.header.height > this.final)
       const first = needed[0]?.sealed.header
       const segment = { blocks: needed, certificate: carried }
@@ -372,7 +365,7 @@ export class Chain {
   }
 
   #summary({ sealed, value, heads, changes }: StagedBlock): ExecutedHeight {
-    const lastHeight = this.#context.views.endSetBy(changes)
+    const lastHeight = this.#modules.context.views.endSetBy(changes)
     return {
       height: sealed.header.height,
       digest: value.digest,

@@ -5,7 +5,6 @@ import type { Frame } from '../../protocol/codec/frame.js'
 import type { Height, ReplicaId, View, ViewId } from '../../protocol/types/index.js'
 import type { OwnRefusal } from '../common/refusals.js'
 import { sendFrame, trySendFrame } from '../common/send-frame.js'
-import type { ReplicaContext } from '../context.js'
 import type { Dependencies } from './dependencies.js'
 import { READ_RETRY_MS } from './timing.js'
 
@@ -22,8 +21,6 @@ const NON_VOTER_ROUND_COST = 10
  * local final blocks include every write acknowledged before the read began.
  */
 export type OnFresh = (refusal?: OwnRefusal) => void
-
-export type FreshReadModules = Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'counters' | 'peers' | 'transport'>
 
 /** One round of read-index requests, shared by all reads that began before it started. */
 interface Round {
@@ -44,8 +41,7 @@ interface Round {
  * - A read succeeds only once a quorum of the next height's view has reported read indexes that are final locally.
  */
 export class FreshReads {
-  readonly #context: ReplicaContext
-  readonly #modules: FreshReadModules
+  readonly #modules: Dependencies
   /**
    * This process's random id. It distinguishes these rounds from an earlier run's, whose responses may still be in
    * flight.
@@ -59,8 +55,7 @@ export class FreshReads {
   #cancelTimer: (() => void) | undefined
   #stopped: OwnRefusal | undefined
 
-  constructor(context: ReplicaContext, modules: FreshReadModules, instance: number) {
-    this.#context = context
+  constructor(modules: Dependencies, instance: number) {
     this.#modules = modules
     this.#instance = instance
     const burst = 2 * READ_ROUNDS_PER_SECOND_MAX
@@ -80,7 +75,8 @@ export class FreshReads {
   get problem(): string {
     const { chain, peers } = this.#modules
     const { view, indexes } = this.#round ?? { view: this.#view(), indexes: new Map<ReplicaId, Height>() }
-    if (this.#isSuperseded(view)) return `this replica is still catching up with view ${this.#context.views.newest.id}`
+    if (this.#isSuperseded(view))
+      return `this replica is still catching up with view ${this.#modules.context.views.newest.id}`
     const reasons = this.#unconfirmed(view, indexes).map((id) => {
       if (indexes.has(id)) return `replica ${id} reports height ${indexes.get(id)}`
       const release = peers.all.get(id)?.status.release?.version ?? 'an old release'
@@ -97,7 +93,7 @@ export class FreshReads {
   answer(peer: ReplicaId, { instance, round }: Extract<Frame, { kind: 'read-question' }>): number {
     const height = this.#modules.cores.readIndex()
     if (height === undefined) return 0
-    const view = this.#context.views.current.view.id
+    const view = this.#modules.context.views.current.view.id
     return trySendFrame(this.#modules, peer, 'transfer', { kind: 'read-index', instance, round, view, height })
   }
 
@@ -171,7 +167,7 @@ export class FreshReads {
 
   #ask(round: Round): void {
     const { clock, cores, transport } = this.#modules
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const own = cores.readIndex()
     if (own !== undefined) this.#note(self, views.current.view.id, own)
     this.check()
@@ -206,11 +202,11 @@ export class FreshReads {
   }
 
   #view(): View {
-    return this.#context.views.at(this.#modules.chain.final + 1).view
+    return this.#modules.context.views.at(this.#modules.chain.final + 1).view
   }
 
   #isSuperseded(view: View): boolean {
-    return view.id < this.#context.views.newest.id
+    return view.id < this.#modules.context.views.newest.id
   }
 
   /**

@@ -40,15 +40,15 @@ export interface Intake {
 
 export function createIntake(dependencies: Dependencies, options: ReplicaOptions): Intake {
   const { context, ledger, report } = dependencies
-  const lane = new Lane(context, dependencies, options.lane, options.start)
+  const lane = new Lane(dependencies, options.lane, options.start)
   const dailyBudget = new DailyBudget(dependencies, options.today)
-  const reads = new FreshReads(context, dependencies, options.instance)
-  const submissions = new Submissions(context, { ...dependencies, dailyBudget, lane })
+  const reads = new FreshReads(dependencies, options.instance)
+  const submissions = new Submissions({ ...dependencies, dailyBudget, lane })
   const modules = { ...dependencies, submissions }
-  const calls = new OrderedCalls(context, modules)
-  const announcer = new KeyAnnouncer(context, modules)
-  const oldKeys = new OldKeys(context, modules)
-  const readiness = new Readiness(context, modules)
+  const calls = new OrderedCalls(modules)
+  const announcer = new KeyAnnouncer(modules)
+  const oldKeys = new OldKeys(modules)
+  const readiness = new Readiness(modules)
   let takeover: BlockHeader | undefined
   return {
     submissions,

@@ -12,7 +12,6 @@ import {
   type Transaction,
 } from '../../protocol/types/index.js'
 import { CoalescedTask } from '../common/scheduling.js'
-import type { ReplicaContext } from '../context.js'
 import { readHead } from '../execution/index.js'
 import type { LaneOptions } from '../options.js'
 import type { Dependencies } from './dependencies.js'
@@ -26,8 +25,6 @@ const INCARNATIONS_PER_START = 2 ** 20
 /** Framing overhead per transaction in a batch, in bytes. */
 const BATCH_OVERHEAD_BYTES = 8
 
-export type LaneModules = Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'ledger' | 'report' | 'runtime' | 'uplink'>
-
 /**
  * Packs the transactions from this replica's clients into signed batches. It packs immediately if no batch is pending,
  * and otherwise once a batch is full or `gatherMs` has passed. The uplink limits how much may be sent (rule L9).
@@ -39,9 +36,8 @@ export type LaneModules = Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'ledg
  * - At most `batchesInFlightMax` batches are pending.
  */
 export class Lane {
-  readonly #context: ReplicaContext
   readonly #options: LaneOptions
-  readonly #modules: LaneModules
+  readonly #modules: Dependencies
   /** Pending batches by number. */
   #inFlight = new Map<number, Batch>()
   #gathered: Transaction[] = []
@@ -56,8 +52,7 @@ export class Lane {
   #cancelGather: (() => void) | undefined
 
   /** @param start counter that increases each time this replica starts */
-  constructor(context: ReplicaContext, modules: LaneModules, options: LaneOptions, start: number) {
-    this.#context = context
+  constructor(modules: Dependencies, options: LaneOptions, start: number) {
     this.#modules = modules
     this.#options = options
     // Choose an incarnation that no earlier run has used, because peers may still hold that run's batches. The second
@@ -68,7 +63,7 @@ export class Lane {
 
   /** Returns the head of this lane as of the written blocks (rule L1). */
   #head(): LanePlace {
-    return readHead(this.#modules.ledger, this.#context.self)
+    return readHead(this.#modules.ledger, this.#modules.context.self)
   }
 
   /** @returns false if the lane is full and did not take the transaction */
@@ -196,7 +191,7 @@ export class Lane {
    * execution skips none of them (rule N1).
    */
   #take(bytesMax: number): Transaction[] {
-    const { costMax } = this.#context.views.current.bounds
+    const { costMax } = this.#modules.context.views.current.bounds
     const { chain, runtime } = this.#modules
     let [count, bytes, cost] = [0, 0, 0]
     for (const transaction of this.#gathered) {
@@ -215,7 +210,7 @@ export class Lane {
   }
 
   #seal(transactions: readonly Transaction[]): Batch {
-    const { networkId, sha256, self, views } = this.#context
+    const { networkId, sha256, self, views } = this.#modules.context
     const { view } = views.current
     const signer = this.#modules.cores.signer
     assert(signer !== undefined, 'expected a key: a lane without one takes no transactions')

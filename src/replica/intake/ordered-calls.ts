@@ -3,7 +3,6 @@ import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.j
 import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import { badSignature, busy } from '../common/refusals.js'
 import { CoalescedTask, logThrottle } from '../common/scheduling.js'
-import type { ReplicaContext } from '../context.js'
 import type { OnOutcome, Refusal, Submitter } from '../interface.js'
 import type { Dependencies } from './dependencies.js'
 import { type SignatureCheckModules, SignatureChecks } from './signature-checks.js'
@@ -48,7 +47,9 @@ interface Queue {
   last: Entry
 }
 
-export interface OrderedCallModules extends SignatureCheckModules, Pick<Dependencies, 'counters' | 'logger'> {
+export interface OrderedCallModules
+  extends SignatureCheckModules,
+    Pick<Dependencies, 'context' | 'counters' | 'logger'> {
   readonly submissions: Pick<Submissions, 'offer' | 'room' | 'stopped' | 'timeMs'>
 }
 
@@ -61,7 +62,6 @@ export interface OrderedCallModules extends SignatureCheckModules, Pick<Dependen
  * - Every call gets exactly one outcome, unless it is withdrawn.
  */
 export class OrderedCalls {
-  readonly #context: ReplicaContext
   readonly #modules: OrderedCallModules
   /**
    * Each caller's queue, in round-robin order. Empty queues are kept briefly for reuse, because most calls are admitted
@@ -73,8 +73,7 @@ export class OrderedCalls {
   readonly #admitting = new CoalescedTask(() => this.#admitAll())
   readonly #mayWarn = logThrottle()
 
-  constructor(context: ReplicaContext, modules: OrderedCallModules) {
-    this.#context = context
+  constructor(modules: OrderedCallModules) {
     this.#modules = modules
     this.#checks = new SignatureChecks(modules, ({ entry }, isValid) => {
       if (!isValid) this.#refuse(entry, badSignature())
@@ -153,7 +152,7 @@ export class OrderedCalls {
 
   #fill(entry: Entry, bytes: Uint8Array): void {
     if (entry.state !== 'empty') return
-    const transaction = decodeTransaction(this.#context, bytes)
+    const transaction = decodeTransaction(this.#modules.context, bytes)
     const { stopped } = this.#modules.submissions
     if (stopped !== undefined) this.#refuse(entry, stopped)
     else if (isRefused(transaction)) this.#refuse(entry, { code: transaction.refused, detail: transaction.detail })

@@ -7,7 +7,6 @@ import { type Decoded, decodeTransactions, isRefused } from '../../protocol/code
 import { type Digest, REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
 import { problemText } from '../common/problem-text.js'
 import { badSignature, busy, type OwnRefusal, stopping } from '../common/refusals.js'
-import type { ReplicaContext } from '../context.js'
 import type { FinalBlock } from '../execution/index.js'
 import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import { Admission, WAITING_MAX } from './admission.js'
@@ -23,12 +22,7 @@ import { SignatureChecks } from './signature-checks.js'
 import { Tally } from './tally.js'
 import { SHED_BEFORE_EXPIRY_MS } from './timing.js'
 
-export interface SubmissionModules
-  extends PrecheckModules,
-    Pick<
-      Dependencies,
-      'chain' | 'clock' | 'clocks' | 'counters' | 'ingress' | 'logger' | 'report' | 'runtime' | 'uplink'
-    > {
+export interface SubmissionModules extends PrecheckModules, Dependencies {
   readonly dailyBudget: DailyBudget
   readonly lane: Lane
 }
@@ -73,7 +67,6 @@ interface Incoming {
  * - An entry holds its share of the quota and the daily budget exactly until it is removed.
  */
 export class Submissions {
-  readonly #context: ReplicaContext
   readonly #modules: SubmissionModules
   #waiting = new Map<Digest, Waiting>()
   readonly #admission: Admission
@@ -88,8 +81,7 @@ export class Submissions {
   readonly #forwarding: Forwarding
   #stopped: OwnRefusal | undefined
 
-  constructor(context: ReplicaContext, modules: SubmissionModules) {
-    this.#context = context
+  constructor(modules: SubmissionModules) {
     this.#modules = modules
     this.#admission = new Admission(modules.clock)
     this.#backlog = new Backlog(modules, this.#admission, (submissions, decision) =>
@@ -158,7 +150,7 @@ export class Submissions {
       if (decision !== 'granted') this.#direct.add(bytes)
       const listener: Listener = { onOutcome, position, sinceMs, queue, bytes, isAnswered: false }
       try {
-        decoded ??= decodeTransactions(this.#context, encoded)
+        decoded ??= decodeTransactions(this.#modules.context, encoded)
         this.#take(decoded[i] as Decoded, submitter, listener, decision)
       } catch (error) {
         this.#refuseFailed(listener, error)
@@ -194,7 +186,7 @@ export class Submissions {
    * handled.
    */
   #answerEarly(transaction: Transaction, submitter: Submitter, listener: Listener): boolean {
-    const refusal = this.#stopped ?? precheck(this.#context, this.#modules, transaction, submitter, this.timeMs)
+    const refusal = this.#stopped ?? precheck(this.#modules.context, this.#modules, transaction, submitter, this.timeMs)
     if (refusal === undefined) return this.#answerKnown(transaction, listener)
     // Before reporting expiry, check whether the transaction was executed. The client would otherwise sign it again and
     // repeat the call.
@@ -302,7 +294,7 @@ export class Submissions {
       return true
     }
     const codeCost = this.#modules.chain.codeCostOf(transaction)
-    const { costMax } = this.#context.views.current.bounds
+    const { costMax } = this.#modules.context.views.current.bounds
     const isAdded =
       this.#quota.admits(transaction.organization, codeCost, costMax) && this.#modules.lane.add(transaction)
     if (isAdded) this.#wait(transaction, listener, codeCost, transaction.bytes.length)
@@ -366,7 +358,7 @@ export class Submissions {
       this.#settle(id, { kind: 'final', block, index })
     })
     this.#waiting = renewed(this.#waiting)
-    const voters = this.#context.views.current.view.replicas.length
+    const voters = this.#modules.context.views.current.view.replicas.length
     this.#admission.finished(size - this.#waiting.size, block.transactions.length / voters)
   }
 
@@ -393,7 +385,7 @@ export class Submissions {
   sweep(): void {
     this.#backlog.sweep()
     this.#shed()
-    const { clockDriftMsMax } = this.#context.genesis.parameters
+    const { clockDriftMsMax } = this.#modules.context.genesis.parameters
     const finalMs = this.#modules.ledger.tip().header.timeMs
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
     for (const [id, { transaction, sinceMs }] of this.#waiting) {

@@ -1,6 +1,5 @@
 import { evictOldest } from '../../base/evict-oldest.js'
 import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import type { FrameClass } from '../options.js'
 import { signaturesMs, transportMs } from '../peering/index.js'
 import type { CurrentCore } from './current-core.js'
@@ -27,7 +26,8 @@ const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
 
-export interface BatchIntakeModules extends Pick<Dependencies, 'budgets' | 'ingress' | 'report' | 'store' | 'time'> {
+export interface BatchIntakeModules
+  extends Pick<Dependencies, 'budgets' | 'context' | 'ingress' | 'report' | 'store' | 'time'> {
   readonly cores: Pick<CurrentCore, 'changing' | 'core' | 'wantsBatch'>
   readonly evidence: Pick<EvidenceLog, 'add'>
 }
@@ -61,7 +61,6 @@ interface IncomingLane {
  * - A lane's backlog pauses only its own author.
  */
 export class BatchIntake {
-  readonly #context: ReplicaContext
   readonly #modules: BatchIntakeModules
   /** Digests of the batches that are queued or being verified. */
   readonly #digests = new Set<Digest>()
@@ -77,8 +76,7 @@ export class BatchIntake {
   /** The lane that was served last. */
   #lastAuthor: ReplicaId = -1
 
-  constructor(context: ReplicaContext, modules: BatchIntakeModules) {
-    this.#context = context
+  constructor(modules: BatchIntakeModules) {
     this.#modules = modules
   }
 
@@ -111,7 +109,7 @@ export class BatchIntake {
     if (batch === undefined || !this.#hasRoom(from, batch)) return time.charge(from, of, openedMs)
     const prepaidMs = from === batch.lane ? this.#skipped.get(batch.digest) : undefined
     const pay = this.#payer(from, of, batch, prepaidMs)
-    const incoming = { batch, from, view: this.#context.views.current.view.id, pay }
+    const incoming = { batch, from, view: this.#modules.context.views.current.view.id, pay }
     incoming.pay(openedMs)
     if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
     const lane = this.#lane(batch.lane)
@@ -233,7 +231,7 @@ export class BatchIntake {
       budgets.ban(lane)
       return
     }
-    const ended = cores.changing !== undefined || this.#context.views.current.view.id !== view
+    const ended = cores.changing !== undefined || this.#modules.context.views.current.view.id !== view
     const elapsedMs = time.stopwatch()
     if (ended) ingress.reject('ended-view')
     else report({ kind: 'batch-verified', batch: verified, from })

@@ -12,7 +12,6 @@ import { decodeValue, makeValue } from '../../protocol/codec/block.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { Signer } from '../../protocol/ports.js'
 import type { Batch, Height, ViewId } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import { readHeads } from '../execution/index.js'
 import type { ReplicaOptions } from '../options.js'
 import { observersIn } from './admitted-peers.js'
@@ -26,8 +25,6 @@ import type { RestoredLog } from './restored-log.js'
 const LANE_BATCHES_MAX_FACTOR = 2
 const VOTES_LOST: WalRecord = { kind: 'lost' }
 const NO_EFFECTS: readonly Effect[] = []
-
-type Modules = Pick<Dependencies, 'clock' | 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'>
 
 /** Why the core is being replaced: its view ended, a snapshot replaced the state, or a recovery replaced the view. */
 export type CoreChange = 'view' | 'snapshot' | 'recovery'
@@ -43,8 +40,7 @@ export type CoreChange = 'view' | 'snapshot' | 'recovery'
  * - Once a core abstains because of a twin, every later core of this process does too (rule T5).
  */
 export class CurrentCore {
-  readonly #context: ReplicaContext
-  readonly #modules: Modules
+  readonly #modules: Dependencies
   readonly #options: ReplicaOptions
   #core: ReplicaCore
   #signer: Signer | undefined
@@ -59,12 +55,10 @@ export class CurrentCore {
 
   /** @param log what the write-ahead log contained at startup */
   constructor(
-    context: ReplicaContext,
-    modules: Modules,
+    modules: Dependencies,
     options: ReplicaOptions,
     log: Pick<RestoredLog, 'records' | 'ahead' | 'behind' | 'empty' | 'reached' | 'needed'>,
   ) {
-    this.#context = context
     this.#modules = modules
     this.#options = options
     this.#signer = this.#signerOfView()
@@ -81,7 +75,7 @@ export class CurrentCore {
     const isRolledBack = log.needed > height
     const isLost = options.abstains === true || log.ahead || isGone || isRolledBack
     const lost = isLost && !isNew
-    const view: WalRecord = { kind: 'view', view: context.views.current.view.id, height }
+    const view: WalRecord = { kind: 'view', view: modules.context.views.current.view.id, height }
     this.#needsNewLog = isNew
     if (log.empty || log.behind) modules.wal.append(encodeLogRecord(view))
     if (lost) modules.wal.append(encodeLogRecord(VOTES_LOST))
@@ -119,12 +113,12 @@ export class CurrentCore {
    */
   #holdsVoterKey(): boolean {
     const { keys, ledger } = this.#modules
-    const views = [...this.#context.views.all, ...ledger.recoveries()]
+    const views = [...this.#modules.context.views.all, ...ledger.recoveries()]
     return views.some(({ view }) => view.replicas.some(({ consensusKey }) => keys.signer(consensusKey) !== undefined))
   }
 
   #ownKey(): string | undefined {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     return views.current.members.get(self)?.info.consensusKey
   }
 
@@ -187,7 +181,7 @@ export class CurrentCore {
    * @param beginView called with the first records of the log, before the core of another view starts
    */
   async renew(beginView: (records: readonly WalRecord[]) => Promise<void>): Promise<void> {
-    const { views } = this.#context
+    const { views } = this.#modules.context
     const { id: before } = views.current.view
     const { ledger } = this.#modules
     views.load(ledger, ledger.tip().header.height + 1, ledger.recoveries())
@@ -247,7 +241,7 @@ export class CurrentCore {
   }
 
   #signerOfView(): Signer | undefined {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     // Do not vote in a view that a recovery has replaced.
     const member = views.isLeftBehind ? undefined : views.current.members.get(self)
     return member && this.#modules.keys.signer(member.info.consensusKey)
@@ -267,7 +261,7 @@ export class CurrentCore {
 
   /** @param asks whether to ask the peers for earlier votes that are missing from the log (rule T1) */
   #newCore(records: readonly WalRecord[], asks: boolean): ReplicaCore {
-    const { genesis, self, sha256, views } = this.#context
+    const { genesis, self, sha256, views } = this.#modules.context
     const { view, from, bounds } = views.current
     const { parameters } = genesis
     const lastHeight = views.lastHeight()
@@ -307,7 +301,7 @@ export class CurrentCore {
     const { ledger } = this.#modules
     const height: Height = ledger.tip().header.height
     const certificate = ledger.certificate(height)
-    const heads = readHeads(ledger, this.#context.views.current.view)
+    const heads = readHeads(ledger, this.#modules.context.views.current.view)
     return { height, heads, records, hasTwin: this.#hasTwin, ...(certificate === undefined ? {} : { certificate }) }
   }
 }

@@ -8,7 +8,6 @@ import type { TrafficClass } from '../../protocol/ports.js'
 import type { WalRecord } from '../../protocol/types/index.js'
 import { CoalescedTask } from '../common/scheduling.js'
 import { sendFrame } from '../common/send-frame.js'
-import type { ReplicaContext } from '../context.js'
 import type { BatchIntake } from './batch-intake.js'
 import type { CurrentCore } from './current-core.js'
 import type { Dependencies } from './dependencies.js'
@@ -17,11 +16,7 @@ import { liveRecords } from './live-records.js'
 
 type Send = Extract<Effect, { kind: 'send' }>
 
-export interface EffectRunnerModules
-  extends Pick<
-    Dependencies,
-    'clock' | 'counters' | 'disk' | 'ingress' | 'report' | 'store' | 'transport' | 'wal' | 'watchdog'
-  > {
+export interface EffectRunnerModules extends Dependencies {
   readonly cores: CurrentCore
   readonly batchIntake: BatchIntake
   readonly uplink: Uplink
@@ -49,7 +44,6 @@ interface Waiting {
  * - At most one sync is in progress, apart from the one in `reset`, and nothing is sent after one fails.
  */
 export class EffectRunner {
-  readonly #context: ReplicaContext
   readonly #modules: EffectRunnerModules
   readonly #timers = new Map<Timer, () => void>()
   #waiting: Waiting[] = []
@@ -62,8 +56,7 @@ export class EffectRunner {
   #durable = 0
   #sizeAfterCompaction: number
 
-  constructor(context: ReplicaContext, modules: EffectRunnerModules) {
-    this.#context = context
+  constructor(modules: EffectRunnerModules) {
     this.#modules = modules
     // Count an oversized log from earlier runs as growth, or a replica that restarts often would never compact it.
     const size = modules.wal.size()
@@ -86,7 +79,7 @@ export class EffectRunner {
    */
   #append(record: WalRecord): void {
     const { store, wal } = this.#modules
-    const { sha256 } = this.#context
+    const { sha256 } = this.#modules.context
     const batchesOf = (value: Uint8Array) => decodeValue(sha256, value)?.batches ?? []
     if (record.kind === 'accept') {
       for (const batch of store.toLog(batchesOf(record.value))) {
@@ -212,12 +205,12 @@ export class EffectRunner {
   }
 
   #send({ to, message, proofs = [] }: Send): void {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const { view } = views.current
     const signer = this.#modules.cores.signer
     assert(signer !== undefined, `expected a key to send as replica ${self} in view ${view.id}`)
     const body = encodeMessageBody(message)
-    const signature = signer.sign(messageStatement(this.#context, view.id, message, body))
+    const signature = signer.sign(messageStatement(this.#modules.context, view.id, message, body))
     this.#modules.counters.add('signatures-made')
     const bytes = encodeEnvelope(message.kind, self, view.id, body, signature, proofs)
     const others = to === 'view' ? views.othersThan(self) : to.filter((replica) => replica !== self)
@@ -241,7 +234,7 @@ export class EffectRunner {
   }
 
   #post(to: Send['to'], traffic: TrafficClass, frame: Frame): void {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     sendFrame(this.#modules, to === 'view' ? views.othersThan(self) : to, traffic, frame)
   }
 

@@ -52,27 +52,26 @@ export interface Ordering {
 }
 
 export function createOrdering(dependencies: Dependencies, options: ReplicaOptions, restored: RestoredLog): Ordering {
-  const { context } = dependencies
-  const cores = new CurrentCore(context, dependencies, options, restored)
-  const roles = new PeerRoles(context, dependencies, options.peerId)
+  const cores = new CurrentCore(dependencies, options, restored)
+  const roles = new PeerRoles(dependencies, options.peerId)
   const evidence = new EvidenceLog(dependencies)
-  const ownVotes = new OwnVotes(context, dependencies)
-  const uplink = new Uplink(context, { ...dependencies, cores })
+  const ownVotes = new OwnVotes(dependencies)
+  const uplink = new Uplink({ ...dependencies, cores })
   const modules = { ...dependencies, cores, roles, evidence, ownVotes, uplink }
-  const batchIntake = new BatchIntake(context, modules)
-  const envelopes = new PeerEnvelopes(context, modules)
-  const runner = new EffectRunner(context, { ...modules, batchIntake })
+  const batchIntake = new BatchIntake(modules)
+  const envelopes = new PeerEnvelopes(modules)
+  const runner = new EffectRunner({ ...modules, batchIntake })
   const parts = { ...modules, envelopes, runner }
   return {
     cores,
     roles,
-    observing: new Observing(context, modules, options),
+    observing: new Observing(modules, options),
     uplink,
     evidence,
     envelopes,
     batchIntake,
     ownVotes,
-    recoveries: new Recoveries(context, { ...modules, replaceView: (link: RecoveryLink) => replaceView(parts, link) }),
+    recoveries: new Recoveries({ ...modules, replaceView: (link: RecoveryLink) => replaceView(parts, link) }),
     start: (log) => startCore(parts, log),
     step(input) {
       if (dependencies.health.isRunning) runner.run(cores.step(input))

@@ -4,7 +4,6 @@ import type { Status } from '../../protocol/codec/peer-status.js'
 import type { StaleCode } from '../../protocol/codec/stale-header.js'
 import type { Height } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
-import type { ReplicaContext } from '../context.js'
 import type { ReplicaOptions } from '../options.js'
 import type { CurrentCore } from './current-core.js'
 import type { Dependencies } from './dependencies.js'
@@ -19,8 +18,7 @@ interface Staleness {
   readonly text: string
 }
 
-interface ObservingModules
-  extends Pick<Dependencies, 'chain' | 'clock' | 'clocks' | 'health' | 'ledger' | 'peers' | 'transport' | 'watchdog'> {
+interface ObservingModules extends Dependencies {
   readonly cores: Pick<CurrentCore, 'signer'>
   readonly roles: PeerRoles
 }
@@ -31,15 +29,13 @@ interface ObservingModules
  * Invariant: lag is measured against a height that f + 1 voters report, so faulty voters cannot inflate it.
  */
 export class Observing {
-  readonly #context: ReplicaContext
   readonly #modules: ObservingModules
   readonly #peerId: string
   readonly #options: ReplicaOptions['observer']
   /** When this replica last had every block that at least f + 1 voters reported, on the monotonic clock. */
   #caughtUpMs = Number.NEGATIVE_INFINITY
 
-  constructor(context: ReplicaContext, modules: ObservingModules, { peerId = '', observer }: ReplicaOptions) {
-    this.#context = context
+  constructor(modules: ObservingModules, { peerId = '', observer }: ReplicaOptions) {
     this.#modules = modules
     this.#peerId = peerId
     this.#options = observer
@@ -51,7 +47,7 @@ export class Observing {
    */
   get isObserver(): boolean {
     const { cores, roles } = this.#modules
-    const isCreated = this.#context.self === observerId(this.#peerId)
+    const isCreated = this.#modules.context.self === observerId(this.#peerId)
     return cores.signer === undefined && (isCreated || roles.own !== undefined)
   }
 
@@ -78,7 +74,7 @@ export class Observing {
    * as an HTTP header, so it must be ASCII. Called at least once per second.
    */
   staleness(): Staleness | undefined {
-    const { views } = this.#context
+    const { views } = this.#modules.context
     if (this.#modules.health.state === 'halted') return { code: 'halted', text: 'it has halted' }
     const heights = this.#voterHeights()
     const { n, votes } = quorumOf(views.newest.replicas.length)
@@ -98,7 +94,7 @@ export class Observing {
 
   /** Returns the final heights of the voters with a recent status, including this replica if it is a member. */
   #voterHeights(): Height[] {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const own = views.newest.replicas.some(({ id }) => id === self) ? [this.#modules.chain.final] : []
     return [...own, ...this.#heardVoters().map(({ final }) => final)]
   }
@@ -106,7 +102,7 @@ export class Observing {
   #lagMs(heights: Height[]): number | undefined {
     const { chain, clock, clocks, ledger } = this.#modules
     // Use the height that f + 1 voters have reached, since at least one of them is correct.
-    const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#context.views.newest.replicas.length).f]
+    const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#modules.context.views.newest.replicas.length).f]
     if (confirmed === undefined) return undefined
     const nowMs = clock.monotonicMs()
     if (chain.final >= confirmed) {
@@ -133,7 +129,7 @@ export class Observing {
     if (lagMs === undefined) {
       return `This observer hears too few voters. They accept it once the organizations have approved it: etalon org propose add-observer ${HOW_TO}. If they have, check that it can reach the voters.`
     }
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const seat = views.current.view.replicas.find(({ id, peerId }) => peerId === this.#peerId && id !== self)
     if (seat !== undefined)
       return `This observer was promoted. Set "replica": ${seat.id} in its config, and restart it.`
@@ -165,6 +161,6 @@ export class Observing {
 
   #heardVoters(): readonly Status[] {
     const { clock, peers } = this.#modules
-    return this.#context.views.newest.replicas.flatMap(({ id }) => peers.recent(id, clock.monotonicMs()) ?? [])
+    return this.#modules.context.views.newest.replicas.flatMap(({ id }) => peers.recent(id, clock.monotonicMs()) ?? [])
   }
 }

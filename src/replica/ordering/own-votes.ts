@@ -5,7 +5,6 @@ import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensu
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Accept, ReplicaId, ViewId } from '../../protocol/types/index.js'
 import { trySendFrame } from '../common/send-frame.js'
-import type { ReplicaContext } from '../context.js'
 import type { Dependencies } from './dependencies.js'
 import { NewestVotes } from './newest-votes.js'
 
@@ -14,7 +13,7 @@ const ANSWERS_PER_SECOND_MAX = 10
 /** Maximum number of recent blocks whose certificates are searched for a peer's signature. */
 const SEARCHED_HEIGHTS_MAX = 64
 
-export type OwnVotesModules = Pick<Dependencies, 'clock' | 'counters' | 'ingress' | 'ledger' | 'transport'>
+export type OwnVotesModules = Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ingress' | 'ledger' | 'transport'>
 
 /**
  * Asks the other members for this replica's earlier votes, and answers their requests for theirs (rule T1).
@@ -26,19 +25,17 @@ export type OwnVotesModules = Pick<Dependencies, 'clock' | 'counters' | 'ingress
  */
 export class OwnVotes {
   readonly newest = new NewestVotes()
-  readonly #context: ReplicaContext
   readonly #modules: OwnVotesModules
   /** Peers with an outstanding request. Only one response is accepted per request. */
   readonly #asked = new Set<ReplicaId>()
   readonly #answersLeft = memoize((_: ReplicaId) => new TokenBucket(ANSWERS_PER_SECOND_MAX, ANSWERS_PER_SECOND_MAX, 0))
 
-  constructor(context: ReplicaContext, modules: OwnVotesModules) {
-    this.#context = context
+  constructor(modules: OwnVotesModules) {
     this.#modules = modules
   }
 
   ask(to: readonly ReplicaId[]): void {
-    const frame: Frame = { kind: 'ask', view: this.#context.views.current.view.id }
+    const frame: Frame = { kind: 'ask', view: this.#modules.context.views.current.view.id }
     for (const peer of to) if (this.#send(peer, frame)) this.#asked.add(peer)
   }
 
@@ -66,7 +63,7 @@ export class OwnVotes {
     const { ingress } = this.#modules
     const wasAsked = this.#asked.delete(from)
     if (!wasAsked) return ingress.reject('unwanted-reply')
-    if (view !== this.#context.views.current.view.id) return ingress.reject('wrong-view')
+    if (view !== this.#modules.context.views.current.view.id) return ingress.reject('wrong-view')
     const messages = ingress.signedHere(envelopes)
     return messages && { kind: 'told', from, messages }
   }

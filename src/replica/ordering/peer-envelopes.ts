@@ -4,7 +4,6 @@ import type { Input } from '../../consensus/index.js'
 import type { CarriedMessage } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Height, ReplicaId, Signed } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import { HighWaterMark } from '../peering/index.js'
 import type { CurrentCore } from './current-core.js'
 import type { Dependencies } from './dependencies.js'
@@ -15,7 +14,8 @@ const EARLY_ENVELOPES_MAX = 256
 /** Maximum bytes of early envelopes kept per peer. */
 const EARLY_BYTES_MAX = 256 * 1024
 
-export interface PeerEnvelopesModules extends Pick<Dependencies, 'budgets' | 'chain' | 'ingress' | 'peers' | 'report'> {
+export interface PeerEnvelopesModules
+  extends Pick<Dependencies, 'budgets' | 'chain' | 'context' | 'ingress' | 'peers' | 'report'> {
   readonly cores: CurrentCore
   readonly ownVotes: OwnVotes
 }
@@ -33,7 +33,6 @@ const heightMarks = (_: ReplicaId): Record<'propose' | 'write' | 'accept', HighW
  * buffered up to a per-peer limit, and verified only when they are replayed.
  */
 export class PeerEnvelopes {
-  readonly #context: ReplicaContext
   readonly #modules: PeerEnvelopesModules
   readonly #votedHeights = memoize(heightMarks)
   readonly #relayedHeights = memoize(heightMarks)
@@ -41,8 +40,7 @@ export class PeerEnvelopes {
   /** The final height at which the core deferred a buffered message. */
   #deferredAt: Height | undefined
 
-  constructor(context: ReplicaContext, modules: PeerEnvelopesModules) {
-    this.#context = context
+  constructor(modules: PeerEnvelopesModules) {
     this.#modules = modules
   }
 
@@ -64,7 +62,8 @@ export class PeerEnvelopes {
     if (message === undefined || sender === undefined || !('height' in message)) return false
     if (sender !== from && this.#modules.cores.core.relayOf(sender) !== from) return false
     const marks = sender === from ? this.#votedHeights(from) : this.#relayedHeights(from)
-    const isNear = Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#context.genesis.parameters.window
+    const isNear =
+      Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#modules.context.genesis.parameters.window
     return isNear && marks[message.kind].advance(message.height)
   }
 
@@ -101,7 +100,7 @@ export class PeerEnvelopes {
     if (message !== undefined) {
       ownVotes.newest.note(message)
       this.#feed({ kind: 'message', message, from })
-    } else if (carried?.signed.view === this.#context.views.current.view.id + 1)
+    } else if (carried?.signed.view === this.#modules.context.views.current.view.id + 1)
       this.#keepEarly(from, carried.signed.bytes)
   }
 
@@ -114,7 +113,8 @@ export class PeerEnvelopes {
     const { chain, peers } = this.#modules
     const { message, sender } = carried?.signed ?? {}
     if (message?.kind !== 'accept' || sender !== from) return
-    if (message.height <= chain.final + this.#context.genesis.parameters.window) peers.noteAccept(from, message.height)
+    if (message.height <= chain.final + this.#modules.context.genesis.parameters.window)
+      peers.noteAccept(from, message.height)
   }
 
   /**

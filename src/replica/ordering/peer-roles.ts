@@ -1,11 +1,10 @@
 import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import { hasObserverId } from '../../protocol/types/observer.js'
-import type { ReplicaContext } from '../context.js'
 import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
 import type { Dependencies } from './dependencies.js'
 import { REMOVED_PEER_GRACE_MS } from './timing.js'
 
-type PeerRoleModules = Pick<Dependencies, 'chain' | 'clock' | 'transport'>
+type PeerRoleModules = Pick<Dependencies, 'chain' | 'clock' | 'context' | 'transport'>
 
 interface Leaving {
   readonly info: ReplicaInfo
@@ -19,7 +18,6 @@ interface Leaving {
  * Invariant: the transport's peers are the admitted ones plus those in `#leaving`, and no peer is in both sets.
  */
 export class PeerRoles {
-  readonly #context: ReplicaContext
   readonly #modules: PeerRoleModules
   #admitted: readonly ReplicaInfo[] = []
   #observers: ReadonlyMap<ReplicaId, ReplicaInfo> = new Map()
@@ -28,18 +26,17 @@ export class PeerRoles {
   readonly #leaving = new Map<ReplicaId, Leaving>()
 
   /** @param peerId the peer id of this replica's transport key */
-  constructor(context: ReplicaContext, modules: PeerRoleModules, peerId = '') {
+  constructor(modules: PeerRoleModules, peerId = '') {
     this.#peerId = peerId
-    this.#context = context
     this.#modules = modules
   }
 
   /** Recomputes the admitted peers from the views and the final state, and updates the transport's peer list. */
   update(): void {
     const { chain, clock, transport } = this.#modules
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const keys = new Set(observersIn(chain.finalState).map(({ peerId }) => peerId))
-    const all = admittedPeers(this.#context, chain.finalState)
+    const all = admittedPeers(this.#modules.context, chain.finalState)
     // Observers do not connect to each other.
     const isObserver = all.some((info) => info.id === self && hasObserverId(info))
     const admitted = isObserver ? all.filter((info) => !hasObserverId(info)) : all

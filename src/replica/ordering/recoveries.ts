@@ -16,11 +16,7 @@ import type { CurrentCore } from './current-core.js'
 import type { Dependencies } from './dependencies.js'
 import { RECOVERY_BAN_MS, RECOVERY_INTERVAL_MS_MIN, RECOVERY_RESEND_MS } from './timing.js'
 
-export interface RecoveriesModules
-  extends Pick<
-    Dependencies,
-    'clock' | 'counters' | 'health' | 'ingress' | 'ledger' | 'logger' | 'report' | 'transport'
-  > {
+export interface RecoveriesModules extends Dependencies {
   readonly cores: Pick<CurrentCore, 'changing'>
   /** Restarts the replica in the view of a valid recovery. Settles once it has resumed. */
   readonly replaceView: (link: RecoveryLink) => Promise<void>
@@ -35,13 +31,11 @@ export interface RecoveriesModules
  * - Sending and verifying are rate-limited per peer.
  */
 export class Recoveries {
-  readonly #context: ReplicaContext
   readonly #modules: RecoveriesModules
   readonly #sentMs = new Map<ReplicaId, TimeMs>()
   readonly #ignoredUntilMs = new Map<ReplicaId, TimeMs>()
 
-  constructor(context: ReplicaContext, modules: RecoveriesModules) {
-    this.#context = context
+  constructor(modules: RecoveriesModules) {
     this.#modules = modules
   }
 
@@ -52,7 +46,7 @@ export class Recoveries {
   /** Sends the recovery link to a peer whose status shows that it is still in the replaced view. */
   onStatus(from: ReplicaId, { view }: Pick<PeerStatus, 'view'>): void {
     const { transport } = this.#modules
-    const link = this.#context.views.byId(view + 1)?.recovery
+    const link = this.#modules.context.views.byId(view + 1)?.recovery
     const sentMs = this.#sentMs.get(from)
     if (link === undefined || (sentMs !== undefined && this.#nowMs() - sentMs < RECOVERY_RESEND_MS)) return
     this.#sentMs.set(from, this.#nowMs())
@@ -65,10 +59,10 @@ export class Recoveries {
     if (!health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
       return
     this.#ignoredUntilMs.set(from, this.#nowMs() + RECOVERY_INTERVAL_MS_MIN)
-    const links = decodeViewLinks(this.#context.sha256, bytes)
+    const links = decodeViewLinks(this.#modules.context.sha256, bytes)
     const link = links?.[0]
     if (link === undefined || links?.length !== 1 || !isRecovery(link)) return this.#refuse(from, 'malformed')
-    const { views } = this.#context
+    const { views } = this.#modules.context
     const { id } = link.view
     const old = views.byId(id - 1)
     const known = views.byId(id)
@@ -108,7 +102,7 @@ export class Recoveries {
   }
 
   #checks({ view }: RecoveryLink) {
-    return recoveryChecks(this.#context, this.#modules.ingress, view.id)
+    return recoveryChecks(this.#modules.context, this.#modules.ingress, view.id)
   }
 }
 

@@ -1,10 +1,9 @@
 import { quorumOf } from '../../consensus/index.js'
-import type { ReplicaContext } from '../context.js'
 import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.js'
 import type { Dependencies } from './dependencies.js'
 import { BLOCK_TIME_AHEAD_MS_MAX } from './timing.js'
 
-type BlockTimeModules = Pick<Dependencies, 'clock' | 'clocks' | 'ledger' | 'logger' | 'measures'>
+type BlockTimeModules = Pick<Dependencies, 'clock' | 'clocks' | 'context' | 'ledger' | 'logger' | 'measures'>
 
 /**
  * Detects block time that is ahead of the clocks. Block time never decreases (rule L7), so after the voters' clocks were
@@ -13,12 +12,10 @@ type BlockTimeModules = Pick<Dependencies, 'clock' | 'clocks' | 'ledger' | 'logg
  * Invariant: a lead is reported only if it holds against both this machine's clock and its peers'.
  */
 export class BlockTimeWatch {
-  readonly #context: ReplicaContext
   readonly #modules: BlockTimeModules
   #isWarned = false
 
-  constructor(context: ReplicaContext, modules: BlockTimeModules) {
-    this.#context = context
+  constructor(modules: BlockTimeModules) {
     this.#modules = modules
   }
 
@@ -52,7 +49,7 @@ export class BlockTimeWatch {
 
   /** Returns whether f + 1 other voters, or all if there are fewer, have sent a pong recently, and with it their time. */
   #knowsClocks(): boolean {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const { replicas } = views.newest
     const others = replicas.filter(({ id }) => id !== self)
     const sampled = others.filter(({ id }) => this.#modules.measures.roundTripTo(id) !== undefined)

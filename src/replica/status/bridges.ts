@@ -1,7 +1,6 @@
 import { assert } from '../../base/assert.js'
 import type { Status, WitnessedMember } from '../../protocol/codec/peer-status.js'
 import type { Height, PeerStatus, ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import { STATUS_MS_MAX } from '../peering/timing.js'
 import type { Dependencies } from './dependencies.js'
 import { hears } from './link-watch.js'
@@ -11,7 +10,7 @@ export interface Bridged extends WitnessedMember {
   readonly via: ReplicaId
 }
 
-type BridgesModules = Pick<Dependencies, 'chain' | 'clock' | 'peers' | 'twins'>
+type BridgesModules = Pick<Dependencies, 'chain' | 'clock' | 'context' | 'peers' | 'twins'>
 
 /**
  * Tells peers whether the members that they do not hear are voting, and evaluates what they tell this replica (rule T4).
@@ -22,14 +21,12 @@ type BridgesModules = Pick<Dependencies, 'chain' | 'clock' | 'peers' | 'twins'>
  * - Each peer's unproven word makes at most one member count as voting, just as it relays only one (rule L10).
  */
 export class Bridges {
-  readonly #context: ReplicaContext
   readonly #modules: BridgesModules
   #final: Height | undefined
   /** When the final height was last seen to rise, on the monotonic clock. */
   #advancedMs: TimeMs = Number.NEGATIVE_INFINITY
 
-  constructor(context: ReplicaContext, modules: BridgesModules) {
-    this.#context = context
+  constructor(modules: BridgesModules) {
     this.#modules = modules
   }
 
@@ -60,7 +57,7 @@ export class Bridges {
 
   /** Returns the members that this replica does not hear, but whose state it knows through a peer. */
   members(): ReadonlyMap<ReplicaId, Bridged> {
-    const { self, views } = this.#context
+    const { self, views } = this.#modules.context
     const { members, view } = views.current
     const bridged = new Map<ReplicaId, Bridged>()
     // Only members are relayed to.
@@ -91,7 +88,7 @@ export class Bridges {
 
   #heardMembers(): ReadonlyMap<ReplicaId, Status> {
     const { clock, peers } = this.#modules
-    const { members } = this.#context.views.current
+    const { members } = this.#modules.context.views.current
     const nowMs = clock.monotonicMs()
     const heard = new Map<ReplicaId, Status>()
     for (const [id, { status }] of peers.all) if (members.has(id) && peers.isHeard(id, nowMs)) heard.set(id, status)

@@ -2,11 +2,6 @@ import { expulsionOf } from '../common/expulsion.js'
 import type { Dependencies } from './dependencies.js'
 import type { QuorumWatch } from './quorum-watch.js'
 
-type FollowingParts = Pick<
-  Dependencies,
-  'chain' | 'context' | 'cores' | 'ledger' | 'logger' | 'observing' | 'peers' | 'watchdog'
->
-
 const ADMISSION =
   'The other replicas will accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'
 const LOST_CANDIDATE =
@@ -16,7 +11,7 @@ const LOST_CANDIDATE =
  * Explains why this replica is not voting, and what to do about it. Returns `undefined` for a voter in the newest known
  * view, for an observer that is keeping up, and while a recovery leaves the replica's role unknown.
  */
-export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
+export function followingText(parts: Omit<Dependencies, 'logger'>): string | undefined {
   const { chain, context, cores, ledger, observing, peers } = parts
   const { genesis, organization, self, views } = context
   if (cores.signer !== undefined && !views.isOutdated) return undefined
@@ -62,7 +57,7 @@ export class FollowingWatch {
   #wasStale = false
 
   /** Logs any problem that is new since the previous call. Called periodically. */
-  check(parts: FollowingParts & { readonly quorums: Pick<QuorumWatch, 'isStarting'> }): void {
+  check(parts: Dependencies & { readonly quorums: Pick<QuorumWatch, 'isStarting'> }): void {
     const text = followingText(parts)
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)
     this.#logged = text

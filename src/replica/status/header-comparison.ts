@@ -3,7 +3,6 @@ import type { Frame } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import { conflictError, problemText } from '../common/problem-text.js'
 import { trySendFrame } from '../common/send-frame.js'
-import type { ReplicaContext } from '../context.js'
 import {
   type BlockDifference,
   type Diverged,
@@ -24,11 +23,6 @@ interface Subject {
   difference?: BlockDifference
 }
 
-export type HeaderComparisonModules = Pick<
-  Dependencies,
-  'chain' | 'clock' | 'counters' | 'logger' | 'roles' | 'transport'
->
-
 /**
  * Helps operators diagnose a header mismatch. It exchanges block summaries with a peer that disagrees, and logs the
  * first difference (rule N8).
@@ -36,16 +30,14 @@ export type HeaderComparisonModules = Pick<
  * Invariant: one mismatch is compared at a time, and only the peer asked last can supply the response.
  */
 export class HeaderComparison {
-  readonly #context: ReplicaContext
-  readonly #modules: HeaderComparisonModules
+  readonly #modules: Dependencies
   #subject: Subject | undefined
   #askedMs = Number.NEGATIVE_INFINITY
   /** The peer whose answer is pending. */
   #awaited: ReplicaId | undefined
   readonly #answeredMs = new Map<ReplicaId, number>()
 
-  constructor(context: ReplicaContext, modules: HeaderComparisonModules) {
-    this.#context = context
+  constructor(modules: Dependencies) {
     this.#modules = modules
   }
 
@@ -73,7 +65,7 @@ export class HeaderComparison {
 
   /** Starts a comparison for the block on which this replica diverged. The other members have the certified version. */
   diverged({ own, certified }: Diverged): void {
-    const peers = this.#context.views.othersThan(this.#context.self)
+    const peers = this.#modules.context.views.othersThan(this.#modules.context.self)
     this.#subject = { own, other: certified.hash, peers, asked: 0 }
     this.ask()
   }
@@ -94,13 +86,13 @@ export class HeaderComparison {
   /** Responds to a peer's comparison request. @returns the bytes sent, or 0 if there was no response */
   answer(from: ReplicaId, { height, header }: Extract<Frame, { kind: 'compare' }>): number {
     const nowMs = this.#modules.clock.monotonicMs()
-    const mayAsk = this.#context.views.current.members.has(from) || this.#modules.roles.observers.has(from)
+    const mayAsk = this.#modules.context.views.current.members.has(from) || this.#modules.roles.observers.has(from)
     const isEarly = nowMs - (this.#answeredMs.get(from) ?? Number.NEGATIVE_INFINITY) < COMPARE_MS_MIN / 2
     if (!mayAsk || isEarly) return 0
     this.#answeredMs.set(from, nowMs)
     const block = this.#modules.chain.executed(height)
     if (block?.sealed.hash !== header) return 0
-    return this.#send(from, { kind: 'compared', block: summaryOf(this.#context.sha256, block) })
+    return this.#send(from, { kind: 'compared', block: summaryOf(this.#modules.context.sha256, block) })
   }
 
   /** Handles a peer's block summary. @returns whether this replica had requested it */
@@ -108,7 +100,7 @@ export class HeaderComparison {
     const subject = this.#subject
     if (this.#awaited !== from || subject === undefined) return false
     this.#awaited = undefined
-    const difference = differenceOf(this.#context.sha256, subject.own, block, subject.other)
+    const difference = differenceOf(this.#modules.context.sha256, subject.own, block, subject.other)
     if (difference === undefined) return true
     subject.difference = difference
     const { height } = subject.own.sealed.header

@@ -17,9 +17,9 @@ export function statusParts(dependencies: Dependencies, { sandboxProblem }: Repl
   return {
     ...modules,
     ages: new Ages(context, modules),
-    blockTime: new BlockTimeWatch(context, modules),
-    bridges: new Bridges(context, modules),
-    comparison: new HeaderComparison(context, modules),
+    blockTime: new BlockTimeWatch(modules),
+    bridges: new Bridges(modules),
+    comparison: new HeaderComparison(modules),
     leaderChanges: [] as LeaderChange[],
     links: new LinkWatch(context.self, modules),
     quorums: new QuorumWatch(modules),

@@ -7,25 +7,7 @@ import type { Dependencies } from './dependencies.js'
 import { ownRelease } from './releases.js'
 import { OBSERVER_NOTIFY_MS } from './timing.js'
 
-export interface StatusSenderModules
-  extends Pick<
-    Dependencies,
-    | 'chain'
-    | 'clock'
-    | 'cores'
-    | 'counters'
-    | 'history'
-    | 'ledger'
-    | 'measures'
-    | 'peers'
-    | 'readiness'
-    | 'roles'
-    | 'runtime'
-    | 'snapshots'
-    | 'transport'
-    | 'twins'
-    | 'watchdog'
-  > {
+export interface StatusSenderModules extends Dependencies {
   readonly bridges: Pick<Bridges, 'witnessed'>
   readonly sandboxProblem: string | undefined
 }

@@ -49,22 +49,22 @@ export function createSync(dependencies: Dependencies, options: ReplicaOptions):
   const isFull = maintenance.retainBlocks === undefined
   const leases = new SnapshotLeases(dependencies)
   const snapshots = new SnapshotServer(context, { ...dependencies, leases }, { everyBlocks }, answerBytesMax)
-  const pruneWait = new PruneWait(context, dependencies, maintenance.pruneWaitMs)
+  const pruneWait = new PruneWait(dependencies, maintenance.pruneWaitMs)
   const scrub = new Scrub(dependencies, maintenance)
   const speeds = new PeerSpeeds(dependencies)
   const fetcher = new Fetcher({ ...dependencies, speeds })
   const modules = { ...dependencies, leases, snapshots, pruneWait, scrub, speeds, fetcher }
   const adopt: AdoptSnapshot = (manifest, first) => adoptSnapshot(modules, manifest, first)
-  const transfer = new SnapshotTransfer(context, { ...modules, adopt }, !isFull)
-  const download = new BlockDownload({ ...modules, transfer, adopter: new BlockAdopter(context, modules) })
-  const backfill = new Backfill(context, modules, isFull)
-  const repair = new BlockRepair(context, modules)
-  const pruning = new Pruning(context, modules, maintenance)
-  const history = new HistoryWatch(context, { ...modules, backfill, isFull })
+  const transfer = new SnapshotTransfer({ ...modules, adopt }, !isFull)
+  const download = new BlockDownload({ ...modules, transfer, adopter: new BlockAdopter(modules) })
+  const backfill = new Backfill(modules, isFull)
+  const repair = new BlockRepair(modules)
+  const pruning = new Pruning(modules, maintenance)
+  const history = new HistoryWatch({ ...modules, backfill, isFull })
   const probe = (peer: ReplicaId, ping: number): void => report({ kind: 'probe-wanted', peer, ping })
-  const pacer = new ReplyPacer(context, { ...modules, statuses: { probe } }, options.probeSecret)
+  const pacer = new ReplyPacer({ ...modules, statuses: { probe } }, options.probeSecret)
   return {
-    requests: new PeerRequests(context, { ...modules, pacer }, answerBytesMax),
+    requests: new PeerRequests({ ...modules, pacer }, answerBytesMax),
     fetcher,
     pacer,
     transfer,

@@ -3,7 +3,6 @@ import { purposeOf } from '../../protocol/codec/download.js'
 import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
 import { HighWaterMark, ServedParts, transportMs } from '../peering/index.js'
 import type { Dependencies } from './dependencies.js'
 import { answerFetch } from './transfer/answer-fetch.js'
@@ -17,11 +16,7 @@ import type { SnapshotServer } from './transfer/snapshot-server.js'
  */
 const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
 
-export interface PeerRequestsModules
-  extends Pick<
-    Dependencies,
-    'budgets' | 'chain' | 'cores' | 'health' | 'report' | 'roles' | 'store' | 'time' | 'transport' | 'uplink'
-  > {
+export interface PeerRequestsModules extends Dependencies {
   readonly leases: SnapshotLeases
   readonly pacer: ReplyPacer
   readonly snapshots: SnapshotServer
@@ -34,18 +29,12 @@ export interface PeerRequestsModules
  * never do.
  */
 export class PeerRequests {
-  readonly #context: ReplicaContext
   readonly #modules: PeerRequestsModules
   readonly #answerBytesMax: number
   readonly #servedBlocks = memoize((_: ReplicaId) => new HighWaterMark())
   readonly #servedParts = memoize((_: ReplicaId) => new ServedParts())
 
-  constructor(
-    context: ReplicaContext,
-    modules: PeerRequestsModules,
-    answerBytesMax: number = LIMITS.fetchReplyBytesMax,
-  ) {
-    this.#context = context
+  constructor(modules: PeerRequestsModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#modules = modules
     this.#answerBytesMax = answerBytesMax
   }
@@ -74,7 +63,7 @@ export class PeerRequests {
       this.#answerBytesMax,
       time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity,
     )
-    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
+    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#modules.context.sha256, bytesMax)
     if (request.batches.length > 0)
       report({ kind: 'input', input: { kind: 'fetched', from, batches: request.batches } })
     if (answered === undefined) {

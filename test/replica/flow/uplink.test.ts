@@ -32,17 +32,15 @@ class Line {
     Object.assign(this, changes)
     const ids = [0, ...PEERS]
     const views = { current: { members: new Set(ids), view: { replicas: ids.map((id) => ({ id })) } } }
-    this.uplink = new Uplink(
-      { self: 0, views },
-      {
-        clock: { monotonicMs: () => this.nowMs },
-        cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
-        counters: { add: (name, count) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
-        logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },
-        peers: { all: { has: (peer) => this.oldPeers.has(peer), get: () => ({ status: {} }) } },
-        transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
-      },
-    )
+    this.uplink = new Uplink({
+      context: { self: 0, views },
+      clock: { monotonicMs: () => this.nowMs },
+      cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
+      counters: { add: (name, count) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
+      logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },
+      peers: { all: { has: (peer) => this.oldPeers.has(peer), get: () => ({ status: {} }) } },
+      transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
+    })
   }
 
   #send(to, bytes) {

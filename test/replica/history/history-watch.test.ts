@@ -23,7 +23,8 @@ function watchOf(self: number, tip: number, statuses: Record<number, Status>, he
     oldest,
     tip: () => ({ header: { height: tip } }),
   } as Ledger
-  return new HistoryWatch(contextOf(genesis, { id: self, organization: `org${self}` }, nativeSuite), {
+  return new HistoryWatch({
+    context: contextOf(genesis, { id: self, organization: `org${self}` }, nativeSuite),
     backfill: { state: undefined },
     clock: systemClock,
     isFull: true,

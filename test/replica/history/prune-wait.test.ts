@@ -45,7 +45,7 @@ function start(waitMs = WAIT_MS): PruneWait {
   const logger = { ...silent, error: (fields: object) => errors.push(fields) }
   disk = new DiskWatch({ disk: { freeBytes: async () => freeBytes }, counters, logger: silent })
   const modules = { clock: systemClock, clocks: { networkMs: () => nowMs }, counters, disk, ledger, logger, peers }
-  return new PruneWait(context, { ...modules, roles: { observers } }, waitMs)
+  return new PruneWait({ context, ...modules, roles: { observers } }, waitMs)
 }
 
 const claim = (peer: number, history: Partial<HistoryClaim>) =>

@@ -33,8 +33,8 @@ async function pruningOf(
   const modules = { clock: systemClock, counters: new CounterMap(), ledger, report }
   const pruneWait = { limit: (_: Height, step: Height) => step, save: async () => undefined }
   return new Pruning(
-    context,
     {
+      context,
       ...modules,
       pruneWait,
       snapshots: { firstHeight: servedFrom },

@@ -140,8 +140,8 @@ class Fetching {
       },
     })
     return new SnapshotTransfer(
-      context,
       {
+        context,
         ...modules,
         fetcher: this.#fetcher,
         logger: silent,

@@ -6,7 +6,6 @@ import { encodeBlockBody } from '../../../protocol/codec/block.js'
 import { certificateDocument, viewLinkDocument } from '../../../protocol/codec/view-links.js'
 import type { Digest, Height, Transaction } from '../../../protocol/types/index.js'
 import { viewLinks } from '../../common/view-links.js'
-import type { ReplicaContext } from '../../context.js'
 import type { CarriedBlock, CarriedSegment } from '../block-transfer.js'
 import type { Dependencies } from '../dependencies.js'
 import { DIVERGENCE_FILE, type DivergenceDocument, type DivergenceStore } from './divergence-file.js'
@@ -18,7 +17,7 @@ export const EVIDENCE_SAVED: ErrorOptions = {
   remedy: `The evidence is ${DIVERGENCE_FILE} in the data folder. Check it with \`etalon verify\`. To continue, move the file elsewhere and restart this observer.`,
 }
 
-type AuditorModules = Pick<Dependencies, 'ingress' | 'ledger' | 'logger'>
+type AuditorModules = Pick<Dependencies, 'context' | 'ingress' | 'ledger' | 'logger'>
 
 /**
  * Lets an observer audit the voters. Other replicas trust that the quorum checked the client signatures in a certified
@@ -27,12 +26,10 @@ type AuditorModules = Pick<Dependencies, 'ingress' | 'ledger' | 'logger'>
 export class Auditor {
   /** Returns whether this replica audits the voters. */
   readonly isActive: () => boolean
-  readonly #context: ReplicaContext
   readonly #modules: AuditorModules
   readonly #store: DivergenceStore | undefined
 
-  constructor(context: ReplicaContext, modules: AuditorModules, isActive: () => boolean, store?: DivergenceStore) {
-    this.#context = context
+  constructor(modules: AuditorModules, isActive: () => boolean, store?: DivergenceStore) {
     this.#modules = modules
     this.isActive = isActive
     this.#store = store
@@ -43,7 +40,7 @@ export class Auditor {
    * the peer that delivered the block cannot have tampered with them.
    */
   async forgedIn({ sealed, batches }: CarriedBlock): Promise<Transaction | undefined> {
-    const { members } = this.#context.views.at(sealed.header.height)
+    const { members } = this.#modules.context.views.at(sealed.header.height)
     const forged = batches.map(async (batch) => {
       const verdicts = await this.#modules.ingress.verifyTransactions(batch.transactions)
       const foreign = foreignVouching(batch, members.get(batch.lane)?.info.organization)
@@ -79,7 +76,7 @@ export class Auditor {
     const isFork = all[0].sealed.header.previous !== base.hash
     const rival = isFork ? ledger.certificate(base.header.height) : undefined
     const blocks = isFork ? [] : all.filter(({ sealed }) => sealed.header.height <= height)
-    const state = new PartialState(this.#context.sha256, base.header.stateRoot, [], ledger)
+    const state = new PartialState(this.#modules.context.sha256, base.header.stateRoot, [], ledger)
     const duplicates = new Set<Digest>()
     const isDuplicate = (id: Digest): boolean => {
       if (ledger.locate(id) !== undefined) duplicates.add(id)
@@ -87,7 +84,7 @@ export class Auditor {
     }
     // If re-execution fails, save the evidence anyway. The signed blocks are useful even without the state that they
     // read.
-    await executeAgain(this.#context, store.newRuntime(), { base, blocks, state, isDuplicate }).catch((error) =>
+    await executeAgain(this.#modules.context, store.newRuntime(), { base, blocks, state, isDuplicate }).catch((error) =>
       logger.warn({ problem: String(error) }, 'the evidence lacks a part of the state'),
     )
     const bodies = blocks.map(({ value, batches }) =>
@@ -98,9 +95,9 @@ export class Auditor {
     )
     return {
       format: 'etalon-divergence-1',
-      network: toHex(this.#context.networkId),
+      network: toHex(this.#modules.context.networkId),
       claim,
-      views: viewLinks(this.#context, ledger, certificate.view).map(viewLinkDocument),
+      views: viewLinks(this.#modules.context, ledger, certificate.view).map(viewLinkDocument),
       headers: [base, ...all.map(({ sealed }) => sealed)].map(({ bytes }) => toBase64(bytes)),
       certificate: certificateDocument(certificate),
       ...(rival === undefined ? {} : { rival: certificateDocument(rival) }),

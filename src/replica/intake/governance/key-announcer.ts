@@ -5,7 +5,6 @@ import { governanceKeys, type RegisterRecord } from '../../../contracts/index.js
 import { keyStatement } from '../../../protocol/codec/key-statement.js'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
 import { tipRecord } from '../../common/tip-record.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Submissions } from '../submissions.js'
 import { governanceCall } from './governance-call.js'
@@ -17,7 +16,8 @@ import { governanceCall } from './governance-call.js'
  */
 export const KEY_REPLACEMENTS_MAX = 4
 
-interface KeyAnnouncerModules extends Pick<Dependencies, 'cores' | 'keys' | 'ledger' | 'logger' | 'report'> {
+interface KeyAnnouncerModules
+  extends Pick<Dependencies, 'context' | 'cores' | 'keys' | 'ledger' | 'logger' | 'report'> {
   readonly submissions: Submissions
 }
 
@@ -31,7 +31,6 @@ interface KeyAnnouncerModules extends Pick<Dependencies, 'cores' | 'keys' | 'led
  * Invariants: at most one announcement is in flight, and a key is stored in the key ring before it is announced.
  */
 export class KeyAnnouncer {
-  readonly #context: ReplicaContext
   readonly #modules: KeyAnnouncerModules
   readonly #register: () => RegisterRecord | undefined
   readonly #readAnnounced: () => string | undefined
@@ -40,11 +39,10 @@ export class KeyAnnouncer {
   readonly #replacements = new Set<string>()
   #waiting = false
 
-  constructor(context: ReplicaContext, modules: KeyAnnouncerModules) {
-    this.#context = context
+  constructor(modules: KeyAnnouncerModules) {
     this.#modules = modules
     this.#register = tipRecord(modules.ledger, governanceKeys.register)
-    this.#readAnnounced = tipRecord(modules.ledger, governanceKeys.nextKey(context.self))
+    this.#readAnnounced = tipRecord(modules.ledger, governanceKeys.nextKey(modules.context.self))
   }
 
   /** The key that the ledger named as this voter's next one at the last check. */
@@ -77,14 +75,14 @@ export class KeyAnnouncer {
   }
 
   #announce(consensusKey: string | undefined): void {
-    const { self } = this.#context
+    const { self } = this.#modules.context
     const { keys, submissions } = this.#modules
     if (consensusKey === undefined) return
     const signer = keys.signer(consensusKey)
     assert(signer !== undefined, 'the key ring must hold its next key')
     const signature = toHex(signer.sign(utf8(keyStatement(self, consensusKey))))
     this.#waiting = true
-    const call = governanceCall(this.#context, submissions.timeMs, 'announceKey', { consensusKey, signature })
+    const call = governanceCall(this.#modules.context, submissions.timeMs, 'announceKey', { consensusKey, signature })
     submissions.submit(call, { client: REPLICA_CLIENT }, () => {
       this.#waiting = false
     })

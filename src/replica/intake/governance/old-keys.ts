@@ -6,13 +6,12 @@ import { IDENTITY, type MemberRecord, members } from '../../../contracts/identit
 import { decodeReceipt } from '../../../protocol/codec/block.js'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
 import { tipRecord } from '../../common/tip-record.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Outcome } from '../../interface.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Submissions } from '../submissions.js'
 import { governanceCall } from './governance-call.js'
 
-interface OldKeysModules extends Pick<Dependencies, 'cores' | 'ledger' | 'logger'> {
+interface OldKeysModules extends Pick<Dependencies, 'context' | 'cores' | 'ledger' | 'logger'> {
   readonly submissions: Submissions
 }
 
@@ -29,15 +28,13 @@ const isDone = (outcome: Outcome): boolean =>
  * Invariant: one takeover is processed at a time, and a page is submitted only after the previous one has succeeded.
  */
 export class OldKeys {
-  readonly #context: ReplicaContext
   readonly #modules: OldKeysModules
   readonly #read: () => readonly Takeover[] | undefined
   /** The pending admin takeovers that the last check found. */
   #known: readonly string[] = []
   #isRetiring = false
 
-  constructor(context: ReplicaContext, modules: OldKeysModules) {
-    this.#context = context
+  constructor(modules: OldKeysModules) {
     this.#modules = modules
     this.#read = tipRecord(modules.ledger, `${GOVERNANCE}/${takeovers.key}`)
   }
@@ -53,7 +50,7 @@ export class OldKeys {
       logger.warn({ organization, proposal, due: timeText(dueMs) }, 'a vote approved a new admin for an organization')
     this.#known = all.map(idOf)
     const due = all.find(
-      (it) => it.dueMs <= submissions.timeMs && !it.confirmations.includes(this.#context.organization),
+      (it) => it.dueMs <= submissions.timeMs && !it.confirmations.includes(this.#modules.context.organization),
     )
     if (due === undefined || this.#isRetiring || cores.signer === undefined) return
     this.#isRetiring = true
@@ -81,7 +78,7 @@ export class OldKeys {
       isLast = rows.length < RETIRED_PER_CALL_MAX
       if (names.length === 0 && !isLast) continue
       const args = { organization, proposal, members: names, isLast }
-      const call = governanceCall(this.#context, submissions.timeMs, 'retireKeys', args)
+      const call = governanceCall(this.#modules.context, submissions.timeMs, 'retireKeys', args)
       const outcome = await new Promise<Outcome>((resolve) =>
         submissions.submit(call, { client: REPLICA_CLIENT }, resolve),
       )

@@ -5,14 +5,12 @@ import type { SignedReady } from '../../../protocol/codec/peer-status.js'
 import { readyStatement } from '../../../protocol/codec/ready-statement.js'
 import { REPLICA_CLIENT, type ReplicaId } from '../../../protocol/types/index.js'
 import { tipRecord } from '../../common/tip-record.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Submissions } from '../submissions.js'
 import { READINESS_RENEW_MS, READINESS_RESUBMIT_MS } from '../timing.js'
 import { governanceCall } from './governance-call.js'
 
-export interface ReadinessModules
-  extends Pick<Dependencies, 'chain' | 'clock' | 'cores' | 'keys' | 'ledger' | 'peers'> {
+export interface ReadinessModules extends Dependencies {
   readonly submissions: Submissions
 }
 
@@ -26,15 +24,13 @@ export interface ReadinessModules
  * - It submits each replica's statement at most once per `READINESS_RESUBMIT_MS`.
  */
 export class Readiness {
-  readonly #context: ReplicaContext
   readonly #modules: ReadinessModules
   readonly #allCandidates: () => CandidatesRecord | undefined
   #own: { readonly key: string; readonly said: SignedReady } | undefined
   /** Monotonic time from which a replica's statement may be submitted, in ms. */
   readonly #carryMs = new Map<ReplicaId, number>()
 
-  constructor(context: ReplicaContext, modules: ReadinessModules) {
-    this.#context = context
+  constructor(modules: ReadinessModules) {
     this.#modules = modules
     this.#allCandidates = tipRecord(modules.ledger, governanceKeys.candidates)
   }
@@ -45,7 +41,7 @@ export class Readiness {
    */
   statement(): SignedReady | undefined {
     const { cores, keys, ledger } = this.#modules
-    const replica = this.#context.self
+    const replica = this.#modules.context.self
     const { header, hash } = ledger.tip()
     const key = this.#candidates(replica).find((one) => keys.signer(one.replica.consensusKey))?.replica.consensusKey
     const signer = key === undefined ? undefined : keys.signer(key)
@@ -68,7 +64,7 @@ export class Readiness {
    */
   check(): void {
     const said = this.#modules.cores.signer && this.statement()
-    if (said !== undefined) this.heard(this.#context.self, said)
+    if (said !== undefined) this.heard(this.#modules.context.self, said)
   }
 
   /**
@@ -82,12 +78,12 @@ export class Readiness {
     const nowMs = clock.monotonicMs()
     const carryMs =
       this.#carryMs.get(replica) ??
-      (cores.core.status().leader === this.#context.self ? nowMs : nowMs + READINESS_RESUBMIT_MS)
+      (cores.core.status().leader === this.#modules.context.self ? nowMs : nowMs + READINESS_RESUBMIT_MS)
     this.#carryMs.set(replica, carryMs)
     if (nowMs < carryMs) return
     this.#carryMs.set(replica, nowMs + READINESS_RESUBMIT_MS)
     const args = { replica, ...said, signature: toHex(signature) }
-    const call = governanceCall(this.#context, submissions.timeMs, 'ready', args)
+    const call = governanceCall(this.#modules.context, submissions.timeMs, 'ready', args)
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
   }
 
@@ -98,7 +94,7 @@ export class Readiness {
    */
   #isCaughtUp(): boolean {
     const { chain, peers } = this.#modules
-    const { genesis, self, views } = this.#context
+    const { genesis, self, views } = this.#modules.context
     const { id: view, replicas } = views.current.view
     const hearsMember = replicas.some(({ id }) => id === self || peers.all.has(id))
     if (views.isOutdated || !hearsMember) return false

@@ -5,7 +5,6 @@ import { quorumOf } from '../../../consensus/index.js'
 import type { Batch, Digest, ReplicaId } from '../../../protocol/types/index.js'
 import { sendFrame } from '../../common/send-frame.js'
 import type { UplinkStatus } from '../../common/status-types.js'
-import type { ReplicaContext } from '../../context.js'
 import type { CurrentCore } from '../current-core.js'
 import type { Dependencies } from '../dependencies.js'
 import { DELAY_VALID_MS, SENDING_MS_MAX, UNQUEUED_SENDING_MS_MAX } from '../timing.js'
@@ -13,7 +12,8 @@ import { PeerLink, type Transmission } from './peer-link.js'
 import { SendWindow, WINDOW_BYTES_MIN } from './send-window.js'
 import { UplinkWatch } from './uplink-watch.js'
 
-export interface UplinkModules extends Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'peers' | 'transport'> {
+export interface UplinkModules
+  extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'logger' | 'peers' | 'transport'> {
   readonly cores: Pick<CurrentCore, 'core'>
 }
 
@@ -38,7 +38,6 @@ interface Flight extends Transmission {
  * - Each peer counts once towards a quorum, either by its release or by its acknowledgements.
  */
 export class Uplink {
-  readonly #context: ReplicaContext
   readonly #modules: UplinkModules
   readonly #linkTo = memoize((_: ReplicaId) => new PeerLink())
   readonly #window = new SendWindow()
@@ -48,8 +47,7 @@ export class Uplink {
   #sequence = 0
   #blockedSinceMs: number | undefined
 
-  constructor(context: ReplicaContext, modules: UplinkModules) {
-    this.#context = context
+  constructor(modules: UplinkModules) {
     this.#modules = modules
     this.#watch = new UplinkWatch(modules)
   }
@@ -119,12 +117,12 @@ export class Uplink {
 
   /** Notes batches that were sent in reply to a member's fetch. */
   served(peer: ReplicaId, batches: readonly Digest[]): void {
-    if (!this.#context.views.current.members.has(peer)) return
+    if (!this.#modules.context.views.current.members.has(peer)) return
     for (const batch of batches) this.#linkTo(peer).sent(batch, this.#nextTransmission())
   }
 
   isInTransit(peer: ReplicaId, batch: Digest): boolean {
-    const isMember = this.#context.views.current.members.has(peer)
+    const isMember = this.#modules.context.views.current.members.has(peer)
     return isMember && this.#linkTo(peer).isInTransit(batch, this.#modules.clock.monotonicMs())
   }
 
@@ -133,7 +131,7 @@ export class Uplink {
    * is for a transmission that was never sent.
    */
   acknowledged(from: ReplicaId, sequence: number, receivedMs: number): boolean {
-    if (!this.#context.views.current.members.has(from)) return false
+    if (!this.#modules.context.views.current.members.has(from)) return false
     const link = this.#linkTo(from)
     if (sequence <= link.acknowledged || sequence > this.#sequence) return false
     link.acknowledge(sequence, receivedMs, this.#modules.clock.monotonicMs())
@@ -259,12 +257,12 @@ export class Uplink {
    * replica that is not a member has no lane, and needs no acknowledgements.
    */
   #quorum(): { readonly links: readonly PeerLink[]; readonly needed: number } {
-    const { members } = this.#context.views.current
+    const { members } = this.#modules.context.views.current
     const statuses = this.#modules.peers.all
     const others = this.#others()
     const current = others.filter((peer) => !statuses.has(peer) || statuses.get(peer)?.status.links !== undefined)
     const holders = 1 + others.length - current.length
-    const needed = members.has(this.#context.self) ? quorumOf(members.size).votes - holders : 0
+    const needed = members.has(this.#modules.context.self) ? quorumOf(members.size).votes - holders : 0
     return { links: current.map((peer) => this.#linkTo(peer)), needed }
   }
 
@@ -278,10 +276,10 @@ export class Uplink {
   }
 
   #copies(): number {
-    return Math.max(1, this.#context.views.current.members.size - 1)
+    return Math.max(1, this.#modules.context.views.current.members.size - 1)
   }
 
   #others(): readonly ReplicaId[] {
-    return this.#context.views.othersThan(this.#context.self)
+    return this.#modules.context.views.othersThan(this.#modules.context.self)
   }
 }

@@ -12,7 +12,6 @@ import {
   rangesText,
   type TimeMs,
 } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import { STATUS_MS_MAX } from '../../peering/timing.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.js'
@@ -43,11 +42,7 @@ const STATE_TEXTS: Readonly<Record<BackfillState, string>> = {
   fork: 'backfill paused: a certified block contradicts the ledger',
 }
 
-export interface BackfillModules
-  extends Pick<
-    Dependencies,
-    'clock' | 'counters' | 'disk' | 'health' | 'ingress' | 'ledger' | 'logger' | 'peers' | 'roles' | 'transport'
-  > {
+export interface BackfillModules extends Dependencies {
   readonly fetcher: Fetcher
   readonly speeds: PeerSpeeds
 }
@@ -74,7 +69,6 @@ interface Request extends Wanted {
  * - No request is sent while disk space is low.
  */
 export class Backfill {
-  readonly #context: ReplicaContext
   readonly #modules: BackfillModules
   readonly #isFull: boolean
   readonly #startedMs: TimeMs
@@ -88,8 +82,7 @@ export class Backfill {
   #cancelPause: (() => void) | undefined
   #state: BackfillState | undefined
 
-  constructor(context: ReplicaContext, modules: BackfillModules, isFull: boolean) {
-    this.#context = context
+  constructor(modules: BackfillModules, isFull: boolean) {
     this.#modules = modules
     this.#isFull = isFull
     this.#startedMs = modules.clock.monotonicMs()
@@ -169,7 +162,7 @@ export class Backfill {
     const isAllowed = ({ to }: HeightRange): boolean => held.length < HELD_RANGES_MAX || hasHeight(held, to + 1)
     const gap = intersection(wanted, offered).findLast(isAllowed)
     // If a header next to the gap is damaged, wait until it has been repaired.
-    return gap && unlessDamaged(() => new GapFill(this.#context, this.#modules, gap, offered))
+    return gap && unlessDamaged(() => new GapFill(this.#modules.context, this.#modules, gap, offered))
   }
 
   #penalize(peer: ReplicaId, failure: Failure): number {

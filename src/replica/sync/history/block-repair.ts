@@ -16,7 +16,6 @@ import {
   rangesText,
   union,
 } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Demand, Verdict, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
@@ -26,8 +25,7 @@ import type { PeerSpeeds } from '../transfer/peer-speeds.js'
 import { claimOf, heldBy } from './claims.js'
 import type { Scrub } from './scrub.js'
 
-export interface BlockRepairModules
-  extends Pick<Dependencies, 'clock' | 'ingress' | 'ledger' | 'logger' | 'peers' | 'roles' | 'transport'> {
+export interface BlockRepairModules extends Dependencies {
   readonly fetcher: Fetcher
   readonly scrub: Pick<Scrub, 'countRepaired' | 'onError'>
   readonly speeds: PeerSpeeds
@@ -42,7 +40,6 @@ type Request = Wanted & HeightRange
  * certificate.
  */
 export class BlockRepair {
-  readonly #context: ReplicaContext
   readonly #modules: BlockRepairModules
   readonly #queue: FetchQueue<Request, SnapshotReply>
   /**
@@ -56,10 +53,9 @@ export class BlockRepair {
   #assembler: BlockAssembler
   #recheck = { from: 1, dueMs: Number.NEGATIVE_INFINITY }
 
-  constructor(context: ReplicaContext, modules: BlockRepairModules) {
-    this.#context = context
+  constructor(modules: BlockRepairModules) {
     this.#modules = modules
-    this.#assembler = new BlockAssembler(context, modules.ingress)
+    this.#assembler = new BlockAssembler(modules.context, modules.ingress)
     this.#queue = modules.fetcher.register<Request, SnapshotReply>({
       purpose: 'repair',
       isBackground: true,
@@ -138,7 +134,7 @@ export class BlockRepair {
     const isAbandoned = [...this.#below].every(
       ([id, below]) => this.#queue.failures(id) > 0 || below - 1 !== wanted?.toHeight,
     )
-    if (!isContinued && isAbandoned) this.#assembler = new BlockAssembler(this.#context, this.#modules.ingress)
+    if (!isContinued && isAbandoned) this.#assembler = new BlockAssembler(this.#modules.context, this.#modules.ingress)
     this.#below.set(peer, range.to)
     const frame = repairFrame(isContinued ? wanted : { fromHeight: range.from, toHeight: range.to })
     return { frame, lostMs: SILENT_MS_MAX, ...range }

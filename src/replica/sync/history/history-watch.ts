@@ -2,7 +2,6 @@ import { defined } from '../../../base/defined.js'
 import { quorumOf } from '../../../consensus/index.js'
 import type { HistoryClaim } from '../../../protocol/codec/peer-status.js'
 import { complement, type TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import { STATUS_MS_MAX } from '../../peering/timing.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Backfill } from './backfill.js'
@@ -13,7 +12,8 @@ import type { PruneWait } from './prune-wait.js'
 /** Maximum number of blocks by which a replica may lag and still count as holding the whole history. */
 const HOLDER_LAG_BLOCKS_MAX = 1_000
 
-export interface HistoryWatchModules extends Pick<Dependencies, 'clock' | 'ledger' | 'logger' | 'peers' | 'roles'> {
+export interface HistoryWatchModules
+  extends Pick<Dependencies, 'clock' | 'context' | 'ledger' | 'logger' | 'peers' | 'roles'> {
   readonly backfill: Pick<Backfill, 'state'>
   readonly isFull: boolean
   readonly pruneWait: Pick<PruneWait, 'status'>
@@ -28,13 +28,11 @@ type Claimant = HistoryHolder & { readonly claim: HistoryClaim }
  * logged once.
  */
 export class HistoryWatch {
-  readonly #context: ReplicaContext
   readonly #modules: HistoryWatchModules
   readonly #startedMs: TimeMs
   #warning: string | undefined
 
-  constructor(context: ReplicaContext, modules: HistoryWatchModules) {
-    this.#context = context
+  constructor(modules: HistoryWatchModules) {
     this.#modules = modules
     this.#startedMs = modules.clock.monotonicMs()
   }
@@ -46,8 +44,8 @@ export class HistoryWatch {
 
   status(): HistoryStatus {
     const { backfill, clock, isFull, ledger, pruneWait, roles } = this.#modules
-    const needed = quorumOf(this.#context.views.newest.replicas.length).f + 1
-    const others = claimants(this.#context, roles)
+    const needed = quorumOf(this.#modules.context.views.newest.replicas.length).f + 1
+    const others = claimants(this.#modules.context, roles)
     const heard = this.#heard()
     const holders = this.#holders(heard, needed)
     const isStarting = heard.length <= others.length && clock.monotonicMs() - this.#startedMs < STATUS_MS_MAX
@@ -79,8 +77,8 @@ export class HistoryWatch {
   /** Returns the claims of this replica and of the peers with a recent status. */
   #heard(): readonly Claimant[] {
     const { clock, peers, roles } = this.#modules
-    const { self, organization } = this.#context
-    const others = claimants(this.#context, roles).flatMap(({ id, organization }) => {
+    const { self, organization } = this.#modules.context
+    const others = claimants(this.#modules.context, roles).flatMap(({ id, organization }) => {
       const status = peers.recent(id, clock.monotonicMs())
       return status === undefined ? [] : { replica: id, organization, claim: claimOf(status) }
     })
@@ -99,7 +97,8 @@ export class HistoryWatch {
     const isAhead = (one: HistoryClaim, { written }: HistoryClaim): boolean =>
       one.written > written + HOLDER_LAG_BLOCKS_MAX || (one.gaps.at(-1)?.to ?? 0) > written
     const isBehind = (claim: HistoryClaim): boolean => claims.filter((one) => isAhead(one, claim)).length >= needed
-    const isUnjoined = ofPeers.length === 0 && !this.#context.views.current.members.has(this.#context.self)
+    const isUnjoined =
+      ofPeers.length === 0 && !this.#modules.context.views.current.members.has(this.#modules.context.self)
     if (isUnjoined && this.claim().written === 0) return []
     return heard
       .filter(({ claim }) => claim.gaps.length === 0 && !isBehind(claim))

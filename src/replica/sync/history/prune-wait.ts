@@ -3,7 +3,6 @@ import { EtalonError } from '../../../base/errors.js'
 import type { HistoryClaim } from '../../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../../protocol/ports.js'
 import { type Height, intersection, type ReplicaId, type TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import { PRUNE_WAIT_MS, SAVE_MS } from '../timing.js'
 import { claimants, claimOf, wantedBy } from './claims.js'
@@ -11,11 +10,6 @@ import type { AwaitedReplica, PruneWaitStatus } from './history-status.js'
 
 /** The claim assumed for a replica that has never sent a status: it may be a full replica that needs every block. */
 const UNKNOWN: HistoryClaim = { isFull: true, floor: 1, written: 0, gaps: [] }
-
-export type PruneWaitModules = Pick<
-  Dependencies,
-  'clock' | 'clocks' | 'counters' | 'disk' | 'ledger' | 'logger' | 'peers' | 'roles'
->
 
 /** The state that is persisted across restarts. */
 interface Notes {
@@ -35,8 +29,7 @@ interface Notes {
  * - The start of the wait survives restarts, and is reset only once pruning has caught up.
  */
 export class PruneWait {
-  readonly #context: ReplicaContext
-  readonly #modules: PruneWaitModules
+  readonly #modules: Dependencies
   readonly #waitMs: number
   #notes: Notes
   #saved: Notes
@@ -45,8 +38,7 @@ export class PruneWait {
   /** Replicas whose missing blocks were pruned anyway. Each is logged only once until it catches up. */
   readonly #overruled = new Set<ReplicaId>()
 
-  constructor(context: ReplicaContext, modules: PruneWaitModules, waitMs = PRUNE_WAIT_MS) {
-    this.#context = context
+  constructor(modules: Dependencies, waitMs = PRUNE_WAIT_MS) {
     this.#modules = modules
     this.#waitMs = waitMs
     this.#notes = readNotes(modules.ledger)
@@ -86,7 +78,7 @@ export class PruneWait {
     const { ledger, logger, peers, roles } = this.#modules
     const claims: Record<ReplicaId, HistoryClaim> = {}
     const awaited: AwaitedReplica[] = []
-    for (const { id, organization } of claimants(this.#context, roles)) {
+    for (const { id, organization } of claimants(this.#modules.context, roles)) {
       const status = peers.all.get(id)?.status
       const claim = status === undefined ? (this.#notes.claims[id] ?? UNKNOWN) : claimOf(status)
       claims[id] = claim

@@ -1,6 +1,5 @@
 import { isDamage } from '../../../base/damage.js'
 import { countHeights, heightsFrom, intersection, nextHeight } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import type { LedgerMaintenanceOptions } from '../../options.js'
 import type { Dependencies } from '../dependencies.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
@@ -16,7 +15,7 @@ const PRUNE_STEP_SHARE = 0.01
 /** Pruning is postponed while blocks wait for execution, but runs anyway after this many busy ticks in a row. */
 const POSTPONEMENTS_MAX = 20
 
-export interface PruningModules extends Pick<Dependencies, 'clock' | 'counters' | 'ledger' | 'report'> {
+export interface PruningModules extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ledger' | 'report'> {
   readonly pruneWait: Pick<PruneWait, 'limit' | 'save'>
   readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
 }
@@ -29,7 +28,6 @@ export interface PruningModules extends Pick<Dependencies, 'clock' | 'counters' 
  * - Blocks needed for `retainBlocks`, the deduplication window or a served snapshot are never pruned.
  */
 export class Pruning {
-  readonly #context: ReplicaContext
   readonly #modules: PruningModules
   readonly #retainBlocks: number | undefined
   readonly #careMs: number
@@ -37,12 +35,7 @@ export class Pruning {
   #postponements = 0
   #running: Promise<void> | undefined
 
-  constructor(
-    context: ReplicaContext,
-    modules: PruningModules,
-    { retainBlocks, careMs = 0 }: LedgerMaintenanceOptions,
-  ) {
-    this.#context = context
+  constructor(modules: PruningModules, { retainBlocks, careMs = 0 }: LedgerMaintenanceOptions) {
     this.#modules = modules
     this.#retainBlocks = retainBlocks
     this.#careMs = careMs
@@ -85,7 +78,11 @@ export class Pruning {
     const { height } = sealed.header
     const served = snapshots.firstHeight()
     if (this.#retainBlocks === undefined || served === undefined) return
-    const wanted = Math.min(height - this.#retainBlocks + 1, snapshotFirstHeight(this.#context, ledger, sealed), served)
+    const wanted = Math.min(
+      height - this.#retainBlocks + 1,
+      snapshotFirstHeight(this.#modules.context, ledger, sealed),
+      served,
+    )
     const lowest = nextHeight(ledger.held(), 1)
     const share = Math.floor((wanted - lowest) * PRUNE_STEP_SHARE)
     const step = Math.min(Math.max(share, PRUNE_STEP_BLOCKS_MIN), PRUNE_STEP_BLOCKS_MAX)

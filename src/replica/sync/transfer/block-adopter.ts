@@ -1,14 +1,8 @@
 import { quorumOf, UNWRITTEN_MAX } from '../../../consensus/index.js'
 import type { BlockRecord, Height, ReplicaId } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import { cutAtCertificates, openChain } from '../../execution/index.js'
 import type { Dependencies } from '../dependencies.js'
 import { LongRun } from './long-run.js'
-
-export type BlockAdopterModules = Pick<
-  Dependencies,
-  'budgets' | 'chain' | 'cores' | 'health' | 'ingress' | 'ledger' | 'store'
->
 
 /**
  * Validates downloaded blocks, and queues them for execution.
@@ -17,8 +11,7 @@ export type BlockAdopterModules = Pick<
  * before it executes the segment.
  */
 export class BlockAdopter {
-  readonly #context: ReplicaContext
-  readonly #modules: BlockAdopterModules
+  readonly #modules: Dependencies
   readonly #longRun: LongRun
   /**
    * The queued run that `isReady` waits for, kept until the chain has executed or rejected it. `to` is the run's last
@@ -26,10 +19,9 @@ export class BlockAdopter {
    */
   #queued: { readonly to: Height; readonly provenTo: Height } | undefined
 
-  constructor(context: ReplicaContext, modules: BlockAdopterModules) {
-    this.#context = context
+  constructor(modules: Dependencies) {
     this.#modules = modules
-    this.#longRun = new LongRun(context, modules.ingress)
+    this.#longRun = new LongRun(modules.context, modules.ingress)
   }
 
   /**
@@ -52,10 +44,10 @@ export class BlockAdopter {
 
   adopt(from: ReplicaId, all: readonly BlockRecord[]): void {
     const { budgets, chain, cores, ingress, store } = this.#modules
-    const { genesis, views } = this.#context
+    const { genesis, views } = this.#modules.context
     const records = all.filter(({ sealed }) => sealed.header.height > chain.final)
     if (records.length === 0 || cores.changing !== undefined) return
-    const opened = openChain(this.#context, ingress, records, (digest) => store.get(digest))
+    const opened = openChain(this.#modules.context, ingress, records, (digest) => store.get(digest))
     const long = this.#longRun.take(records, opened, chain.final)
     const segments = long === undefined ? cutAtCertificates(opened, genesis.parameters.window) : [long]
     const newest = segments.at(-1)?.certificate

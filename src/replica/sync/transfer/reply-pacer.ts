@@ -2,7 +2,6 @@ import { utf8 } from '../../../base/bytes.js'
 import type { Purpose } from '../../../protocol/codec/download.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
 import { logThrottle } from '../../common/scheduling.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import { ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
 import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
@@ -40,8 +39,7 @@ interface Requester {
   cancelPause: (() => void) | undefined
 }
 
-export interface ReplyPacerModules
-  extends Pick<Dependencies, 'chain' | 'clock' | 'counters' | 'logger' | 'measures' | 'transport'> {
+export interface ReplyPacerModules extends Dependencies {
   /** Sends a status with a ping that the peer must echo. */
   readonly statuses: { probe(peer: ReplicaId, ping: number): void }
 }
@@ -54,7 +52,6 @@ export interface ReplyPacerModules
  * Invariant: each peer is served one reply at a time, and none while its probe is unanswered or its pause is running.
  */
 export class ReplyPacer {
-  readonly #context: Pick<ReplicaContext, 'sha256' | 'views'>
   readonly #modules: ReplyPacerModules
   readonly #secret: string
   readonly #requesters = new Map<ReplicaId, Requester>()
@@ -63,8 +60,7 @@ export class ReplyPacer {
   readonly #mayLog = logThrottle()
 
   /** @param secret makes probe ids unpredictable, so that a peer cannot answer a probe before receiving it */
-  constructor(context: Pick<ReplicaContext, 'sha256' | 'views'>, modules: ReplyPacerModules, secret = '') {
-    this.#context = context
+  constructor(modules: ReplyPacerModules, secret = '') {
     this.#modules = modules
     this.#secret = secret
     this.#advanced = { height: modules.chain.final, atMs: Number.NEGATIVE_INFINITY }
@@ -170,7 +166,7 @@ export class ReplyPacer {
    * down.
    */
   #competitors(peer: ReplicaId): number {
-    const { views } = this.#context
+    const { views } = this.#modules.context
     const nowMs = this.#modules.clock.monotonicMs()
     const isActive = ({ probe, cancelPause }: Requester): boolean =>
       probe === undefined ? cancelPause !== undefined : nowMs - probe.sentMs < REPLY_PAUSE_MS_MAX
@@ -192,7 +188,7 @@ export class ReplyPacer {
 
   #nextPing(): number {
     this.#probes += 1
-    const hash = this.#context.sha256(utf8(`${this.#secret}/${this.#probes}`))
+    const hash = this.#modules.context.sha256(utf8(`${this.#secret}/${this.#probes}`))
     return PROBE_MIN + hash.subarray(0, 6).reduce((number, byte) => number * 256 + byte, 0)
   }
 

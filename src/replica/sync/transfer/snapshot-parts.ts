@@ -8,13 +8,12 @@ import {
   type SnapshotManifest,
 } from '../../../protocol/codec/snapshot.js'
 import type { BlockRecord, Height } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Verdict } from '../fetch-job.js'
 import { BlockDescent } from './block-descent.js'
 import { inSnapshotWindow } from './snapshot-window.js'
 
-export type SnapshotPartsModules = Pick<Dependencies, 'counters' | 'ingress' | 'ledger'>
+export type SnapshotPartsModules = Pick<Dependencies, 'context' | 'counters' | 'ingress' | 'ledger'>
 
 export const byPath = (roots: readonly ChunkRoot[]): Map<string, ChunkRoot> =>
   new Map(roots.map((root) => [root.path, root]))
@@ -29,7 +28,6 @@ export class SnapshotParts {
   readonly manifest: SnapshotManifest
   /** Chunks that have not arrived, by path. */
   readonly missing: Map<string, ChunkRoot>
-  readonly #context: ReplicaContext
   readonly #modules: SnapshotPartsModules
   readonly #descent: BlockDescent
   /** Number of blocks received so far that are older than the deduplication window. */
@@ -37,19 +35,16 @@ export class SnapshotParts {
   #done = false
 
   /** @param manifest a verified manifest */
-  constructor(
-    context: ReplicaContext,
-    modules: SnapshotPartsModules,
-    manifest: SnapshotManifest,
-    missing: readonly ChunkRoot[],
-  ) {
+  constructor(modules: SnapshotPartsModules, manifest: SnapshotManifest, missing: readonly ChunkRoot[]) {
     const { hash, header } = manifest.sealed
     this.manifest = manifest
     this.missing = byPath(missing)
-    this.#context = context
     this.#modules = modules
     // The certificate of the snapshot's own block comes with the manifest.
-    this.#descent = new BlockDescent(context, modules.ingress, header.height, { hash, certified: header.height })
+    this.#descent = new BlockDescent(modules.context, modules.ingress, header.height, {
+      hash,
+      certified: header.height,
+    })
     this.#resume()
   }
 
@@ -67,7 +62,7 @@ export class SnapshotParts {
   #resume(): void {
     while (!this.#done) {
       const bytes = this.#modules.ledger.staging.block(this.#descent.next)
-      const block = bytes && decodeWholeBlock(this.#context.sha256, bytes)
+      const block = bytes && decodeWholeBlock(this.#modules.context.sha256, bytes)
       if (block === undefined || !this.#descent.resume(block.record)) return
       this.#count(block.record)
     }
@@ -105,8 +100,8 @@ export class SnapshotParts {
   }
 
   #count({ sealed: { header } }: BlockRecord): void {
-    const { dedupWindowMs } = this.#context.genesis.parameters
+    const { dedupWindowMs } = this.#modules.context.genesis.parameters
     if (header.timeMs < this.manifest.sealed.header.timeMs - dedupWindowMs) this.#below += 1
-    this.#done = header.height === 1 || !inSnapshotWindow(this.#context, this.#below)
+    this.#done = header.height === 1 || !inSnapshotWindow(this.#modules.context, this.#below)
   }
 }

@@ -1,7 +1,6 @@
 import { quorumOf } from '../../../consensus/index.js'
 import type { Status } from '../../../protocol/codec/peer-status.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
 
@@ -11,7 +10,7 @@ import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
  */
 const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
 
-export type SnapshotPeersModules = Pick<Dependencies, 'ledger' | 'peers' | 'roles'>
+export type SnapshotPeersModules = Pick<Dependencies, 'context' | 'ledger' | 'peers' | 'roles'>
 
 type Reason = 'no-blocks' | 'stalled' | 'far-behind'
 
@@ -21,7 +20,6 @@ type Reason = 'no-blocks' | 'stalled' | 'far-behind'
  * Invariant: unless the ledger is empty, it takes the statuses of f + 1 members to start a transfer.
  */
 export class SnapshotPeers {
-  readonly #context: ReplicaContext
   readonly #modules: SnapshotPeersModules
   readonly #prunes: boolean
   readonly #repliedMs = new Map<ReplicaId, TimeMs>()
@@ -29,8 +27,7 @@ export class SnapshotPeers {
   #advanced: { readonly height: Height; readonly atMs: TimeMs } | undefined
 
   /** @param prunes whether this replica prunes old blocks anyway */
-  constructor(context: ReplicaContext, modules: SnapshotPeersModules, prunes: boolean) {
-    this.#context = context
+  constructor(modules: SnapshotPeersModules, prunes: boolean) {
     this.#modules = modules
     this.#prunes = prunes
   }
@@ -89,7 +86,7 @@ export class SnapshotPeers {
    */
   #includesCorrect(peers: readonly (readonly [ReplicaId, Status])[]): boolean {
     // Use the newest proven view, because all members of the ledger's view may have left (rule V5).
-    const { replicas } = this.#context.views.newest
+    const { replicas } = this.#modules.context.views.newest
     return replicas.filter(({ id }) => peers.some(([peer]) => peer === id)).length > quorumOf(replicas.length).f
   }
 }

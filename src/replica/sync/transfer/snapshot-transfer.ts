@@ -3,7 +3,6 @@ import { type BlockRequest, manifestFrame, snapshotFrame } from '../../../protoc
 import type { SnapshotReply } from '../../../protocol/codec/frame.js'
 import type { ChunkRoot } from '../../../protocol/codec/snapshot.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.js'
 import type { Fetcher, FetchQueue } from '../fetcher.js'
@@ -16,7 +15,7 @@ import { SnapshotPeers, type SnapshotPeersModules } from './snapshot-peers.js'
 
 export interface TransferModules
   extends SnapshotPeersModules,
-    Pick<Dependencies, 'clock' | 'counters' | 'ingress' | 'logger'> {
+    Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ingress' | 'logger'> {
   readonly fetcher: Fetcher
   readonly adopt: AdoptSnapshot
   readonly speeds: PeerSpeeds
@@ -46,7 +45,6 @@ interface Target {
  * - The snapshot is adopted only once all its chunks and blocks are staged.
  */
 export class SnapshotTransfer {
-  readonly #context: ReplicaContext
   readonly #modules: TransferModules
   readonly #peers: SnapshotPeers
   readonly #queue: FetchQueue<Part, SnapshotReply>
@@ -55,10 +53,9 @@ export class SnapshotTransfer {
   #limitMs = SOLE_SOURCE_MS
 
   /** @param prunes whether this replica prunes old blocks anyway */
-  constructor(context: ReplicaContext, modules: TransferModules, prunes: boolean) {
-    this.#context = context
+  constructor(modules: TransferModules, prunes: boolean) {
     this.#modules = modules
-    this.#peers = new SnapshotPeers(context, modules, prunes)
+    this.#peers = new SnapshotPeers(modules, prunes)
     this.#queue = modules.fetcher.register<Part, SnapshotReply>({
       purpose: 'snapshot',
       isFree: true,
@@ -171,13 +168,13 @@ export class SnapshotTransfer {
 
   async #takeManifest(peer: ReplicaId, reply: SnapshotReply): Promise<Verdict> {
     const { clock, ledger, logger } = this.#modules
-    const manifest = openManifest(this.#context, this.#modules, reply.manifest)
+    const manifest = openManifest(this.#modules.context, this.#modules, reply.manifest)
     if (manifest === undefined) return 'invalid'
     // Use the first valid manifest, and forget the manifest requests to other peers.
     this.#queue.cancel()
     const { height } = manifest.sealed.header
     const missing = await ledger.staging.missing(manifest.chunks)
-    const parts = new SnapshotParts(this.#context, this.#modules, manifest, missing)
+    const parts = new SnapshotParts(this.#modules, manifest, missing)
     this.#target = { height, startedMs: clock.monotonicMs(), parts, without: new Set() }
     const here = manifest.chunks.length - missing.length
     logger.info({ height, chunks: manifest.chunks.length, here, peer }, 'snapshot transfer started')

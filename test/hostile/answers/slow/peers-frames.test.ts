@@ -172,7 +172,7 @@ it('N8: a diverged replica asks peers in turn until one returns the certified bl
   const send = vi.fn((_to: number) => true)
   let nowMs = 0
   const modules = { clock: { monotonicMs: () => nowMs }, counters, logger: silent, transport: { send } }
-  const comparison = new HeaderComparison(replica.context, modules as never)
+  const comparison = new HeaderComparison({ ...(modules as never), context: replica.context })
   comparison.diverged({ own: { sealed: own, receipts: [], transactions: [] }, certified } as never)
   for (const header of [own.bytes, undefined, certified.bytes]) {
     expect(comparison.difference).toBeUndefined()
