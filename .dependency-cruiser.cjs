@@ -192,7 +192,7 @@ module.exports = {
     {
       name: 'only-ingress-verifies',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(replica/intake/ingress|protocol/types/index)\\.ts$' },
+      from: { path: '^src/', pathNot: '^src/(replica/peering/ingress|protocol/types/index)\\.ts$' },
       to: { path: '^src/protocol/types/verified\\.ts$', dependencyTypesNot: ['type-only'] },
     },
     {
