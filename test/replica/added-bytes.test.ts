@@ -29,7 +29,7 @@ it("ledger space is charged to the caller, but duplicates and forgeries are char
 })
 
 it('the runtime reports state growth per transaction that adds up to the actual growth, and omits it for a retired caller or invalid arguments', () => {
-  const chain = new Chain({ ...genesisOf({ replicas: REPLICAS }), context: BUILT_IN_CONTRACTS })
+  const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS }))
   const size = () =>
     [...chain.state.entries].reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + value.length, 0)
   const args = { category: 'a', subject: 'b', payload: 'c' }

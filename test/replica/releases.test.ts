@@ -23,7 +23,7 @@ const statusWith = (release?: Release): Status => ({
 })
 
 function proposed(contracts: readonly Contract[] = [NEXT]): Chain {
-  const chain = new Chain({ ...genesisOf({ replicas: VIEW }), context: [...BUILT_IN_CONTRACTS, ...contracts] })
+  const chain = new Chain([...BUILT_IN_CONTRACTS, ...contracts], genesisOf({ replicas: VIEW }))
   const changes = [{ kind: 'contract', contract: 'logbook', version: '99.0.0', code: VERSION.code, from: FROM }]
   chain.send('governance.propose', { from: 'maker', args: { title: 't', changes, expiresMs: 1_000_000 } })
   return chain
@@ -98,7 +98,7 @@ describe('the list of members without a sandbox', () => {
   const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
 
   it('includes only members that report a missing sandbox, not those that sent no status or run an older release', () => {
-    const chain = new Chain({ ...genesisOf({ replicas: VIEW }), context: BUILT_IN_CONTRACTS })
+    const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
       withoutSandbox: lacking,
       missingVersions: [],

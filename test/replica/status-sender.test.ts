@@ -9,11 +9,12 @@ it('T2: a status sent as a ping reports the current final height and requested r
   const modules = {
     bridges: { witnessed: () => [] },
     chain: { final: 9 },
+    clock: { monotonicMs: () => 0 },
     cores: { core: { requestedRegency: () => 5 } },
     counters: { add: () => undefined },
     history: { claim: () => undefined },
     ledger: { oldest: () => 1 },
-    measures: { ping: () => undefined, nowMs: () => 0, roundTrips: () => [] },
+    measures: { ping: () => undefined, roundTrips: () => [] },
     peers: { abstaining: () => new Set() },
     readiness: { statement: () => undefined },
     runtime: { versions: [] },

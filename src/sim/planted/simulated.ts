@@ -451,7 +451,7 @@ export const SIMULATED: readonly Mutant[] = [
     in: 'PeerEnvelopes.replayEarly',
     find: 'this.take($FROM, $CARRIED)',
     replace: `{
-      const message = $CARRIED.signed, { view, members } = this.#context.views.current
+      const message = $CARRIED.signed, { view, members } = this.#modules.context.views.current
       if (message.view === view.id && members.has(message.sender) && this.#wants($FROM, message))
         this.#feed({ kind: 'message', message })
     }`,

@@ -435,9 +435,9 @@ export const TESTED: readonly Mutant[] = [
     name: 'budget-not-saved-up',
     rule: 'P1',
     about: 'A quiet peer cannot save up its budget for a burst.',
-    in: 'PeerBudgets.#bucket',
-    find: 'Math.min($_, $KNOWN.checks + $TIME * $RATE)',
-    replace: 'Math.min($RATE, $KNOWN.checks + $TIME * $RATE)',
+    in: 'PeerBudgets.#newAccount',
+    find: '$RATE * burstSeconds',
+    replace: '$RATE',
     test: 'replica/peer-budgets.test.ts',
   },
   {

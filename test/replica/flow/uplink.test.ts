@@ -31,7 +31,10 @@ class Line {
   constructor(changes = {}) {
     Object.assign(this, changes)
     const ids = [0, ...PEERS]
-    const views = { current: { members: new Set(ids), view: { replicas: ids.map((id) => ({ id })) } } }
+    const views = {
+      current: { members: new Set(ids), view: { replicas: ids.map((id) => ({ id })) } },
+      othersThan: (self) => ids.filter((id) => id !== self),
+    }
     this.uplink = new Uplink({
       context: { self: 0, views },
       clock: { monotonicMs: () => this.nowMs },
