@@ -76,6 +76,7 @@ export {
   type MethodOutline,
   type QueryOutline,
 } from './engine/define-contract.js'
+export { type CommandLog, defineLog, type LogOutline } from './engine/define-log.js'
 export type {
   ContractDescription,
   JsonSchema,

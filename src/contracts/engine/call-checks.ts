@@ -1,3 +1,4 @@
+import { countCommands } from '../../protocol/codec/commands.js'
 import type { Transaction } from '../../protocol/types/index.js'
 import { parseArguments } from './arguments.js'
 import type { RuntimeRefusal } from './callers.js'
@@ -25,6 +26,10 @@ export function examine(
       code: 'runtime/signature-required',
       detail: `${contract}/${method} requires a signature by a member's own key`,
     }
+  }
+  if (entry.definition.takesCommands === true) {
+    if (countCommands(args) === undefined) return invalidArguments(`${contract} is a log, and takes packed commands`)
+    return { entry, args: null, ranAhead: undefined }
   }
   const parsed = parseArguments(args)
   if ('problem' in parsed) return invalidArguments(parsed.problem)

@@ -205,6 +205,8 @@ export interface Method<A = unknown, J extends Json = Json, R extends string = s
    * Set if the method runs deployed code in the sandbox. Replicas limit how many such calls may be pending. @internal
    */
   readonly runsCode?: true
+  /** Set by `defineLog`: the arguments are packed commands instead of JSON. @internal */
+  readonly takesCommands?: true
   /** The method's task, if it can run ahead of time. Adding one does not require a new version. */
   readonly ahead?: Ahead
   /** Events that the method may emit. The contract must describe them. */

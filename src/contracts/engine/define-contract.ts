@@ -133,7 +133,7 @@ const CONTRACT_FIELDS =
  * Rejects unknown fields at run time. No compiler checks a JavaScript definition, and a misspelt `roles` would let
  * anyone call the method.
  */
-function assertFields(definition: object, known: string, place: string): void {
+export function assertFields(definition: object, known: string, place: string): void {
   const unknown = Object.keys(definition).find((field) => !known.split(' ').includes(field))
   assert(unknown === undefined, `${place} has the unknown field ${unknown}`)
 }

@@ -158,7 +158,8 @@ function declarationOf(contract: Contract): Json {
 export const declarationHash = (contract: Contract, suite: CryptoSuite): Digest =>
   toHex(suite.sha256(utf8(`etalon contract 1\n${declarationText(contract)}`)))
 
-function declaration({ args, roles, kinds, signed, events, refusals, cost = 1, unlisted }: Method): Json {
+function declaration(method: Method): Json {
+  const { args, roles, kinds, signed, events, refusals, cost = 1, unlisted, takesCommands } = method
   const declared = {
     args: rulesOf(args),
     roles,
@@ -167,6 +168,7 @@ function declaration({ args, roles, kinds, signed, events, refusals, cost = 1, u
     events,
     refusals,
     cost,
+    ...(takesCommands === true ? { takesCommands } : {}),
   }
   return unlisted === true ? { ...declared, unlisted } : declared
 }

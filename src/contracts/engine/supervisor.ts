@@ -2,6 +2,7 @@ import { runForeign } from '../../base/foreign-code.js'
 import { runMuted } from '../../base/surroundings.js'
 import { isSameJson } from '../../protocol/codec/same-json.js'
 import type { Contract, Method, Query } from './contract.js'
+import { isLog } from './define-log.js'
 import { DeterminismCheck, OUTSIDE_THE_LEDGER } from './determinism.js'
 import type { RuntimeOptions } from './interface.js'
 import { asyncMethods, MUST_NOT_BE_ASYNC } from './promises.js'
@@ -19,7 +20,7 @@ export class Supervisor {
 
   constructor(options: RuntimeOptions, builtIn: readonly Contract[]) {
     this.#options = options
-    this.#foreign = new Set(options.contracts.filter((contract) => !builtIn.includes(contract)))
+    this.#foreign = new Set(options.contracts.filter((contract) => !builtIn.includes(contract) && !isLog(contract)))
     this.#check = options.checkContracts === true ? new DeterminismCheck() : undefined
   }
 
