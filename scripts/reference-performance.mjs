@@ -9,25 +9,37 @@ function spread(values, digits = 0) {
   return min === max ? middle : `${middle} (${min}–${max})`
 }
 
-/** Tabulates the simulated runs of one plot, with a column for each network size. */
+/** Tabulates the simulated runs of one plot, with a column for each network size. A cell covers all seeds. */
 function bySize(all, plot, heading, labelOf, cellOf) {
   const runs = all.filter(({ name }) => name === plot)
   const sizes = [...new Set(runs.map(({ replicas }) => replicas))]
   const rows = [...new Set(runs.map(labelOf))].map((label) => [
     label,
-    ...sizes.map((size) => cellOf(runs.find((run) => labelOf(run) === label && run.replicas === size))),
+    ...sizes.map((size) => cellOf(runs.filter((run) => labelOf(run) === label && run.replicas === size))),
   ])
   return table([heading, ...sizes.map((size) => `${size} replicas`)], rows)
 }
 
 function throughput(runs) {
-  const cellOf = ({ shareOfLimit }) => `${number(100 * shareOfLimit)} %`
+  const cellOf = (seeds) => `${spread(seeds.map(({ shareOfLimit }) => 100 * shareOfLimit))} %`
   return bySize(runs, 'throughput', 'simulated share of the limit', (run) => `${run.uplinkMbit} Mbit/s`, cellOf)
 }
 
 function latency(runs) {
-  const cellOf = ({ p50Ms, p99Ms }) => `${number(p50Ms)} / ${number(p99Ms)}`
-  return bySize(runs, 'latency', 'simulated median / 99th percentile, ms', (run) => run.sites, cellOf)
+  const cellOf = (seeds) => {
+    const bound = seeds.some(({ unanswered }) => unanswered > 0) ? 'at least ' : ''
+    return `${bound}${spread(seeds.map(({ p50Ms }) => p50Ms))} / ${spread(seeds.map(({ p99Ms }) => p99Ms))}`
+  }
+  const cells = bySize(runs, 'latency', 'simulated median / 99th percentile, ms', (run) => run.sites, cellOf)
+  const own = runs.filter(({ name }) => name === 'latency')
+  const seeds = new Set(own.map(({ seed }) => seed)).size
+  if (seeds === 1) return cells
+  return [
+    cells,
+    `Each figure is the median and range of ${seeds} seeds, which place the sites differently. ` +
+      `Each run times at least ${number(Math.min(...own.map(({ samples }) => samples)))} transactions ` +
+      `at ${number(own[0].rate)} per second.`,
+  ].join('\n\n')
 }
 
 function links([simulated], plain, greedy) {

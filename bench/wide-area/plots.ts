@@ -41,6 +41,11 @@ function medianOf(runs: readonly Run[], figure: Figure): number | null {
   return values.length === 0 ? null : median(values)
 }
 
+function drainNotesOf(runs: readonly Run[]): readonly string[] {
+  const isDrained = runs.every(({ figures }) => figures.unanswered === 0)
+  return isDrained ? [] : ['Some transactions went unanswered, so the latencies of their runs are lower bounds.']
+}
+
 function notesOf(runs: readonly Run[]): readonly string[] {
   const { settings } = runs[0] as Run
   const varying = varyingIn(runs)
@@ -50,6 +55,7 @@ function notesOf(runs: readonly Run[]): readonly string[] {
   const seeds = new Set(runs.map((run) => run.settings.seed)).size
   return [
     ...(seeds > 1 ? [`Each figure is the median of ${seeds} seeds.`] : []),
+    ...drainNotesOf(runs),
     ...(common.length > 0 ? [`All runs: ${labelOf(settings, common)}.`] : []),
   ]
 }
@@ -130,5 +136,5 @@ export function drawScenarios(runs: readonly Run[], swept: readonly Name[]): str
     name,
     outcomes: groupBy(own, (run) => run.name).map(outcomeOf),
   }))
-  return drawBars(attackChart(`Scenarios (${LABEL})`, groups, SERVICE_NOTES))
+  return drawBars(attackChart(`Scenarios (${LABEL})`, groups, [...SERVICE_NOTES, ...drainNotesOf(runs)]))
 }

@@ -46,11 +46,19 @@ export function rowOf({ name, settings, figures, misses }: Run): Readonly<Record
     const value = settings[key]
     return [key, typeof value === 'number' ? value : settingText(value) || null]
   })
-  const measured = Object.entries(figures).map(([key, value]) => [
+  const { samples, unanswered, ...others } = figures
+  const measured = Object.entries(others).map(([key, value]) => [
     key,
     typeof value === 'number' ? round(value, 3) : (value ?? null),
   ])
-  return { name, ...Object.fromEntries([...given, ...measured]), misses: misses.join('; '), method: LABEL }
+  return {
+    name,
+    ...Object.fromEntries([...given, ...measured]),
+    misses: misses.join('; '),
+    method: LABEL,
+    samples,
+    unanswered,
+  }
 }
 
 /** Serializes runs as CSV, with RFC 4180 quoting. */
@@ -61,14 +69,23 @@ export function csvOf(runs: readonly Run[]): string {
   return lines.map((cells) => `${cells.map((cell) => quoted(`${cell ?? ''}`)).join(',')}\n`).join('')
 }
 
+function latencyPhrasesOf({ p50Ms, p99Ms, samples, unanswered }: Figures): readonly string[] {
+  const bound = unanswered > 0 ? 'at least ' : ''
+  return [
+    ...(p50Ms === undefined ? [] : [`median ${bound}${p50Ms} ms`]),
+    p99Ms === undefined ? `too few samples for p99 (${samples})` : `p99 ${bound}${p99Ms} ms`,
+    ...(unanswered > 0 ? [`unanswered ${unanswered}`] : []),
+  ]
+}
+
 /** Returns the main figures as one line of text. */
 export function summaryOf({ settings, figures }: Run): string {
-  const { tps, shareOfLimit, servedShare = 0, p50Ms, p99Ms, gapMs, uploadShareOfUplink, blocksBehind } = figures
+  const { tps, shareOfLimit, servedShare = 0, gapMs, uploadShareOfUplink, blocksBehind } = figures
   const percent = (share: number): string => `${round(100 * share)} %`
   return [
     `${round(tps)}/s (${percent(shareOfLimit)} of the limit)`,
     ...(settings.rate > 0 ? [`${percent(servedShare)} served`] : []),
-    ...(p50Ms === undefined ? [] : [`median ${p50Ms} ms`, `p99 ${p99Ms} ms`]),
+    ...latencyPhrasesOf(figures),
     `stall ${gapMs} ms`,
     `leader changes ${figures.leaderChanges}`,
     `refused ${figures.refused}`,

@@ -56,6 +56,11 @@ const ATTACKS = [
 /** About two seconds' worth of the limit, so that the uplinks are always saturated. */
 const CLIENTS_PER_MBIT = 70
 
+/** A seed places the sites, so latency under a light load depends on it. */
+const SEEDS = [1, 2, 3]
+/** 200 samples per run, twice the minimum for a 99th percentile. */
+const LIGHT_LOAD = { rate: 10, warmUpSeconds: 1, seconds: 20 } as const
+
 /** The figures of docs/performance.md. Floods are left out, because they attack the CPU. */
 export function publishedStudy(): Study {
   const throughput = [10, 5].flatMap((uplinkMbit) =>
@@ -71,7 +76,7 @@ export function publishedStudy(): Study {
     ),
   )
   const latency = (['world', 'europe', 'lan'] as const).flatMap((sites) =>
-    SIZES.map((replicas) => jobOf('latency', { replicas, sites, rate: 10, warmUpSeconds: 1, seconds: 5 })),
+    SIZES.flatMap((replicas) => SEEDS.map((seed) => jobOf('latency', { ...LIGHT_LOAD, replicas, sites, seed }))),
   )
   const attacks = ATTACKS.map((attack) => jobOf('attacks', { ...HALF_LOAD_OF_SEVEN, attack }))
   return {

@@ -9,8 +9,8 @@ import { Agreement } from '../checks/checkers.js'
 import { isByzantine, type Machine } from '../machine.js'
 import { GOOD_LINK } from '../network.js'
 import { World, type WorldOptions } from '../world.js'
-import { type Figures, limitOf, serviceOf, sum } from './figures.js'
-import { Load } from './load.js'
+import { type Figures, type Latency, latencyOf, limitOf, serviceOf, sum } from './figures.js'
+import { type Call, Load } from './load.js'
 import { faultyOf, lineOf, loadedOf, type Settings, settingsOf, settingsProblem } from './settings.js'
 import { placeSites } from './sites.js'
 
@@ -18,6 +18,8 @@ import { placeSites } from './sites.js'
 const SETTLE_MS = 7_000
 /** Closed-loop clients start at random times within this period, in ms. */
 const RAMP_MS = 200
+/** Longest wait for the calls that are open when the measurement ends, in ms. They have expired by then. */
+const DRAIN_MS_MAX = 50_000
 const BULK_PAYLOAD_BYTES = 4_000
 /** Transactions per second sent to each attacker, so that it has its own batches to withhold. */
 const ATTACKER_RATE = 10
@@ -57,9 +59,9 @@ export async function runExperiment(
     scheduler.after(random.below(RAMP_MS), () => load.closedLoop(loaded[i % loaded.length] as ReplicaId))
   }
   load.openLoop(loaded, rate, loadMs)
-  if (settings.attack !== undefined) {
-    for (const id of faultyOf(settings)) new Load(world, random, payloadBytes).openLoop([id], ATTACKER_RATE, loadMs)
-  }
+  const attackers = settings.attack === undefined ? [] : faultyOf(settings)
+  const attackLoads = attackers.map((id) => ({ id, own: new Load(world, random, payloadBytes) }))
+  for (const { id, own } of attackLoads) own.openLoop([id], ATTACKER_RATE, loadMs)
   await scheduler.runUntil(SETTLE_MS + 1_000 * warmUpSeconds)
 
   const before = totalsOf(world)
@@ -68,7 +70,29 @@ export async function runExperiment(
   const upload = new Load(world, random, BULK_PAYLOAD_BYTES)
   for (const id of settings.bulkAt) for (let i = 0; i < settings.bulk; i++) upload.closedLoop(id)
   await scheduler.runUntil(SETTLE_MS + loadMs)
-  return figuresOf(settings, world, before, load, upload)
+  const { tps, servedShare, ...others } = figuresOf(settings, world, before, load, upload)
+
+  // The load continues during the drain, or the last calls would have the links to themselves.
+  const measured = load.calls.filter(({ sentMs }) => sentMs >= before.atMs)
+  load.sustain(loaded, rate)
+  for (const { id, own } of attackLoads) own.sustain([id], ATTACKER_RATE)
+  await drain(world, measured)
+  const { p50Ms, p99Ms, samples, unanswered } = latencyOf(measured, scheduler.nowMs)
+  // This is the order of the columns in results.csv.
+  return { tps, servedShare, p50Ms, p99Ms, ...others, violation: violationOf(world), samples, unanswered }
+}
+
+/** Runs until the calls have ended. Stopping earlier would cut off exactly the longest waits. */
+function drain({ scheduler }: World, calls: readonly Call[]): Promise<void> {
+  let ended = 0
+  return scheduler.runUntil(scheduler.nowMs + DRAIN_MS_MAX, () => {
+    while (ended < calls.length && calls[ended]?.state !== 'open') ended += 1
+    return ended === calls.length
+  })
+}
+
+function violationOf({ violations: [first] }: World): string | undefined {
+  return first && `${first.kind} at replica ${first.replica}: ${first.detail}`
 }
 
 export function createWorld(settings: Settings, bootReplica?: WorldOptions['bootReplica']): World {
@@ -113,7 +137,13 @@ function totalsOf(world: World): Totals {
   }
 }
 
-function figuresOf(settings: Settings, world: World, before: Totals, load: Load, upload: Load): Figures {
+function figuresOf(
+  settings: Settings,
+  world: World,
+  before: Totals,
+  load: Load,
+  upload: Load,
+): Omit<Figures, keyof Latency | 'violation'> {
   const { seconds, bulk, bulkAt, late, attack } = settings
   const after = totalsOf(world)
   const live = settings.replicas - settings.dead
@@ -125,7 +155,6 @@ function figuresOf(settings: Settings, world: World, before: Totals, load: Load,
   const limitTps = limitOf(settings, load.transactionBytes)
   const regency = Math.max(1, ...world.correct().map(({ running }) => running?.replica.status().regency ?? 0))
   const actions = [...world.counts].filter(([name]) => name.startsWith('adversary.')).map(([, count]) => count)
-  const [violation] = world.violations
   return {
     ...service,
     limitTps,
@@ -141,6 +170,5 @@ function figuresOf(settings: Settings, world: World, before: Totals, load: Load,
     blocksBehind:
       late.length > 0 ? after.height - Math.min(...late.map((id) => heightOf(world.machine(id)))) : undefined,
     faultActions: attack === undefined ? undefined : sum(actions),
-    violation: violation && `${violation.kind} at replica ${violation.replica}: ${violation.detail}`,
   }
 }

@@ -11,12 +11,6 @@ export interface Service {
    * draining their backlog cannot raise this share.
    */
   readonly servedShare: number | undefined
-  /**
-   * Median and 99th percentile latency of the calls sent during the measurement, excluding refused ones. An open or
-   * expired call counts with the time that it has waited.
-   */
-  readonly p50Ms: number | undefined
-  readonly p99Ms: number | undefined
   /** The longest stall: the longest time without a receipt. */
   readonly gapMs: number
   /** Number of refused calls. Like `expired`, it includes the warm-up. */
@@ -24,8 +18,21 @@ export interface Service {
   readonly expired: number
 }
 
+/** The latency of the calls sent during the measurement, excluding refused ones. */
+export interface Latency {
+  /** Median and 99th percentile. Each is undefined if there are too few samples for it. */
+  readonly p50Ms: number | undefined
+  readonly p99Ms: number | undefined
+  readonly samples: number
+  /**
+   * Number of samples that expired, or were still open after the drain. They count with the time that they waited, so
+   * the percentiles are then lower bounds.
+   */
+  readonly unanswered: number
+}
+
 /** The result of an experiment. A figure that does not apply is undefined. */
-export interface Figures extends Service {
+export interface Figures extends Service, Latency {
   readonly limitTps: number
   readonly shareOfLimit: number
   readonly transactionBytes: number
@@ -55,24 +62,37 @@ export interface Figures extends Service {
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
+const ascending = (a: number, b: number): number => a - b
+
+/** Returns a percentile of sorted values, or `undefined` if one value is more than the share that lies beyond it. */
+function percentileOf(sorted: readonly number[], percent: number): number | undefined {
+  const samplesMin = 100 / (100 - percent)
+  return sorted.length < samplesMin ? undefined : sorted[Math.floor((percent * sorted.length) / 100)]
+}
+
+/** Summarizes the calls sent during a measurement, as they stand at `nowMs`. */
+export function latencyOf(measured: readonly Call[], nowMs: SimMs): Latency {
+  const accepted = measured.filter(({ state }) => state !== 'refused')
+  const waits = accepted.map(({ sentMs, endMs }) => Math.min(endMs, nowMs) - sentMs).sort(ascending)
+  return {
+    p50Ms: percentileOf(waits, 50),
+    p99Ms: percentileOf(waits, 99),
+    samples: waits.length,
+    unanswered: accepted.filter(({ state }) => state !== 'final').length,
+  }
+}
+
 /** Summarizes the calls of a measurement that has just ended. */
 export function serviceOf(calls: readonly Call[], fromMs: SimMs, toMs: SimMs): Service {
-  const ascending = (a: number, b: number): number => a - b
   const count = (some: readonly Call[], state: Call['state']): number => some.filter((it) => it.state === state).length
   const receipts = calls
     .filter(({ state, endMs }) => state === 'final' && endMs >= fromMs)
     .map(({ endMs }) => endMs)
     .sort(ascending)
   const sent = calls.filter(({ sentMs }) => sentMs >= fromMs)
-  const waits = sent
-    .filter(({ state }) => state !== 'refused')
-    .map(({ sentMs, endMs }) => Math.min(endMs, toMs) - sentMs)
-    .sort(ascending)
   return {
     tps: (1_000 * receipts.length) / (toMs - fromMs),
     servedShare: sent.length === 0 ? undefined : count(sent, 'final') / sent.length,
-    p50Ms: waits[Math.floor(0.5 * waits.length)],
-    p99Ms: waits[Math.floor(0.99 * waits.length)],
     gapMs: [...receipts, toMs].reduce((gap, endMs, i) => Math.max(gap, endMs - (receipts[i - 1] ?? fromMs)), 0),
     refused: count(calls, 'refused'),
     expired: count(calls, 'expired'),

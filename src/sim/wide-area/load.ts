@@ -52,6 +52,17 @@ export class Load {
     }
   }
 
+  /** Like `openLoop`, but without an end. */
+  sustain(replicas: readonly ReplicaId[], rate: number): void {
+    const { scheduler } = this.#world
+    const startMs = scheduler.nowMs
+    const submit = (i: number): void => {
+      this.#submit(this.#random.pick(replicas))
+      scheduler.after(startMs + (1_000 * (i + 1)) / rate - scheduler.nowMs, () => submit(i + 1))
+    }
+    if (rate > 0) scheduler.after(0, () => submit(0))
+  }
+
   /** Starts a client that submits its next transaction when the previous one has ended. */
   closedLoop(replica: ReplicaId): void {
     this.#submit(replica, ({ state }) =>

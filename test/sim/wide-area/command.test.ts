@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { run } from '../../../bench/wide-area/program.js'
+import { publishedStudy } from '../../../bench/wide-area/studies.js'
 
 async function wideArea(line: string, ...more: string[]) {
   const out: string[] = []
@@ -40,6 +41,26 @@ it('the wide-area command exits with status 1 if a scenario misses its target', 
   const { status, out } = await wideArea('--scenario full-4 --clients 1 --warm-up 0 --seconds 1')
   expect(status).toBe(1)
   expect(out).toMatch(/MISSED: shareOfLimit is 0\.0\d+, but must be at least 0\.85\n0 of 1 met/)
+})
+
+it('a run that is shorter than its latency drains, and reports the whole wait', async () => {
+  const { out } = await wideArea('--clients 40 --uplink 0.5 --payload 4000 --warm-up 3 --seconds 1 --json')
+  const [{ p50Ms, p99Ms, limitTps, unanswered }] = JSON.parse(out).runs
+  expect(p50Ms).toBeGreaterThan((0.8 * 40_000) / limitTps)
+  expect({ p99Ms, unanswered }).toEqual({ p99Ms: null, unanswered: 0 })
+})
+
+it('a run that cannot drain marks its latency as a lower bound', async () => {
+  const { out } = await wideArea('--replicas 2 --cut 0-1 --rate 2 --warm-up 0 --seconds 1')
+  expect(out).toMatch(/median at least \d{5} ms, too few samples for p99 \(2\), unanswered 2/)
+})
+
+it('each published latency comes from several seeds, with enough samples for its 99th percentile', () => {
+  const all = publishedStudy().jobs.flatMap(({ name, settings }) => (name === 'latency' ? [settings] : []))
+  expect(all.filter(({ replicas, sites }) => replicas === 28 && sites === 'world').map((it) => it.seed)).toEqual([
+    1, 2, 3,
+  ])
+  expect(Math.min(...all.map(({ rate, seconds }) => rate * seconds))).toBeGreaterThanOrEqual(200)
 })
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Figures, limitOf, serviceOf } from '../../../src/sim/wide-area/figures.js'
+import { type Figures, latencyOf, limitOf, serviceOf } from '../../../src/sim/wide-area/figures.js'
 import type { Call } from '../../../src/sim/wide-area/load.js'
 import { missesOf, WIDE_AREA_SCENARIOS } from '../../../src/sim/wide-area/scenarios.js'
 import { settingsOf } from '../../../src/sim/wide-area/settings.js'
@@ -17,12 +17,23 @@ it('the share of calls served excludes warm-up calls, and the latency percentile
   expect(serviceOf([...warmUp, ...measured], 1_000, 3_000)).toEqual({
     tps: 1,
     servedShare: 0.25,
-    p50Ms: 800,
-    p99Ms: 1_500,
     gapMs: 1_700,
     refused: 2,
     expired: 1,
   })
+  expect(latencyOf(measured, 3_000)).toEqual({ p50Ms: 800, p99Ms: undefined, samples: 3, unanswered: 2 })
+  expect(latencyOf(Array(34).fill(measured).flat(), 3_000)).toMatchObject({ p50Ms: 800, p99Ms: 1_500 })
+})
+
+it.each([
+  [1, undefined, undefined],
+  [2, 2, undefined],
+  [99, 50, undefined],
+  [100, 51, 100],
+  [1_000, 501, 991],
+])('a percentile needs enough samples: %d give %s and %s', (samples, p50Ms, p99Ms) => {
+  const calls = Array.from({ length: samples }, (_, i) => call('final', 0, i + 1))
+  expect(latencyOf(calls, 5_000)).toEqual({ p50Ms, p99Ms, samples, unanswered: 0 })
 })
 
 it.each([
