@@ -20,6 +20,14 @@ export type { NodeStatus } from './node/api/responses.js'
 export { type NodeConfig, type NodeConfigFile, readConfig } from './node/config/config.js'
 export { loadContracts } from './node/config/contract-modules.js'
 export { createNode, genesisHashOf } from './node/embed.js'
+export type {
+  CommandOptions,
+  LogBlock,
+  LogCommand,
+  LogPosition,
+  ReplicatedService,
+  ReplicateOptions,
+} from './node/embedded/log/types.js'
 export { type Network, type NetworkOptions, startNetwork } from './node/embedded/start-network.js'
 export type {
   FinalCall,

@@ -108,7 +108,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     stopping ??= shutDown(running, { api, attester }, run)
     return stopping
   }
-  const services = programServices({ context, ledger, replica, runtime, tip })
+  const services = programServices({ context, ledger, replica, runtime, tip, logger: options.logger })
   const embedded = nodeReplica({ ...parts, reads: config.api.reads })
   return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }
 }

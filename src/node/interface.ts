@@ -4,11 +4,13 @@ import type { ContractCalls, ContractHandle } from '../client/calls/contract-han
 import type { EncodedTransaction } from '../client/calls/transaction.js'
 import type { VerifiedReceipt } from '../client/calls/verified-receipt.js'
 import type { Contract } from '../contracts/engine/contract.js'
+import type { CommandLog } from '../contracts/engine/define-log.js'
 import type { Runtime } from '../contracts/engine/interface.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { Digest, Genesis, ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaInterface } from '../replica/interface.js'
 import type { NodeStatus } from './api/responses.js'
+import type { ReplicatedService, ReplicateOptions } from './embedded/log/types.js'
 import type { FinalCallOf, NodeBlock, NodeBlocksOptions } from './embedded/types.js'
 
 /** A node's replica. */
@@ -55,8 +57,9 @@ export interface Node {
    * Yields each final block exactly once and in order, with its calls' arguments and receipts. It reads past blocks
    * from the ledger, and then waits for new ones. A slow consumer does not hold up the replica.
    *
-   * A block is yielded once it is on disk, normally within about 200 ms of its receipts. When the node stops, an
-   * iteration without `to` ends normally if the consumer has read every block.
+   * A block is yielded once it is on disk. It is written at once, unless later blocks are in progress, which delays it
+   * by up to 200 ms. When the node stops, an iteration without `to` ends normally if the consumer has read every
+   * block.
    * @throws EtalonError if a block cannot be delivered: `block/pruned`, `replica/halted`, `replica/stopping`,
    * `ledger/corrupt`
    * @example
@@ -73,6 +76,17 @@ export interface Node {
   blocks<C extends ContractCalls>(
     options: NodeBlocksOptions & { readonly contract: C },
   ): AsyncGenerator<NodeBlock<FinalCallOf<C>>, void>
+  /**
+   * Runs the program's own service on a log of commands. On every node, `apply` gets the same commands in the same
+   * order. A slow `apply` does not hold up the replica. The service ends when the node stops.
+   * @param log a log from `defineLog`, which must be among the node's contracts
+   * @throws EtalonError `client/bad-arguments`, `replica/stopping`
+   * @example
+   * let total = 0
+   * const service = node.replicate(orders, { apply: ({ commands }) => commands.map(() => ++total) })
+   * const number = await service.submit(Buffer.from('one pizza'))
+   */
+  replicate<Reply>(log: CommandLog, options: ReplicateOptions<Reply>): ReplicatedService<Reply>
   /**
    * Shuts down the node gracefully. If the process exits without this, the replica is treated as having crashed, and
    * abstains for a while after its next start.

@@ -167,6 +167,13 @@ export class Replica implements ReplicaInterface {
     this.#subsystems.execution.chain.flush()
   }
 
+  /** Like `flush`, unless a later block is in progress, which can share the write. */
+  flushIfIdle(): void {
+    const { execution, ordering } = this.#subsystems
+    const { executed, finalized, pendingBatches } = ordering.cores.core.status()
+    if (executed <= finalized && pendingBatches === 0) execution.chain.flush()
+  }
+
   /** Returns the highest view id that any peer claims in its latest status. Read-only peers are ignored. */
   claimedView(): ViewId {
     const { peers } = this.#subsystems.peering

@@ -83,18 +83,28 @@ export function encodeCall(
   identity: Identity,
   call: Call,
 ): EncodedTransaction | Promise<EncodedTransaction> {
+  const json = call.idempotencyKey === undefined ? jsonOf(call.args) : withSortedKeys(jsonOf(call.args))
+  return encodeBytes(network, identity, call, NodeBuffer?.from(json, 'utf8') ?? utf8(json))
+}
+
+/** Like `encodeCall`, for arguments that are already encoded. They are copied before it returns. */
+export function encodeBytes(
+  network: Parameters<typeof encodeCall>[0],
+  identity: Identity,
+  call: Omit<Call, 'args'>,
+  args: Uint8Array,
+): EncodedTransaction | Promise<EncodedTransaction> {
   const authentication: Authentication =
     'signer' in identity
       ? { mode: 'signed', keyType: identity.signer.keyType, publicKey: identity.signer.publicKey }
       : { mode: 'vouched', client: identity.client }
   const { idempotencyKey: key } = call
-  const json = key === undefined ? jsonOf(call.args) : withSortedKeys(jsonOf(call.args))
   const body = encodeTransactionBody(network.networkId, {
     organization: identity.organization,
     authentication,
     contract: call.contract,
     method: call.method,
-    args: NodeBuffer?.from(json, 'utf8') ?? utf8(json),
+    args,
     validUntilMs: call.validUntilMs,
     nonce:
       key === undefined ? nextNonce() : keyedNonce(network.sha256, 'signer' in identity ? '' : identity.client, key),

@@ -6,8 +6,8 @@ import type { Runtime } from '../../contracts/index.js'
 import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import type { Ledger } from '../../protocol/ports.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../../replica/index.js'
+import type { Height, Receipt, SealedHeader, Transaction } from '../../protocol/types/index.js'
+import type { Replica, ReplicaContext } from '../../replica/index.js'
 import { attributionAt } from '../api/index.js'
 import type { LedgerTip } from './ledger-tip.js'
 import type { FinalCall, NodeBlock, NodeBlocksOptions } from './types.js'
@@ -15,6 +15,7 @@ import type { FinalCall, NodeBlock, NodeBlocksOptions } from './types.js'
 export interface BlockModules {
   readonly context: ReplicaContext
   readonly ledger: Ledger
+  readonly replica: Pick<Replica, 'finalHeight' | 'flushIfIdle' | 'isRunning'>
   readonly runtime: Runtime
   readonly tip: LedgerTip
 }
@@ -37,7 +38,7 @@ export async function* followBlocks(
   for (let height = from; to === undefined || height <= to; height++) {
     // Yield to the event loop before each past block, so that a long replay does not starve the replica.
     if (height <= tip.height) await setImmediate()
-    await tip.reached(height, signal)
+    else await awaitBlock(modules, height, signal)
     if (signal?.aborted === true) return
     if (tip.isClosed) {
       const hasAll = to === undefined && height > tip.height
@@ -49,24 +50,57 @@ export async function* followBlocks(
   }
 }
 
-/** @throws EtalonError `block/pruned`, `ledger/corrupt` */
-function readBlock({ context, ledger, runtime }: BlockModules, height: Height, only: string | undefined): NodeBlock {
-  const whole = ledger.whole(height)
-  if (whole === undefined) {
-    const message = `this replica does not have block ${height}, because it pruned the block or caught up from a snapshot; its oldest block is ${ledger.oldest()}`
-    throw new EtalonError('block/pruned', message)
+/** Waits for a block to be written. Once it is final, its write starts at once, unless a later block can share it. */
+async function awaitBlock({ replica, tip }: BlockModules, height: Height, signal?: AbortSignal): Promise<void> {
+  const hurry = async (): Promise<void> => {
+    // Let the replica finish its step, and pack the calls that the receipts prompt.
+    await setImmediate()
+    if (replica.isRunning() && height > tip.height && height <= replica.finalHeight) replica.flushIfIdle()
   }
-  const { header, hash } = whole.record.sealed
+  const unlisten = tip.onChange(({ kind }) => kind === 'final' && hurry())
+  await Promise.all([hurry(), tip.reached(height, signal)]).finally(unlisten)
+}
+
+export function prunedError(ledger: Ledger, height: Height): EtalonError {
+  const message = `this replica does not have block ${height}, because it pruned the block or caught up from a snapshot; its oldest block is ${ledger.oldest()}`
+  return new EtalonError('block/pruned', message)
+}
+
+interface ExecutedCall {
+  readonly transaction: Transaction
+  readonly receipt: Receipt
+}
+
+/**
+ * Reads a written block's executed transactions, in order.
+ * @throws EtalonError `block/pruned`, `ledger/corrupt`
+ */
+export function executedCalls(
+  { context, ledger }: Pick<BlockModules, 'context' | 'ledger'>,
+  height: Height,
+): { readonly sealed: SealedHeader; readonly calls: readonly ExecutedCall[] } {
+  const whole = ledger.whole(height)
+  if (whole === undefined) throw prunedError(ledger, height)
   const damaged = (problem: string) => new EtalonError('ledger/corrupt', `block ${height} is damaged: ${problem}`)
   const body = openBody(context, whole.record)
   if ('problem' in body) throw damaged(body.problem)
   // The body also has transactions that were skipped, such as duplicates. Only executed ones have a receipt.
   const transactions = new Map(body.batches.flatMap(({ batch }) => batch.transactions.map((it) => [it.id, it])))
-  const attribute = attributionAt(runtime, ledger, height)
-  const calls = whole.receipts.flatMap((bytes): readonly FinalCall[] => {
+  const calls = whole.receipts.map((bytes): ExecutedCall => {
     const receipt = decodeReceipt(bytes)
     const transaction = receipt && transactions.get(receipt.transaction)
     if (receipt === undefined || transaction === undefined) throw damaged('a receipt has no transaction')
+    return { transaction, receipt }
+  })
+  return { sealed: whole.record.sealed, calls }
+}
+
+/** @throws EtalonError `block/pruned`, `ledger/corrupt` */
+function readBlock(modules: BlockModules, height: Height, only: string | undefined): NodeBlock {
+  const executed = executedCalls(modules, height)
+  const { header, hash } = executed.sealed
+  const attribute = attributionAt(modules.runtime, modules.ledger, height)
+  const calls = executed.calls.flatMap(({ transaction, receipt }): readonly FinalCall[] => {
     const { contract, method, organization, authentication } = transaction
     if (only !== undefined && contract !== only) return []
     return [

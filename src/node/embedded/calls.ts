@@ -54,8 +54,15 @@ function identityOf({ context }: CallModules, caller: CallerOptions): Identity {
 const pauseAfter = (outcome: Outcome): number | undefined =>
   outcome.kind === 'refused' && outcome.forwarded === true && isBusy(outcome) ? outcome.retryAfterMs : undefined
 
+/** Replaces the JSON encoding and the caller's queue, for a transaction to a log. */
+interface CustomCall {
+  encode(identity: Identity, call: Parameters<typeof encodeCall>[2]): ReturnType<typeof encodeCall>
+  /** Calls in the same queue keep their order. */
+  readonly queue: string
+}
+
 /** Tracks one call from submission to outcome, including retries and cancellation. */
-class PendingCall {
+export class PendingCall {
   readonly #modules: CallModules
   readonly #call: OrderedCall
   readonly #isKeyed: boolean
@@ -64,19 +71,22 @@ class PendingCall {
   /** The encoded transaction, or a promise of it while an asynchronous signer is working. */
   #transaction: EncodedTransaction | Promise<EncodedTransaction>
   #slot: CallSlot | undefined
+  /** Reports that the transaction could not be signed. Set only during the first attempt. */
+  #onUnsigned: ((error: unknown) => void) | undefined
   #isAbandoned = false
 
-  constructor(modules: CallModules, call: Call, options: CallOptions) {
+  constructor(modules: CallModules, call: Call, options: CallOptions, custom?: CustomCall) {
     const key = identityOf(modules, options)
     const { idempotencyKey, validUntil } = options
     const { context, replica } = modules
     const validUntilMs = validUntil ?? replica.timeMs + validityMs(context.genesis.parameters, VALIDITY_MS)
     this.#modules = modules
-    this.#transaction = encodeCall(context, key, { ...call, validUntilMs, idempotencyKey })
+    const fields = { ...call, validUntilMs, idempotencyKey }
+    this.#transaction = custom?.encode(key, fields) ?? encodeCall(context, key, fields)
     this.#isKeyed = idempotencyKey !== undefined
     this.#isLate = validUntil !== undefined && validUntil < replica.timeMs
     this.#call = {
-      caller: 'signer' in key ? `key ${key.signer.publicKey}` : `client ${key.client}`,
+      caller: custom?.queue ?? ('signer' in key ? `key ${key.signer.publicKey}` : `client ${key.client}`),
       submitter: 'client' in key ? { client: key.client } : {},
       validUntilMs,
     }
@@ -103,6 +113,17 @@ class PendingCall {
     return abandonedCall(why, this.#isKeyed, this.#isKeyed ? signed : sent)
   }
 
+  /**
+   * Replaces the transaction, which keeps its place in the queue.
+   * @returns false if it may have been sent already
+   */
+  amend(replace: (earlier: EncodedTransaction) => Promise<EncodedTransaction>): boolean {
+    if (this.#onUnsigned === undefined || this.#slot?.recall() !== true) return false
+    this.#transaction = Promise.resolve(this.#transaction).then(replace)
+    this.#fill(this.#slot, this.#onUnsigned)
+    return true
+  }
+
   async #retry(refusal: Outcome): Promise<Outcome> {
     const limits = { endMs: performance.now() + this.#call.validUntilMs - this.#modules.replica.timeMs }
     const mayRetry = await waitToRetry(pauseAfter(refusal) ?? 0, limits)
@@ -112,17 +133,27 @@ class PendingCall {
   #submit(): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       if (this.#isAbandoned) return
-      const slot = this.#modules.replica.enqueue(this.#call, resolve)
-      const fill = (transaction: EncodedTransaction): void => {
-        this.#transaction = transaction
-        slot.fill(transaction.bytes)
-      }
-      this.#slot = slot
-      if (!(this.#transaction instanceof Promise)) return fill(this.#transaction)
-      this.#transaction.then(fill).catch((error: unknown) => {
-        slot.withdraw()
-        reject(error)
-      })
+      this.#onUnsigned = this.#slot === undefined ? reject : undefined
+      this.#slot = this.#modules.replica.enqueue(this.#call, resolve)
+      this.#fill(this.#slot, reject)
+    })
+  }
+
+  /** Fills the slot as soon as the transaction is signed, unless it is replaced first. */
+  #fill(slot: CallSlot, reject: (error: unknown) => void): void {
+    const encoded = this.#transaction
+    if (!(encoded instanceof Promise)) {
+      slot.fill(encoded.bytes)
+      return
+    }
+    const fill = (transaction: EncodedTransaction): void => {
+      if (this.#transaction !== encoded) return
+      this.#transaction = transaction
+      slot.fill(transaction.bytes)
+    }
+    encoded.then(fill).catch((error: unknown) => {
+      slot.withdraw()
+      reject(error)
     })
   }
 

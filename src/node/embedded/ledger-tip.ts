@@ -3,17 +3,23 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { Replica, ReplicaEvent } from '../../replica/index.js'
 
+type TipReplica = Pick<Replica, 'finalHeight' | 'flush' | 'status'>
+
+/** The events that extend the chain, or end it. */
+const CHANGES: ReadonlySet<ReplicaEvent['kind']> = new Set(['final', 'written', 'adopted', 'failed', 'closing'])
+
 /**
  * Lets an embedding program wait for the ledger to reach a height. Waiters are also woken when the replica stops or
  * halts.
  */
 export class LedgerTip {
-  readonly #replica: Pick<Replica, 'finalHeight' | 'flush' | 'status'>
+  readonly #replica: TipReplica
   readonly #ledger: Pick<Ledger, 'tip'>
   readonly #waiting = new Set<() => void>()
+  readonly #listeners = new Set<(event: ReplicaEvent) => void>()
   #isClosed = false
 
-  constructor(replica: Pick<Replica, 'finalHeight' | 'flush' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
+  constructor(replica: TipReplica, ledger: Pick<Ledger, 'tip'>) {
     this.#replica = replica
     this.#ledger = ledger
   }
@@ -29,10 +35,20 @@ export class LedgerTip {
   }
 
   /** Must be called with every replica event. */
-  observe({ kind }: ReplicaEvent): void {
-    if (kind === 'closing') this.#isClosed = true
-    if (kind !== 'written' && kind !== 'adopted' && kind !== 'failed' && kind !== 'closing') return
-    for (const wake of this.#waiting) wake()
+  observe(event: ReplicaEvent): void {
+    if (!CHANGES.has(event.kind)) return
+    if (event.kind === 'closing') this.#isClosed = true
+    for (const listener of this.#listeners) listener(event)
+    if (event.kind !== 'final') for (const wake of this.#waiting) wake()
+  }
+
+  /**
+   * Reports each event that extends the chain or ends it, before the replica handles it. The listener must not throw.
+   * @returns a function that removes the listener
+   */
+  onChange(listener: (event: ReplicaEvent) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
   }
 
   /**

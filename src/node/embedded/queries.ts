@@ -12,12 +12,12 @@ import { type Call, type CallModules, refusalError } from './modules.js'
  */
 const QUERY_WAIT_MS_MAX = 45_000
 /**
- * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`.
+ * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`, and of a service's `sync`.
  *
  * It is long enough to outlast a leader change.
  * @limit ms. Beyond the limit: `client/no-quorum` or `read/behind`
  */
-const CATCH_UP_MS_MAX = 10_000
+export const CATCH_UP_MS_MAX = 10_000
 
 /**
  * Runs a query on a state that includes every call that is final on this node. Retries while the replica is busy.

@@ -4,13 +4,14 @@ import { type ContractCalls, handleOf, needDefinition } from '../../client/calls
 import type { Node } from '../interface.js'
 import { followBlocks } from './blocks.js'
 import { submitCall } from './calls.js'
-import type { CallModules } from './modules.js'
+import { replicate } from './log/replicate.js'
+import type { ServiceModules } from './log/service.js'
 import { outcomeOf } from './outcomes.js'
 import { runQuery } from './queries.js'
 import type { NodeBlocksOptions } from './types.js'
 
-/** Returns the `Node` methods that an embedding program uses to make calls and read blocks. */
-export function programServices(modules: CallModules): Pick<Node, 'contract' | 'outcome' | 'blocks'> {
+/** Returns the `Node` methods that an embedding program uses to make calls, read blocks and run services. */
+export function programServices(modules: ServiceModules): Pick<Node, 'contract' | 'outcome' | 'blocks' | 'replicate'> {
   const contract: Node['contract'] = (definition, defaults = {}) =>
     handleOf(
       definition,
@@ -30,5 +31,10 @@ export function programServices(modules: CallModules): Pick<Node, 'contract' | '
     return followBlocks(modules, { ...options, from }, options.contract?.name)
   }
   const outcome: Node['outcome'] = (transaction, options = {}) => outcomeOf(modules, transaction, options)
-  return { contract, outcome, blocks: blocks as Node['blocks'] }
+  return {
+    contract,
+    outcome,
+    blocks: blocks as Node['blocks'],
+    replicate: (log, options) => replicate(modules, log, options),
+  }
 }

@@ -136,6 +136,7 @@ export async function executeBlock(
       batches.map(({ bytes }) => bytes),
     ),
     transactions: ids,
+    executed: transactions,
     positions,
     receipts: encoded,
     receiptTree,

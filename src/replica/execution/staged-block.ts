@@ -1,7 +1,7 @@
 import type { MerkleTree } from '../../base/crypto/index.js'
 import type { Skipped } from '../../protocol/chain/index.js'
 import type { StagedState, StateChange } from '../../protocol/ports.js'
-import type { Digest, HeldLane, SealedHeader, Value } from '../../protocol/types/index.js'
+import type { Digest, HeldLane, SealedHeader, Transaction, Value } from '../../protocol/types/index.js'
 
 /** A block that this replica has executed, but not yet written to the ledger. */
 export interface StagedBlock {
@@ -11,6 +11,8 @@ export interface StagedBlock {
   readonly body: Uint8Array
   /** Ids of the block's transactions, in order. */
   readonly transactions: readonly Digest[]
+  /** The transactions themselves. Their bytes are views of the batches. */
+  readonly executed: readonly Transaction[]
   /** Maps each transaction id to its index in the block. */
   readonly positions: ReadonlyMap<Digest, number>
   /** Encoded receipts, in the same order. */

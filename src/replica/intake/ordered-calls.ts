@@ -32,6 +32,11 @@ export interface CallSlot {
    * @returns false if it was already admitted, and so may still execute
    */
   withdraw(): boolean
+  /**
+   * Empties the slot, so that it can be filled with another transaction.
+   * @returns false if the call has left the queue
+   */
+  recall(): boolean
 }
 
 interface Entry extends OrderedCall {
@@ -40,6 +45,12 @@ interface Entry extends OrderedCall {
   state: 'empty' | 'unverified' | 'verifying' | 'ready' | 'admitted' | 'dropped'
   transaction: Transaction | undefined
   next: Entry | undefined
+}
+
+function recall(entry: Entry): boolean {
+  if (entry.state === 'admitted' || entry.state === 'dropped') return false
+  entry.state = 'empty'
+  return true
 }
 
 interface Queue {
@@ -75,9 +86,9 @@ export class OrderedCalls {
 
   constructor(modules: OrderedCallModules) {
     this.#modules = modules
-    this.#checks = new SignatureChecks(modules, ({ entry }, isValid) => {
+    this.#checks = new SignatureChecks(modules, ({ entry, transaction }, isValid) => {
       if (!isValid) this.#refuse(entry, badSignature())
-      else if (entry.state === 'verifying') entry.state = 'ready'
+      else if (entry.state === 'verifying' && entry.transaction === transaction) entry.state = 'ready'
       this.resume()
     })
   }
@@ -110,7 +121,11 @@ export class OrderedCalls {
     }
     this.#size += 1
     counters.add('submissions')
-    return { fill: (bytes) => this.#fill(entry, bytes), withdraw: () => this.#withdraw(entry) }
+    return {
+      fill: (bytes) => this.#fill(entry, bytes),
+      withdraw: () => this.#withdraw(entry),
+      recall: () => recall(entry),
+    }
   }
 
   /** Admits waiting calls soon. Called whenever the replica may have room again. */

@@ -1,0 +1,205 @@
+import { setImmediate } from 'node:timers/promises'
+import { assert } from '../../../base/assert.js'
+import { EtalonError } from '../../../base/errors.js'
+import { decodeReceipt } from '../../../protocol/codec/block.js'
+import { LOG_METHOD } from '../../../protocol/codec/commands.js'
+import {
+  type Digest,
+  type Height,
+  hasHeight,
+  type SealedHeader,
+  type Transaction,
+} from '../../../protocol/types/index.js'
+import type { ReplicaEvent } from '../../../replica/index.js'
+import { executedCalls, prunedError } from '../blocks.js'
+import type { CallModules } from '../modules.js'
+import type { LogPosition } from './types.js'
+
+/**
+ * Maximum size of the final commands that wait in memory for one service's `apply`.
+ * @limit bytes. Beyond the limit: The service reads further blocks from the ledger.
+ */
+export const BUFFERED_BYTES_MAX = 16 * 1024 * 1024
+/** Size charged for each buffered block and transaction, besides its commands, to cap their number. */
+const OVERHEAD_BYTES = 512
+/** Interval at which a service checks whether backfill has fetched its next block, in ms. */
+const BACKFILL_POLL_MS = 200
+
+/** A transaction that a log has accepted. `args` is a private copy of its packed commands. */
+export type LogEntry = Pick<Transaction, 'id' | 'organization' | 'args'>
+
+/** A final block with its entries of one log, if it has any. */
+export interface LogSegment {
+  readonly sealed: SealedHeader
+  readonly entries: readonly LogEntry[]
+}
+
+const sizeOf = ({ entries }: LogSegment): number =>
+  entries.reduce((bytes, { args }) => bytes + args.length + OVERHEAD_BYTES, OVERHEAD_BYTES)
+
+const entryOf = ({ id, organization, args }: Transaction): LogEntry => ({
+  id,
+  organization,
+  args: new Uint8Array(args),
+})
+
+/**
+ * Reads a log's entries block by block. It takes a block from memory if it saw that block become final and had room for
+ * it, and otherwise from the ledger.
+ *
+ * Invariant: the blocks that it returns form one hash chain, which continues the block that it started after.
+ */
+export class LogReader {
+  readonly #modules: CallModules
+  readonly #log: string
+  readonly #buffered = new Map<Height, LogSegment>()
+  #bufferedBytes = 0
+  /** The last block that was read. Only the genesis needs no hash. */
+  #last: { readonly height: Height; readonly hash?: Digest }
+  #wake: (() => void) | undefined
+  #isClosed = false
+
+  constructor(modules: CallModules, log: string, after: LogPosition | undefined) {
+    this.#modules = modules
+    this.#log = log
+    this.#last = after ?? { height: 0 }
+  }
+
+  /** Must be called with every replica event that changes the chain, or ends it. */
+  observe(event: ReplicaEvent): void {
+    this.#wake?.()
+    if (event.kind !== 'final' || this.#bufferedBytes >= BUFFERED_BYTES_MAX) return
+    const { sealed, executed, receipts } = event.staged
+    if (sealed.header.height <= this.#last.height) return
+    const isEntry = (transaction: Transaction, index: number): boolean =>
+      this.#isToLog(transaction) && decodeReceipt(receipts[index] as Uint8Array)?.status === 'done'
+    const segment = { sealed, entries: executed.filter(isEntry).map(entryOf) }
+    this.#buffered.set(sealed.header.height, segment)
+    this.#bufferedBytes += sizeOf(segment)
+  }
+
+  /** Makes `start` and `next` throw, now and in the future. */
+  close(): void {
+    this.#isClosed = true
+    this.#buffered.clear()
+    this.#wake?.()
+  }
+
+  /**
+   * Waits for the block that the reader starts after, and verifies its hash.
+   * @throws EtalonError `block/left-behind`, `block/pruned`, `replica/halted`
+   */
+  async start(): Promise<void> {
+    const { height, hash } = this.#last
+    if (hash === undefined) return
+    const { ledger } = this.#modules
+    await this.#awaitFinal(height)
+    await this.#awaitWritten(height)
+    for (;;) {
+      this.#assertOpen()
+      // A snapshot may begin right after the block.
+      const actual = ledger.header(height)?.hash ?? ledger.header(height + 1)?.header.previous
+      if (actual === hash) return
+      if (actual !== undefined) throw this.#leftBehind(`the network's block ${height} has the hash ${actual}`)
+      await this.#awaitBackfill(height + 1)
+    }
+  }
+
+  /**
+   * Returns the next final block, as soon as there is one.
+   * @throws EtalonError `block/pruned`, `ledger/corrupt`, `replica/halted`
+   */
+  async next(): Promise<LogSegment> {
+    const { replica } = this.#modules
+    const height = this.#last.height + 1
+    // Yield to the event loop before each past block, so that a long replay does not starve the replica.
+    if (height <= replica.finalHeight) await setImmediate()
+    while (height > replica.finalHeight) await this.#change()
+    const segment = this.#takeBuffered(height) ?? (await this.#readWritten(height))
+    const { hash, header } = segment.sealed
+    assert(header.previous === (this.#last.hash ?? header.previous), 'each block must follow the one before it')
+    this.#last = { height, hash }
+    return segment
+  }
+
+  #isToLog({ contract, method }: Transaction): boolean {
+    return contract === this.#log && method === LOG_METHOD
+  }
+
+  #takeBuffered(height: Height): LogSegment | undefined {
+    const segment = this.#buffered.get(height)
+    if (segment === undefined) return undefined
+    this.#buffered.delete(height)
+    this.#bufferedBytes -= sizeOf(segment)
+    return segment
+  }
+
+  async #readWritten(height: Height): Promise<LogSegment> {
+    const { ledger } = this.#modules
+    await this.#awaitWritten(height)
+    while (!hasHeight(ledger.held(), height)) await this.#awaitBackfill(height)
+    this.#assertOpen()
+    const { sealed, calls } = executedCalls(this.#modules, height)
+    const accepted = calls.filter(({ transaction, receipt }) => this.#isToLog(transaction) && receipt.status === 'done')
+    return { sealed, entries: accepted.map(({ transaction }) => entryOf(transaction)) }
+  }
+
+  /** Waits until a height is final here, or a quorum has confirmed that it is not final anywhere. */
+  async #awaitFinal(height: Height): Promise<void> {
+    const { replica } = this.#modules
+    if (height <= replica.finalHeight) return
+    let current = Number.POSITIVE_INFINITY
+    const cancel = replica.awaitFresh((refusal) => {
+      if (refusal === undefined) current = replica.finalHeight
+      this.#wake?.()
+    })
+    try {
+      while (height > replica.finalHeight && height <= current) await this.#change()
+    } finally {
+      cancel()
+    }
+    if (height > current) throw this.#leftBehind(`the network's newest block is ${current}`)
+  }
+
+  async #awaitWritten(height: Height): Promise<void> {
+    const { replica, tip } = this.#modules
+    if (height > tip.height) replica.flush()
+    while (height > tip.height) await this.#change()
+  }
+
+  /** Pauses while backfill may still fetch a missing block. @throws EtalonError `block/pruned` if it will not */
+  async #awaitBackfill(height: Height): Promise<void> {
+    const { ledger, replica } = this.#modules
+    this.#assertOpen()
+    const { history } = replica.status()
+    if (history?.full !== true || height < ledger.floor()) throw prunedError(ledger, height)
+    const timer = setTimeout(() => this.#wake?.(), BACKFILL_POLL_MS)
+    await this.#change().finally(() => clearTimeout(timer))
+  }
+
+  /** Waits until something may have changed. @throws EtalonError `replica/halted` */
+  async #change(): Promise<void> {
+    const { replica } = this.#modules
+    this.#assertOpen()
+    const { health, problem } = replica.isRunning() ? { health: 'running', problem: '' } : replica.status()
+    if (health === 'halted') throw new EtalonError('replica/halted', `its replica has halted: ${problem}`)
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve
+    })
+    this.#wake = undefined
+    this.#assertOpen()
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw new EtalonError('replica/stopping', 'the service has stopped')
+  }
+
+  #leftBehind(reason: string): EtalonError {
+    const { height, hash } = this.#last
+    const remedy =
+      'The state belongs to another network, or to blocks that a recovery abandoned. Restore an earlier copy of it, or start with an empty state and without `after`.'
+    return new EtalonError('block/left-behind', `\`after\` is block ${height} with the hash ${hash}, but ${reason}`, {
+      remedy,
+    })
+  }
+}

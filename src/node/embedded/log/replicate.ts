@@ -1,0 +1,54 @@
+import { EtalonError } from '../../../base/errors.js'
+import { badOption } from '../../../client/calls/call-options.js'
+import { isLog } from '../../../contracts/engine/define-log.js'
+import { type CommandLog, codeHashOf } from '../../../contracts/index.js'
+import { Service, type ServiceModules } from './service.js'
+import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.js'
+
+const OPTIONS: readonly string[] = ['after', 'apply', 'onHalt', 'client', 'key']
+
+/**
+ * Implements `Node.replicate`.
+ * @throws EtalonError `client/bad-arguments`, `client/no-identity`, `replica/stopping`
+ */
+export function replicate<Reply>(
+  modules: ServiceModules,
+  log: CommandLog,
+  options: ReplicateOptions<Reply>,
+): ReplicatedService<Reply> {
+  checkLog(modules, log)
+  if (typeof options?.apply !== 'function')
+    throw badOption('apply', options?.apply, 'a function that returns one reply per command')
+  // A misspelt `after` would apply the whole log again.
+  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name))
+  if (unknown !== undefined) throw badOption('option', unknown, `only ${OPTIONS.join(', ')}`)
+  if (options.onHalt !== undefined && typeof options.onHalt !== 'function')
+    throw badOption('onHalt', options.onHalt, 'a function')
+  if (modules.tip.isClosed) throw new EtalonError('replica/stopping', 'the node has stopped')
+  const apply: typeof options.apply = (block) => options.apply(block)
+  const service = new Service(modules, log.name, { ...options, apply, after: positionOf(options.after) })
+  return {
+    submit: (command, given) => service.submit(command, given),
+    sync: (given) => service.sync(given),
+    stop: () => service.stop(),
+  }
+}
+
+function checkLog({ context, runtime }: ServiceModules, log: CommandLog): void {
+  if (log?.methods === undefined || log.queries === undefined || !isLog(log))
+    throw badOption('log', log?.name ?? log, 'the result of `defineLog`')
+  const hash = codeHashOf(log, context.suite)
+  if (runtime.versions.some(({ name, code }) => name === log.name && code === hash)) return
+  const remedy = 'Pass the same definition in `contracts`, on every replica.'
+  throw new EtalonError('client/bad-arguments', `this node's contracts do not include the log ${log.name}`, { remedy })
+}
+
+/** Validates and copies the option `after`. */
+function positionOf(after: LogPosition | null | undefined): LogPosition | undefined {
+  if (after === undefined || after === null) return undefined
+  const { height, hash } = after
+  const expected = 'the `height` and `hash` of the last applied block, or omit `after`'
+  if (!Number.isSafeInteger(height) || height < 0) throw badOption('after.height', height, expected)
+  if (typeof hash !== 'string' || !/^[0-9a-f]{64}$/.test(hash)) throw badOption('after.hash', hash, expected)
+  return { height, hash }
+}

@@ -1,0 +1,59 @@
+import type { EtalonError } from '../../../base/errors.js'
+import type { CallerOptions, WaitOptions } from '../../../client/calls/call-options.js'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
+
+/** The last block that a service has applied. Store it in the same database transaction as the block's effects. */
+export interface LogPosition {
+  readonly height: Height
+  readonly hash: Digest
+}
+
+/** A command in a final block. */
+export interface LogCommand {
+  /** The submitted bytes. The service may keep or change them. */
+  readonly bytes: Uint8Array
+  /** The organization that submitted the command. */
+  readonly organization: string
+}
+
+/** A final block with its commands to one log, of which it has at least one. */
+export interface LogBlock extends LogPosition {
+  /** The block time, in Unix milliseconds. It is the only clock on which all services agree. */
+  readonly timeMs: TimeMs
+  readonly commands: readonly LogCommand[]
+}
+
+/** Options for `Node.replicate`. `client` and `key` select the caller, unless `submit` names another. */
+export interface ReplicateOptions<Reply> extends CallerOptions {
+  /** The last block that the service has applied. Without it, the service starts at the beginning of the log. */
+  readonly after?: LogPosition | null | undefined
+  /**
+   * Applies a block's commands in order, and returns one reply for each. It is never called concurrently. Its effects
+   * must depend only on the commands and the service's state, which nothing checks. If it throws, the service halts.
+   */
+  readonly apply: (block: LogBlock) => readonly Reply[] | PromiseLike<readonly Reply[]>
+  /** Called once if the service halts. If `apply` threw, the error's `cause` is what it threw. */
+  readonly onHalt?: ((error: EtalonError) => void) | undefined
+}
+
+/** Options for `ReplicatedService.submit`. */
+export interface CommandOptions extends CallerOptions, WaitOptions {}
+
+/** A program's own service, which applies the commands of a log. */
+export interface ReplicatedService<Reply> {
+  /**
+   * Orders a command of up to 32 KiB, and resolves to this service's reply once it has applied the command. The bytes
+   * are copied at once. On a voter, a service's commands are applied in the order in which they were submitted.
+   * @throws OutcomeUnknownError if the command may have been ordered, or still may. After any other error, no service
+   * will ever apply it.
+   */
+  submit(command: Uint8Array, options?: CommandOptions): Promise<Reply>
+  /**
+   * Resolves once the service has applied every command that was acknowledged anywhere before this call.
+   * @throws EtalonError `client/no-quorum` or `read/behind` after `timeoutMs`, which defaults to 10 s, or the error
+   * with which the service halted
+   */
+  sync(options?: WaitOptions): Promise<void>
+  /** Ends the service, and waits for a running `apply`. Commands that still lack their reply then throw. */
+  stop(): Promise<void>
+}
