@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { esmExternalRequirePlugin } from 'rolldown/plugins'
 import { portablePath } from '../dist/src/platform/files.js'
+import { escapeBeyondLatin1 } from './latin-1.mjs'
 import { licensesOf } from './licenses.mjs'
 import { leaveOutUnreached } from './unreached.mjs'
 
@@ -66,6 +67,9 @@ async function writeBundle(name, input, { plugins = [], keepNames = false } = {}
   rmSync(folder, { recursive: true, force: true })
   const comments = { jsdoc: false, legal: true }
   const { output } = await bundle.write({ dir: folder, chunkFileNames: '[name].js', comments, keepNames })
+  for (const file of output) {
+    if (file.type === 'chunk') writeFileSync(join(folder, file.fileName), escapeBeyondLatin1(file.code))
+  }
   return licensesOf(output)
 }
 

@@ -1,4 +1,5 @@
 import type { Stream } from '@libp2p/interface'
+import { joinParts } from '../base/parts.js'
 import { MuxedStream } from './muxer/muxed-stream.js'
 import type { ReceiveEnd, SendEnd } from './stream-ends.js'
 
@@ -15,7 +16,7 @@ export function libp2pSendEnd(stream: Stream): SendEnd {
     send(bytes) {
       try {
         if (stream instanceof MuxedStream) stream.write(bytes)
-        else stream.send(bytes)
+        else stream.send(joinParts(bytes))
       } catch {
         // The stream broke during this write. Its close event discards the outbox and counts what was lost.
       }

@@ -1,8 +1,15 @@
+import { lengthOfParts, type Parts } from '../base/parts.js'
+import { KIB } from '../base/units.js'
 import type { TrafficClass } from '../protocol/ports.js'
 import type { CounterName, TransportCounters } from './counters.js'
 import { FRAME_HEADER_BYTES, writeFrameHeader } from './framing.js'
 import { OUTBOX_FRAME_OVERHEAD_BYTES, WRITE_BYTES_MAX } from './limits.js'
 import type { SendEnd } from './stream-ends.js'
+
+/** Longest frame that is copied, in bytes. For longer ones, passing one more buffer to the socket is cheaper. */
+export const COPIED_FRAME_BYTES_MAX = 4 * KIB
+
+const isCopied = ({ length }: Uint8Array): boolean => length <= COPIED_FRAME_BYTES_MAX
 
 export interface OutboxOptions {
   readonly traffic: TrafficClass
@@ -14,7 +21,7 @@ export interface OutboxOptions {
 
 /**
  * The send queue for one peer and traffic class. A `write` system call costs as much as ten small messages, so small
- * frames are packed into one buffer. Large ones are split into pieces, mostly without copying.
+ * frames are packed into one buffer. Large ones are never copied, and are split if they exceed one write.
  *
  * Invariants:
  * - Frames are written in order, and only the first can be partly written.
@@ -76,7 +83,7 @@ export class Outbox {
     let total = 0
     while (!this.isEmpty && total < budgetBytes && end.writable()) {
       const piece = this.#nextPiece()
-      total += piece.length
+      total += lengthOfParts(piece)
       end.send(piece)
     }
     return total
@@ -91,37 +98,55 @@ export class Outbox {
     this.#queuedBytes = 0
   }
 
-  #nextPiece(): Uint8Array {
+  #nextPiece(): Parts {
     const first = this.#frames[this.#index] as Uint8Array
     if (this.#written > 0 || first.length + FRAME_HEADER_BYTES > WRITE_BYTES_MAX) return this.#cutLongFrame(first)
     let size = 0
+    let copiedBytes = 0
     let count = 0
     for (let i = this.#index; i < this.#frames.length; i++) {
-      const next = size + FRAME_HEADER_BYTES + (this.#frames[i] as Uint8Array).length
+      const frame = this.#frames[i] as Uint8Array
+      const next = size + FRAME_HEADER_BYTES + frame.length
       if (next > WRITE_BYTES_MAX) break
       size = next
+      copiedBytes += FRAME_HEADER_BYTES + (isCopied(frame) ? frame.length : 0)
       count += 1
     }
-    const piece = Buffer.allocUnsafe(size)
-    let offset = 0
-    for (; count > 0; count--) {
-      const frame = this.#frames[this.#index] as Uint8Array
-      writeFrameHeader(piece, offset, frame.length)
-      piece.set(frame, offset + FRAME_HEADER_BYTES)
-      offset += FRAME_HEADER_BYTES + frame.length
-      this.#shift(frame)
-    }
-    return piece
+    return this.#pack(count, copiedBytes)
   }
 
-  #cutLongFrame(frame: Uint8Array): Uint8Array {
-    let piece: Uint8Array
+  /** Takes frames from the queue. Headers and small frames are copied into one buffer, which large frames interrupt. */
+  #pack(count: number, copiedBytes: number): Parts {
+    const copied = Buffer.allocUnsafe(copiedBytes)
+    const parts: Uint8Array[] = []
+    let start = 0
+    let offset = 0
+    for (let i = 0; i < count; i++) {
+      const frame = this.#frames[this.#index] as Uint8Array
+      writeFrameHeader(copied, offset, frame.length)
+      offset += FRAME_HEADER_BYTES
+      if (isCopied(frame)) {
+        copied.set(frame, offset)
+        offset += frame.length
+      } else {
+        parts.push(copied.subarray(start, offset), frame)
+        start = offset
+      }
+      this.#shift(frame)
+    }
+    if (parts.length === 0) return copied
+    if (start < offset) parts.push(copied.subarray(start))
+    return parts
+  }
+
+  #cutLongFrame(frame: Uint8Array): Parts {
+    let piece: Parts
     if (this.#written === 0) {
       // Send the header together with the first part, which saves a TLS record and a system call.
-      piece = Buffer.allocUnsafe(WRITE_BYTES_MAX)
-      writeFrameHeader(piece, 0, frame.length)
+      const header = Buffer.allocUnsafe(FRAME_HEADER_BYTES)
+      writeFrameHeader(header, 0, frame.length)
       this.#written = WRITE_BYTES_MAX - FRAME_HEADER_BYTES
-      piece.set(frame.subarray(0, this.#written), FRAME_HEADER_BYTES)
+      piece = [header, frame.subarray(0, this.#written)]
     } else {
       piece = frame.subarray(this.#written, this.#written + WRITE_BYTES_MAX)
       this.#written += piece.length

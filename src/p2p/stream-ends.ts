@@ -1,7 +1,9 @@
+import type { Parts } from '../base/parts.js'
+
 /** The writing end of a stream, as used by an outgoing link. */
 export interface SendEnd {
   /** Accepts bytes, which must not change afterwards. May be called only while `writable()` is true. */
-  send(bytes: Uint8Array): void
+  send(bytes: Parts): void
   /**
    * Returns whether the stream accepts more now. After it returned false, the `onDrain` callback reports when to retry.
    */

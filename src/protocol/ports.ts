@@ -3,6 +3,7 @@
  * do no I/O, except that contracts read state through a `StateReader`. ledger/, p2p/ and node/ contain the real
  * adapters, and sim/ has simulated ones.
  */
+import type { Parts } from '../base/parts.js'
 import type { ChunkRoot, SnapshotManifest, StateChunk, WholeBlock } from './codec/snapshot.js'
 import type {
   BlockRecord,
@@ -159,7 +160,7 @@ export interface WriteAheadLog {
   /** The surviving records, oldest first. A torn tail is truncated at opening. Earlier damage makes opening fail. */
   records(): Iterable<Uint8Array>
   /** Buffers a record. It is durable once a later `sync` has resolved. */
-  append(record: Uint8Array): void
+  append(record: Parts): void
   /**
    * Writes and syncs everything appended before the call. Rejects when the disk fails, and keeps rejecting afterwards.
    */
@@ -227,7 +228,8 @@ export interface TransactionLocation {
 }
 
 /** A final block to be written. */
-export interface NewBlock extends BlockRecord {
+export interface NewBlock extends Omit<BlockRecord, 'body'> {
+  readonly body: Parts
   /** Ids of the executed transactions, in order. */
   readonly transactions: readonly Digest[]
   /** Encoded receipts, in the same order. */

@@ -2,7 +2,7 @@ import type { MessageStream, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connectionBytes } from '../../src/p2p/libp2p-stream-ends.js'
-import { UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.js'
+import { type MuxedStream, UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.js'
 import { type Muxer, muxer, UNSENT_CONTROLS_MAX } from '../../src/p2p/muxer/muxer.js'
 
 const WINDOW_BYTES = 1024
@@ -50,6 +50,18 @@ describe('the multiplexer', () => {
     const all = Array.from({ length: 5 }, () => sent).flat()
     expect(received).toEqual(all)
     expect(echoed).toEqual(all)
+  })
+
+  it('keeps the parts of writes in order when they exceed the credit', async () => {
+    const [a, b] = multiaddrConnectionPair().map((end) => muxer(OPTIONS)().createStreamMuxer(end))
+    const received: number[] = []
+    b?.addEventListener('stream', ({ detail }) => {
+      detail.addEventListener('message', ({ data }) => void received.push(...data.subarray()))
+    })
+    const stream = (await a?.createStream()) as MuxedStream
+    const parts = [4, 600, 4, 600, 4, 600].map((length, i) => new Uint8Array(length).fill(i))
+    for (let at = 0; at < parts.length; at += 2) stream.write(parts.slice(at, at + 2))
+    await vi.waitFor(() => expect(received).toEqual(parts.flatMap((part) => [...part])), 60_000)
   })
 
   it('accepts messages that arrive one byte at a time', async () => {

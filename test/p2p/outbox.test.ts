@@ -1,9 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { joinParts, listParts, type Parts } from '../../src/base/parts.js'
 import { TransportCounters } from '../../src/p2p/counters.js'
-import { FrameDecoder } from '../../src/p2p/framing.js'
+import { FRAME_HEADER_BYTES, FrameDecoder } from '../../src/p2p/framing.js'
 import { DEFAULT_LIMITS, perClass, TRAFFIC_CLASSES, WRITE_BYTES_MAX } from '../../src/p2p/limits.js'
-import { Outbox } from '../../src/p2p/outbox.js'
+import { COPIED_FRAME_BYTES_MAX, Outbox } from '../../src/p2p/outbox.js'
 import { OutgoingLink } from '../../src/p2p/outgoing-link.js'
 import type { SendEnd } from '../../src/p2p/stream-ends.js'
 import { frameOf, sameFrames } from './harness.js'
@@ -11,12 +12,14 @@ import { frameOf, sameFrames } from './harness.js'
 /** A stream that accepts a given number of writes. */
 class FakeEnd implements SendEnd {
   readonly writes: Uint8Array[] = []
+  readonly parts: Uint8Array[] = []
   credit = Number.POSITIVE_INFINITY
   #drained = (): void => {}
 
-  send(bytes: Uint8Array): void {
+  send(bytes: Parts): void {
     this.credit -= 1
-    this.writes.push(bytes)
+    this.writes.push(joinParts(bytes))
+    this.parts.push(...listParts(bytes))
   }
 
   writable(): boolean {
@@ -59,9 +62,16 @@ describe('Outbox', () => {
   })
 
   it('writes all frames in order, regardless of when they are queued and how many writes the stream accepts', () => {
-    const sizes = fc.array(fc.oneof(fc.nat(300), fc.integer({ min: WRITE_BYTES_MAX - 6, max: 3 * WRITE_BYTES_MAX })), {
-      maxLength: 12,
-    })
+    const sizes = fc.array(
+      fc.oneof(
+        fc.nat(300),
+        fc.nat(WRITE_BYTES_MAX),
+        fc.integer({ min: WRITE_BYTES_MAX - 6, max: 3 * WRITE_BYTES_MAX }),
+      ),
+      {
+        maxLength: 12,
+      },
+    )
     fc.assert(
       fc.property(sizes, fc.array(fc.nat(3), { maxLength: 12 }), (lengths, credits) => {
         const { outbox } = createOutbox()
@@ -80,6 +90,33 @@ describe('Outbox', () => {
       }),
       { numRuns: 50 },
     )
+  })
+
+  it('copies only headers and small frames, and still sends a mix of sizes in one write', () => {
+    const { outbox } = createOutbox()
+    const end = new FakeEnd()
+    const large = [frameOf(COPIED_FRAME_BYTES_MAX + 1), frameOf(100_000), frameOf(3 * WRITE_BYTES_MAX)] as const
+    const frames = [frameOf(10), large[0], large[1], frameOf(20), large[2]]
+    for (const frame of frames) outbox.offer(frame)
+    outbox.flush(end, 10_000_000)
+    const isView = (part: Uint8Array): boolean => large.some(({ buffer }) => buffer === part.buffer)
+    const copied = end.parts.filter((part) => !isView(part))
+    expect(Buffer.concat(copied)).toHaveLength(30 + frames.length * FRAME_HEADER_BYTES)
+    expect(end.writes).toHaveLength(1 + 4)
+    expect(sameFrames(end.frames(), frames)).toBe(true)
+  })
+
+  it('never changes the bytes of a write, which a full socket may hold for any time', () => {
+    const { outbox } = createOutbox()
+    const end = new FakeEnd()
+    const frames = [50, 50, 20_000, 20_000, 300_000, 400_000, 50].map((length) => frameOf(length))
+    for (const frame of frames) {
+      outbox.offer(frame)
+      outbox.flush(end, 1_000_000)
+    }
+    const late = new FakeEnd()
+    late.send(end.parts)
+    expect(sameFrames(late.frames(), frames)).toBe(true)
   })
 
   it('exceeds the byte budget of a flush by at most one write', () => {

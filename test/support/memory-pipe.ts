@@ -1,3 +1,4 @@
+import { joinParts, type Parts } from '../../src/base/parts.js'
 import type { ReceiveEnd, SendEnd } from '../../src/p2p/stream-ends.js'
 
 const INITIAL_WINDOW_BYTES = 256 * 1024
@@ -21,7 +22,8 @@ export class MemoryPipe implements SendEnd, ReceiveEnd {
     this.#soon = soon
   }
 
-  send(bytes: Uint8Array): void {
+  send(parts: Parts): void {
+    const bytes = joinParts(parts)
     this.#chunks.push(bytes)
     this.#bytes += bytes.length
     this.#schedule()

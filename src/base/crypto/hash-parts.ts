@@ -17,8 +17,8 @@ export type Sha256 = CryptoSuite['sha256'] & {
 export const HASH_LENGTH = 32
 export const PAIR_LENGTH = 2 * HASH_LENGTH
 
-/** The size of the shared buffer, enough for a transaction or a receipt. Longer input gets its own allocation. */
-const SHARED_LENGTH = 68 * 1024
+/** The size of the shared buffer, enough for the largest batch. Longer input gets its own allocation. */
+const SHARED_LENGTH = 516 * 1024
 
 /** An input buffer shared by all calls, because allocating off the heap costs more than hashing a small input. */
 const shared = new Uint8Array(SHARED_LENGTH)

@@ -1,7 +1,10 @@
+import { Level } from 'level'
+import { lengthOfParts, type Parts, writeParts } from '../../base/parts.js'
 import type { Height, SealedHeader } from '../../protocol/types/index.js'
 import { heightKey, heightRange } from '../keyspaces.js'
 import { clearSynced, type Database, SYNCED } from '../level/database.js'
 import { malformed, readRow, sealWritten } from '../level/rows.js'
+import { ScratchBuffer } from '../scratch-buffer.js'
 
 /** The large parts of a block, encoded. */
 interface Content {
@@ -9,8 +12,9 @@ interface Content {
   readonly receipts: readonly Uint8Array[]
 }
 
-export interface BlockContent extends Content {
+export interface BlockContent extends Omit<Content, 'body'> {
   readonly sealed: SealedHeader
+  readonly body: Parts
 }
 
 const PREFIX_LENGTH = 4
@@ -24,9 +28,15 @@ const PREFIX_LENGTH = 4
  */
 export class ContentStore {
   readonly #database: Database
+  /**
+   * Only for LevelDB, whose chained batch copies a value before `put` returns. Other databases, such as `memory-level`,
+   * keep the buffer itself.
+   */
+  readonly #scratch: ScratchBuffer | undefined
 
   constructor(database: Database) {
     this.#database = database
+    this.#scratch = database instanceof Level ? new ScratchBuffer() : undefined
   }
 
   /** @throws EtalonError `ledger/corrupt` if the row is damaged */
@@ -43,7 +53,7 @@ export class ContentStore {
     const batch = this.#database.batch()
     for (const { sealed, body, receipts } of blocks) {
       const key = heightKey('content', sealed.header.height)
-      batch.put(key, sealParts(key, [body, ...receipts]))
+      batch.put(key, sealParts(key, [body, ...receipts], this.#scratch))
     }
     await batch.write(options)
   }
@@ -75,16 +85,13 @@ export function decodeContent(row: Buffer): Content | undefined {
   return body && { body, receipts }
 }
 
-function sealParts(key: Buffer, parts: readonly Uint8Array[]): Buffer {
-  const length = parts.reduce((sum, part) => sum + PREFIX_LENGTH + part.length, 0)
-  return sealWritten(key, length, (payload) => {
+function sealParts(key: Buffer, parts: readonly Parts[], scratch: ScratchBuffer | undefined): Buffer {
+  const length = parts.reduce((sum, part) => sum + PREFIX_LENGTH + lengthOfParts(part), 0)
+  const write = (payload: Buffer): void => {
     let at = 0
-    for (const part of parts) {
-      at = payload.writeUInt32BE(part.length, at)
-      payload.set(part, at)
-      at += part.length
-    }
-  })
+    for (const part of parts) at = writeParts(part, payload, payload.writeUInt32BE(lengthOfParts(part), at))
+  }
+  return sealWritten(key, length, write, scratch)
 }
 
 function splitParts(bytes: Buffer): readonly Uint8Array[] | undefined {

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { asDamage, corrupt } from '../corrupt.js'
 import { describeKey } from '../keyspaces.js'
+import type { ScratchBuffer } from '../scratch-buffer.js'
 import type { RowReader } from './database.js'
 
 /**
@@ -17,9 +18,17 @@ export function sealRow(key: Buffer, payload: Uint8Array): Buffer {
   return sealWritten(key, payload.length, (target) => target.set(payload))
 }
 
-/** Like `sealRow`, but avoids copying a large payload: `write` fills the output buffer directly. */
-export function sealWritten(key: Buffer, length: number, write: (payload: Buffer) => void): Buffer {
-  const value = Buffer.allocUnsafe(length + CHECKSUM_LENGTH)
+/**
+ * Like `sealRow`, but avoids copying a large payload: `write` fills the output buffer directly. That buffer comes from
+ * `scratch` if one is given.
+ */
+export function sealWritten(
+  key: Buffer,
+  length: number,
+  write: (payload: Buffer) => void,
+  scratch?: ScratchBuffer,
+): Buffer {
+  const value = scratch?.take(length + CHECKSUM_LENGTH) ?? Buffer.allocUnsafe(length + CHECKSUM_LENGTH)
   const payload = value.subarray(0, length)
   write(payload)
   value.writeUInt32BE(checksum(key, payload), length)

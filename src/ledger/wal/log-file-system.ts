@@ -6,7 +6,7 @@ import { syncFolderInBackground } from '../../platform/files.js'
 
 /** An open file of the write-ahead log. Every promise rejects when the disk fails. */
 export interface LogFile {
-  /** Writes all bytes at a position. */
+  /** Writes all bytes at a position. The caller may reuse them once the promise has settled. */
   write(bytes: Uint8Array, position: number): Promise<void>
   /** Truncates the file to a length. */
   truncate(length: number): Promise<void>

@@ -2,6 +2,8 @@ import { crc32 } from 'node:zlib'
 import { assert } from '../../base/assert.js'
 import { EtalonError } from '../../base/errors.js'
 import { newerRelease } from '../../base/file-formats.js'
+import { lengthOfParts, type Parts, writeParts } from '../../base/parts.js'
+import type { ScratchBuffer } from '../scratch-buffer.js'
 
 /**
  * The file format of the write-ahead log. Header: magic (8), u32 version, u32 salt, u32 CRC-32 of these 16 bytes. Then
@@ -38,27 +40,23 @@ export function encodeLogHeader(salt: number): Buffer {
  * Checks a record's length. Empty records are not allowed, because they would look like a file that was extended with
  * zeros but never written.
  */
-export function assertRecord(record: Uint8Array): void {
-  assert(record.length > 0 && record.length <= LOG_RECORD_BYTES_MAX, `a log record has ${record.length} bytes`)
+export function assertRecord(record: Parts): void {
+  const length = lengthOfParts(record)
+  assert(length > 0 && length <= LOG_RECORD_BYTES_MAX, `a log record has ${length} bytes`)
 }
 
-/** Returns the header of a record. @param distance bytes from the start of its group to this header */
-function frameHeader(salt: number, record: Uint8Array, distance: number): Buffer {
-  const header = Buffer.allocUnsafe(FRAME_HEADER_LENGTH)
-  header.writeUInt32BE(record.length, 0)
-  header.writeUInt32BE(distance, 8)
-  header.writeUInt32BE(checksum(salt, header, record), 4)
-  return header
-}
-
-/** Encodes a group of records that are written and synced together. */
-export function encodeGroup(salt: number, records: readonly Uint8Array[]): Buffer {
-  const group = Buffer.allocUnsafe(records.reduce((sum, record) => sum + FRAME_HEADER_LENGTH + record.length, 0))
+/** Encodes a group of records that are written and synced together, into `scratch` if one is given. */
+export function encodeGroup(salt: number, records: readonly Parts[], scratch?: ScratchBuffer): Buffer {
+  const length = records.reduce((sum, record) => sum + FRAME_HEADER_LENGTH + lengthOfParts(record), 0)
+  const group = scratch?.take(length) ?? Buffer.allocUnsafe(length)
   let at = 0
   for (const record of records) {
-    group.set(frameHeader(salt, record, at), at)
-    group.set(record, at + FRAME_HEADER_LENGTH)
-    at += FRAME_HEADER_LENGTH + record.length
+    const start = at + FRAME_HEADER_LENGTH
+    const end = writeParts(record, group, start)
+    group.writeUInt32BE(end - start, at)
+    group.writeUInt32BE(at, at + 8)
+    group.writeUInt32BE(checksum(salt, group.subarray(at, start), group.subarray(start, end)), at + 4)
+    at = end
   }
   return group
 }

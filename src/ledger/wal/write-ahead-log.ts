@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import { assert } from '../../base/assert.js'
 import { EtalonError } from '../../base/errors.js'
+import type { Parts } from '../../base/parts.js'
 import type { Logger, WriteAheadLog } from '../../protocol/ports.js'
+import { ScratchBuffer } from '../scratch-buffer.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
 import { assertRecord, decodeLog, encodeGroup, encodeLogHeader } from './log-format.js'
 import { LogReserve } from './log-reserve.js'
@@ -23,7 +25,7 @@ const randomSalt = (): number => randomBytes(4).readUInt32BE()
 
 /** Records that are written and synced together. Accepts further records until its write begins. */
 interface Group {
-  readonly parts: Uint8Array[]
+  readonly parts: Parts[]
   /** Resolves when the group is on disk; absent until a sync requests it. */
   synced: Promise<void> | undefined
 }
@@ -125,6 +127,8 @@ class FileWriteAheadLog implements WriteAheadLog {
   readonly #fileSystem: LogFileSystem
   readonly #newSalt: () => number
   readonly #reserve: LogReserve
+  /** Holds the group that is being written. It is filled only by a queued disk operation, so never during a write. */
+  readonly #scratch = new ScratchBuffer()
   #file: LogFile
   #salt: number
   #size: number
@@ -157,7 +161,7 @@ class FileWriteAheadLog implements WriteAheadLog {
   }
 
   /** Adds a record to the current group. The record is not copied, so it must not change until a sync has resolved. */
-  append(record: Uint8Array): void {
+  append(record: Parts): void {
     assert(this.#state !== 'closed', 'a record must not be appended to a closed log')
     assertRecord(record)
     this.#survivors = []
@@ -218,7 +222,7 @@ class FileWriteAheadLog implements WriteAheadLog {
 
   async #write(group: Group): Promise<void> {
     this.#seal(group)
-    const content = encodeGroup(this.#salt, group.parts)
+    const content = encodeGroup(this.#salt, group.parts, this.#scratch)
     const write = async (): Promise<void> => {
       await this.#file.write(content, this.#size)
       await this.#file.datasync()

@@ -1,5 +1,6 @@
 import { AbstractStream, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
+import { lengthOfParts, listParts, type Parts } from '../../base/parts.js'
 
 /**
  * Maximum number of unread chunks. The byte window alone does not bound memory, because even a one-byte chunk has
@@ -75,11 +76,11 @@ export class MuxedStream extends AbstractStream {
     return this.#reader !== undefined && (this.readStatus === 'readable' || this.readStatus === 'paused')
   }
 
-  /** Writes a buffer, which must not be modified afterwards. Any part that cannot be sent yet is queued. */
-  write(bytes: Uint8Array): void {
+  /** Writes bytes, which must not be modified afterwards. Any part that cannot be sent yet is queued. */
+  write(bytes: Parts): void {
     const isFree = this.writeStatus === 'writable' && !this.writableNeedsDrain && this.writeBufferLength === 0
-    if (isFree && bytes.length <= this.#credit) this.#send(bytes)
-    else this.send(bytes)
+    if (isFree && lengthOfParts(bytes) <= this.#credit) this.#send(...listParts(bytes))
+    else for (const part of listParts(bytes)) this.send(part)
   }
 
   #send(...pieces: readonly Uint8Array[]): boolean {

@@ -13,6 +13,7 @@ import type {
   View,
 } from '../types/index.js'
 import { LIMITS } from '../types/index.js'
+import { fieldPrefix } from './nested.js'
 import {
   digestBytes,
   headerHash,
@@ -198,6 +199,16 @@ export function decodeValue(sha256: Sha256, bytes: Uint8Array): Value | undefine
  */
 export function encodeBlockBody(value: Uint8Array, batches: readonly Uint8Array[]): Uint8Array {
   return encodeWire(wire.BlockBody, { value, batches: batches as Uint8Array[] })
+}
+
+/** The number of `BlockBody.batches` in etalon.proto. */
+const BATCHES_FIELD = 2
+
+/** Returns the parts of what `encodeBlockBody` returns, without copying the batches. */
+export function blockBodyParts(value: Uint8Array, batches: readonly Uint8Array[]): readonly Uint8Array[] {
+  const parts = [encodeBlockBody(value, [])]
+  for (const batch of batches) parts.push(fieldPrefix(BATCHES_FIELD, batch.length), batch)
+  return parts
 }
 
 export function decodeBlockBody(

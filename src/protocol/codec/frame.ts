@@ -9,6 +9,7 @@ import {
 } from '../types/index.js'
 import { certificateFromWire, certificateToWire, recordFromWire, recordToWire } from './block.js'
 import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared-block.js'
+import { nestInPlace } from './nested.js'
 import { type Status, statusFromWire, statusToWire } from './peer-status.js'
 import { isTreePath } from './snapshot.js'
 import { digestBytes, isCount, type Sha256, toDigest } from './statements.js'
@@ -109,7 +110,7 @@ export function encodeFrame(frame: Frame): Uint8Array {
     case 'envelope':
       return encodeWire(wire.Frame, { envelope: frame.bytes })
     case 'batch':
-      return encodeWire(wire.Frame, { batch: frame.bytes, batchSequence: frame.sequence ?? null })
+      return encodeBatchFrame(frame.bytes, frame.sequence ?? null)
     case 'acknowledgement':
       return encodeWire(wire.Frame, { acknowledgement: frame })
     case 'status':
@@ -164,6 +165,14 @@ export function encodeFrame(frame: Frame): Uint8Array {
     case 'read-index':
       return encodeWire(wire.Frame, { readIndex: frame })
   }
+}
+
+/** The number of `Frame.batch` in etalon.proto. */
+const BATCH_FIELD = 2
+
+function encodeBatchFrame(batch: Uint8Array, batchSequence: number | null): Uint8Array {
+  const nested = nestInPlace(BATCH_FIELD, batch, () => encodeWire(wire.Frame, { batchSequence }))
+  return nested ?? encodeWire(wire.Frame, { batch, batchSequence })
 }
 
 /** Decodes a frame and checks its bounds. Returns `undefined` if it is malformed. */

@@ -9,8 +9,9 @@ import {
   type Transaction,
 } from '../types/index.js'
 import { ExactReader, type Layout } from './exact.js'
+import { nestInPlace } from './nested.js'
 import { batchDigest, isCount, type Sha256, transactionDigest, transactionDigests } from './statements.js'
-import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
+import { decodeWire, encodeWire, encodeWithRoom, unpinned, wire } from './wire.js'
 
 /** The properties of the network that decoding needs. */
 export interface CodecContext {
@@ -80,7 +81,7 @@ export function networkPrefix(networkId: Uint8Array): number {
 export function encodeTransactionBody(networkId: Uint8Array, fields: TransactionFields): Uint8Array {
   const { authentication } = fields
   const isSigned = authentication.mode === 'signed'
-  return encodeWire(wire.TransactionBody, {
+  return encodeWithRoom(wire.TransactionBody, {
     network: networkPrefix(networkId),
     organization: fields.organization,
     client: isSigned ? null : authentication.client,
@@ -95,7 +96,8 @@ export function encodeTransactionBody(networkId: Uint8Array, fields: Transaction
 }
 
 export function encodeTransaction(body: Uint8Array, signature: Uint8Array): Uint8Array {
-  return encodeWire(wire.Transaction, { body, signature })
+  const nested = nestInPlace(TRANSACTION.body, body, () => encodeWire(wire.Transaction, { signature }))
+  return nested ?? encodeWire(wire.Transaction, { body, signature })
 }
 
 /**
@@ -235,11 +237,12 @@ export function encodeBatchBody(
   { incarnation, number }: LanePlace,
   transactions: readonly Uint8Array[],
 ): Uint8Array {
-  return encodeWire(wire.BatchBody, { lane, incarnation, number, transactions: transactions as Uint8Array[] })
+  return encodeWithRoom(wire.BatchBody, { lane, incarnation, number, transactions: transactions as Uint8Array[] })
 }
 
 export function encodeBatch(body: Uint8Array, view: number, signature: Uint8Array): Uint8Array {
-  return encodeWire(wire.Batch, { body, view, signature })
+  const nested = nestInPlace(BATCH.body, body, () => encodeWire(wire.Batch, { view, signature }))
+  return nested ?? encodeWire(wire.Batch, { body, view, signature })
 }
 
 /** A decoded batch with the data needed to verify its author's signature. */

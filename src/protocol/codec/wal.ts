@@ -1,10 +1,20 @@
 import type { ViewId, WalRecord } from '../types/index.js'
 import { certificateToWire, preparedFromWire } from './block.js'
+import { fieldPrefix } from './nested.js'
 import { digestBytes, isCount, toDigest } from './statements.js'
 import { decodeWire, encodeWire, wire } from './wire.js'
 
 /** A write-ahead log record: either one of the core's records, or a batch that an accepted value refers to. */
 export type LogRecord = { readonly kind: 'batch'; readonly bytes: Uint8Array } | WalRecord
+
+/** The number of `WalRecord.batch` in etalon.proto. */
+const BATCH_FIELD = 1
+
+/** Returns the parts of a batch's record, without copying the batch. */
+export const batchRecordParts = (batch: Uint8Array): readonly Uint8Array[] => [
+  fieldPrefix(BATCH_FIELD, batch.length),
+  batch,
+]
 
 export function encodeLogRecord(record: LogRecord): Uint8Array {
   switch (record.kind) {

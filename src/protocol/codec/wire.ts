@@ -1,6 +1,7 @@
 import './protobuf.js'
 import protobuf from 'protobufjs/minimal.js'
 import { etalon } from './generated/wire.js'
+import { finishWithRoom } from './nested.js'
 
 export { etalon as wire }
 
@@ -75,6 +76,11 @@ export function encodeWire<P>(type: Encoder<P>, message: P): Uint8Array {
   return encodeWith((writer) => type.encode(message, writer))
 }
 
+/** Like `encodeWire`, for a message that will be nested in another one (see `nestInPlace`). */
+export function encodeWithRoom<P>(type: Encoder<P>, message: P): Uint8Array {
+  return encodeWith((writer) => type.encode(message, writer), true)
+}
+
 /** Encodes many messages into one buffer, and returns a view of each. */
 export function encodeEach<T>(
   items: readonly T[],
@@ -90,12 +96,12 @@ export function encodeEach<T>(
   return ends.map((end, i) => all.subarray(i === 0 ? 0 : ends[i - 1], end))
 }
 
-function encodeWith(write: (writer: protobuf.Writer) => void): Uint8Array {
+function encodeWith(write: (writer: protobuf.Writer) => void, leavesRoom = false): Uint8Array {
   const writer = shared ?? protobuf.Writer.create()
   // Take the writer out of the cache while it is in use, so that an error cannot leave a half-written message in it.
   shared = undefined
   write(writer)
-  const bytes = writer.finish()
+  const bytes = leavesRoom ? finishWithRoom(writer) : writer.finish()
   if (writer.buf.length <= KEPT_LENGTH) shared = writer.reset()
   return bytes
 }

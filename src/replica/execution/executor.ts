@@ -4,7 +4,7 @@ import { MerkleTree } from '../../base/crypto/index.js'
 import { type ErrorOptions, EtalonError } from '../../base/errors.js'
 import type { Block, Runtime } from '../../contracts/index.js'
 import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.js'
-import { encodeBlockBody, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
+import { blockBodyParts, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
 import type { Ledger, StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
 import type {
   Batch,
@@ -131,7 +131,7 @@ export async function executeBlock(
   return {
     sealed: sealHeader(sha256, header),
     value,
-    body: encodeBlockBody(
+    body: blockBodyParts(
       value.bytes,
       batches.map(({ bytes }) => bytes),
     ),

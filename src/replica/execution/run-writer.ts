@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.js'
+import { lengthOfParts } from '../../base/parts.js'
 import type { NewBlock } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { Dependencies } from './dependencies.js'
@@ -100,7 +101,7 @@ export class RunWriter {
       this.#cancelGather !== undefined &&
       this.#awaited <= this.#modules.ledger.tip().header.height &&
       this.#blocks.all.length <= genesis.parameters.window / 2 &&
-      this.#blocks.all.reduce((bytes, { body }) => bytes + body.length, 0) < RUN_GATHER_BYTES_MAX &&
+      this.#blocks.all.reduce((bytes, { body }) => bytes + lengthOfParts(body), 0) < RUN_GATHER_BYTES_MAX &&
       views.lastHeight() === undefined
     )
   }

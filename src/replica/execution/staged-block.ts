@@ -1,4 +1,5 @@
 import type { MerkleTree } from '../../base/crypto/index.js'
+import type { Parts } from '../../base/parts.js'
 import type { Skipped } from '../../protocol/chain/index.js'
 import type { StagedState, StateChange } from '../../protocol/ports.js'
 import type { Digest, HeldLane, SealedHeader, Transaction, Value } from '../../protocol/types/index.js'
@@ -8,7 +9,7 @@ export interface StagedBlock {
   readonly sealed: SealedHeader
   readonly value: Value
   /** Encoded BlockBody. */
-  readonly body: Uint8Array
+  readonly body: Parts
   /** Ids of the block's transactions, in order. */
   readonly transactions: readonly Digest[]
   /** The transactions themselves. Their bytes are views of the batches. */

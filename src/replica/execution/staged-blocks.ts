@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.js'
 import { unlessDamaged } from '../../base/damage.js'
+import { joinParts } from '../../base/parts.js'
 import type { StateChange, TransactionLocation } from '../../protocol/ports.js'
 import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -205,7 +206,11 @@ export class StagedBlocks {
     const staged = this.at(height)
     if (staged === undefined) return unlessDamaged(() => this.#modules.ledger.record(height))
     const certificate = this.#certificates.get(height)
-    return { sealed: staged.sealed, body: staged.body, ...(certificate === undefined ? {} : { certificate }) }
+    return {
+      sealed: staged.sealed,
+      body: joinParts(staged.body),
+      ...(certificate === undefined ? {} : { certificate }),
+    }
   }
 
   /** Returns the certificate of the highest final block that this replica has executed. */

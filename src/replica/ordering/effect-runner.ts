@@ -3,7 +3,7 @@ import type { Effect, Input, Timer } from '../../consensus/index.js'
 import { decodeValue } from '../../protocol/codec/block.js'
 import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
-import { encodeLogRecord } from '../../protocol/codec/wal.js'
+import { batchRecordParts, encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import type { WalRecord } from '../../protocol/types/index.js'
 import { CoalescedTask } from '../common/scheduling.js'
@@ -83,7 +83,7 @@ export class EffectRunner {
     const batchesOf = (value: Uint8Array) => decodeValue(sha256, value)?.batches ?? []
     if (record.kind === 'accept') {
       for (const batch of store.toLog(batchesOf(record.value))) {
-        wal.append(encodeLogRecord({ kind: 'batch', bytes: batch.bytes }))
+        wal.append(batchRecordParts(batch.bytes))
       }
     }
     wal.append(encodeLogRecord(record))

@@ -1,3 +1,4 @@
+import { joinParts } from '../../base/parts.js'
 import type { Effect, Input, ReplicaCore } from '../../consensus/index.js'
 import type { CodecContext } from '../../protocol/codec/transaction.js'
 import type { WriteAheadLog } from '../../protocol/ports.js'
@@ -76,7 +77,7 @@ export class Monitor {
       size: () => log.size(),
       close: () => log.close(),
       append: (bytes) => {
-        for (const record of recordsIn(codec, [bytes])) this.#append(record)
+        for (const record of recordsIn(codec, [joinParts(bytes)])) this.#append(record)
         log.append(bytes)
       },
       sync: () => this.#whileSyncing(log.sync()),

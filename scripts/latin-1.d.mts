@@ -1,0 +1,1 @@
+export function escapeBeyondLatin1(code: string): string
