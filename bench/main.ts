@@ -11,6 +11,8 @@ import { FLOODS } from './flood-names.js'
 import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
 import type { LinksOptions } from './links/links.js'
+import type { ContestOptions } from './peers/contest.js'
+import { ROWS, type RowName } from './peers/rows.js'
 import { restrictToCores } from './process-family.js'
 import { BenchError } from './report/bench-error.js'
 import type { BurstOptions } from './report/bursts.js'
@@ -549,16 +551,31 @@ program
     printJson(await benchLedger(flags))
   })
 
+function rowNames(list: string): readonly RowName[] {
+  const names = list.split(',')
+  if (!names.every((name) => Object.hasOwn(ROWS, name))) throw new InvalidArgumentError(`any of ${Object.keys(ROWS)}`)
+  return names as RowName[]
+}
+
 program
   .command('peers')
-  .description('other systems that are installed here (etcd, CometBFT), under the same load')
-  .addOption(measured.default(10))
+  .description('other systems under the same load: etcd and CometBFT if installed, and SmartBFT if Go is')
+  .addOption(
+    new Option('--only <part>', 'only SmartBFT, or only the installed systems').choices(['smartbft', 'installed']),
+  )
+  .option('--seconds <s>', 'measured time of a run', number(0.5, 600), 10)
+  .option('--rows <list>', 'loads for SmartBFT', rowNames, Object.keys(ROWS) as RowName[])
+  .option('--pairs <n>', 'alternating runs of etalon and SmartBFT for each row', integer(1, 100), 3)
+  .option('--warm-up <s>', "etalon's warm-up in those runs", number(0, 600), 12)
+  .option('--out <folder>', 'where to save their results and chart', 'bench-results/peers')
   .option('--json', 'the result as one line of JSON')
-  .action(async ({ seconds, json }: Pick<SeriesFlags, 'seconds' | 'json'>) => {
+  .action(async ({ only, json, ...options }: ContestOptions & { readonly only?: string; readonly json?: boolean }) => {
     const { measurePeers } = await import('./peers/measure.js')
-    const peers = await measurePeers(seconds, say)
-    if (json === true) printJson({ peers })
-    else process.stdout.write(`${JSON.stringify(peers, undefined, 2)}\n`)
+    const { contestSmartBft } = await import('./peers/contest.js')
+    const peers = only === 'smartbft' ? [] : await measurePeers(options.seconds, say)
+    const smartbft = only === 'installed' ? undefined : await contestSmartBft(options, say)
+    if (json === true) printJson({ peers, smartbft })
+    else if (only !== 'smartbft') process.stdout.write(`${JSON.stringify(peers, undefined, 2)}\n`)
   })
 
 program

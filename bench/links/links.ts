@@ -29,17 +29,18 @@ export interface LinksResult {
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-async function runInNamespaces(order: LinkOrder, folder: string): Promise<LinkFigures> {
-  const child = fork(new URL('./run.js', import.meta.url), [JSON.stringify(order)], {
+/** Runs a module as the first process of new namespaces, and returns the message that it sends. */
+export async function runInNamespaces<Figures>(module: URL, order: object, folder: string): Promise<Figures> {
+  const child = fork(module, [JSON.stringify(order)], {
     execPath: 'unshare',
     execArgv: [...UNSHARE, process.execPath],
     stdio: ['ignore', 2, 2, 'ipc'],
     env: { MALLOC_ARENA_MAX: '1', ...process.env, TMPDIR: folder },
     detached: true,
   })
-  let figures: LinkFigures | undefined
+  let figures: Figures | undefined
   child.once('message', (message) => {
-    figures = message as LinkFigures
+    figures = message as Figures
   })
   const stop = (): void => void child.kill('SIGKILL')
   for (const signal of SIGNALS) process.on(signal, stop)
@@ -83,7 +84,8 @@ export async function benchLinks(
     let result: LinksResult = { settings, versions, machine: describeMachine(), runs: [], failures: [] }
     for (let run = 1; run <= repeat; run++) {
       say(`run ${run} of ${repeat}`)
-      const figures = await runInNamespaces({ ...settings, other, logs: logs && resolve(logs, `run-${run}`) }, folder)
+      const order: LinkOrder = { ...settings, other, logs: logs && resolve(logs, `run-${run}`) }
+      const figures = await runInNamespaces<LinkFigures>(new URL('./run.js', import.meta.url), order, folder)
       for (const line of summaryOf(figures)) say(line)
       const runs = [...result.runs, figures]
       result = { ...result, runs, failures: [...new Set(runs.flatMap(failuresOf))] }

@@ -18,10 +18,19 @@ const BURST = { ms: 4, bytesMin: 16_000 }
 
 export const addressOf = (replica: number): string => `192.0.2.${replica + 1}`
 
+/** Returns the command line that runs a command in a replica's namespace. */
+export const commandIn = (replica: number, command: readonly string[]): [string, ...string[]] => [
+  'ip',
+  'netns',
+  'exec',
+  `replica${replica}`,
+  ...command,
+]
+
 /** Returns the options with which `fork` starts a module in a replica's namespace. */
 export const inNamespaceOf = (replica: number): { execPath: string; execArgv: string[] } => ({
   execPath: 'ip',
-  execArgv: ['netns', 'exec', `replica${replica}`, process.execPath],
+  execArgv: commandIn(replica, [process.execPath]).slice(1),
 })
 
 type Topology = Pick<LinkSettings, 'replicas' | 'mbit' | 'congestion'>

@@ -7,6 +7,7 @@ import { PAYLOAD_BYTES } from '../report/scenarios.js'
 import { cometbft } from './cometbft.js'
 import { etcd } from './etcd.js'
 import type { Peer, RunningPeer } from './peer.js'
+import { cpuMicrosOf } from './processes.js'
 
 export const PEERS: readonly Peer[] = [cometbft, etcd]
 
@@ -82,11 +83,11 @@ async function load(peer: RunningPeer, clients: number, seconds: number): Promis
   const all = Promise.all(Array.from({ length: clients }, (_, index) => client(index)))
   const measured = async (): Promise<readonly [cpuMicros: number, verifyMicros: number]> => {
     await sleepUntil(beginMs)
-    const before = cpuOf(peer)
+    const before = cpuMicrosOf(peer.pids)
     const probe = new VerifyProbe()
     await sleepUntil(endMs)
     probe.stop()
-    return [cpuOf(peer) - before, probe.microsPerVerify]
+    return [cpuMicrosOf(peer.pids) - before, probe.microsPerVerify]
   }
   const [[cpuMicros, verifyMicros]] = await Promise.all([measured(), all])
   latencies.sort((a, b) => a - b)
@@ -100,8 +101,6 @@ async function load(peer: RunningPeer, clients: number, seconds: number): Promis
     verifyMicros,
   }
 }
-
-const cpuOf = ({ pids }: RunningPeer): number => pids.reduce((total, pid) => total + processUsage(pid).cpuMicros, 0)
 
 const sleepUntil = (atMs: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, Math.max(0, atMs - performance.now())))

@@ -3,6 +3,7 @@ import { openSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { processUsage } from '../../src/apps/benchmark/process-usage.js'
 
 const READY_MS_MAX = 30_000
 const READY_PAUSE_MS = 100
@@ -43,6 +44,10 @@ export async function stopNodes(nodes: readonly ChildProcess[]): Promise<void> {
     }),
   )
 }
+
+/** Returns the CPU time that some processes have used together, in µs. */
+export const cpuMicrosOf = (pids: readonly number[]): number =>
+  pids.reduce((total, pid) => total + processUsage(pid).cpuMicros, 0)
 
 const agent = new Agent({ keepAlive: true })
 

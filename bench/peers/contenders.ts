@@ -1,0 +1,63 @@
+import { join } from 'node:path'
+import { benchCluster } from '../cluster.js'
+import { benchLinks, runInNamespaces } from '../links/links.js'
+import { BenchError } from '../report/bench-error.js'
+import { type LogRun, runLog } from './log.js'
+import { LOOPBACK, type Load, NODES, type Row, type RunFigures, UPLINKS } from './rows.js'
+import { runSmartBft, type SmartBftRun } from './smartbft.js'
+
+/** Measures one run of a system. @param folder an empty folder for its data */
+export type Contender = (folder: string) => Promise<RunFigures>
+
+/** SmartBFT forwards a request to the leader after two seconds, so a longer queue would only waste its uplinks. */
+const SMARTBFT_ON_LINKS = { callers: 100, batch: 50 } as const
+
+function quiet(): void {}
+
+/** Returns the systems that a row compares, by name. */
+export function contendersOf(row: Row, load: Load, programs: string): Readonly<Record<string, Contender>> {
+  const log: LogRun = { ...load, isTuned: row.isTuned }
+  const peer: SmartBftRun = { ...load, programs, isEmbedded: row.kind === 'embedded', batch: load.callers }
+  const smartbft: Contender = (folder) => runSmartBft(peer, LOOPBACK, folder)
+  switch (row.kind) {
+    case 'embedded':
+      return { log: (folder) => runLog(log, LOOPBACK, folder), smartbft }
+    case 'receipts':
+      return { calls: () => runCalls(load), smartbft }
+    case 'links':
+      return {
+        log: onLinks(log),
+        smartbft: onLinks({ ...peer, ...SMARTBFT_ON_LINKS }),
+        calls: (folder) => runCallsOnLinks(load, folder),
+      }
+  }
+}
+
+function onLinks(run: LogRun | SmartBftRun): Contender {
+  return (folder) => runInNamespaces(new URL('./on-links.js', import.meta.url), { run, folder }, folder)
+}
+
+async function runCalls({ callers, payload, seconds, warmUpSeconds }: Load): Promise<RunFigures> {
+  const { tps, p50Ms, p99Ms, cpuMicrosPerTxReplica, divergent } = await benchCluster(
+    {
+      ...{ auth: 'vouched', workload: 'order', clients: callers, payload, randomPayload: true },
+      ...{ replicas: NODES, seconds, warmUpSecondsMax: warmUpSeconds, delayMs: 0, window: 8, sync: true },
+      ...{ workers: undefined, cores: undefined, killLeaderAtSeconds: undefined },
+    },
+    quiet,
+  )
+  if (divergent > 0 || tps === 0) throw new BenchError('the ledgers differed, or nothing was finalized')
+  return { perSecond: tps, p50Ms, p99Ms, cpuMicros: cpuMicrosPerTxReplica }
+}
+
+async function runCallsOnLinks(
+  { callers, payload, seconds, warmUpSeconds }: Load,
+  folder: string,
+): Promise<RunFigures> {
+  const settings = { ...UPLINKS, callers: callers / NODES, payload, seconds, warmUp: warmUpSeconds, greedy: false }
+  const result = await benchLinks({ ...settings, repeat: 1, out: join(folder, 'links.json') }, quiet)
+  if ('skipped' in result) throw new BenchError(result.skipped)
+  const [run] = result.runs
+  if (run === undefined || result.failures.length > 0) throw new BenchError(result.failures.join(', '))
+  return { perSecond: run.tps, p50Ms: run.p50Ms ?? 0, p99Ms: run.p99Ms ?? 0, limitPercent: run.limitPercent }
+}

@@ -1,0 +1,88 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.js'
+import { whyUnsupported } from '../links/namespaces.js'
+import { ownCheckout } from '../report/checkout.js'
+import { type Contender, contendersOf } from './contenders.js'
+import { firstLine } from './processes.js'
+import { ROWS, type RowName, type RunFigures, UPLINKS } from './rows.js'
+import { buildSmartBft } from './smartbft.js'
+import { drawRatios, lineOf, type RowResult, summarize } from './summary.js'
+
+export interface ContestOptions {
+  readonly rows: readonly RowName[]
+  readonly pairs: number
+  readonly seconds: number
+  readonly warmUp: number
+  /** Folder for the results and the chart. */
+  readonly out: string
+}
+
+export interface ContestResult {
+  readonly versions: Readonly<Record<'etalon' | 'smartbft' | 'go', string>>
+  readonly machine: Machine
+  readonly settings: Pick<ContestOptions, 'pairs' | 'seconds' | 'warmUp'>
+  readonly rows: Partial<Record<RowName, RowResult>>
+}
+
+/**
+ * Compares etalon with SmartBFT in alternating runs, and saves the results after each row.
+ * @throws BenchError if SmartBFT cannot be built, or a run fails
+ */
+export async function contestSmartBft(
+  { rows, out, pairs, seconds, warmUp }: ContestOptions,
+  say: (text: string) => void,
+): Promise<ContestResult | { readonly skipped: string }> {
+  const go = firstLine('go', 'version')
+  if (go === undefined) {
+    const skipped = 'SmartBFT needs Go 1.26 or later in the PATH'
+    say(`skipped: ${skipped}`)
+    return { skipped }
+  }
+  mkdirSync(out, { recursive: true })
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-smartbft-'))
+  try {
+    const versions = { etalon: ownCheckout().name, smartbft: buildSmartBft(folder), go }
+    const result: ContestResult = {
+      versions,
+      machine: describeMachine(),
+      settings: { pairs, seconds, warmUp },
+      rows: {},
+    }
+    for (const name of rows) {
+      const row = ROWS[name]
+      const unsupported = row.kind === 'links' ? whyUnsupported(UPLINKS) : undefined
+      say(unsupported === undefined ? name : `${name} skipped: this machine cannot shape links (${unsupported})`)
+      if (unsupported !== undefined) continue
+      const load = { callers: row.callers, payload: row.payload, seconds, warmUpSeconds: warmUp }
+      const summary = summarize(row.title, await alternate(contendersOf(row, load, folder), pairs, folder, say))
+      for (const system of summary.systems) say(`  ${lineOf(system)}`)
+      result.rows[name] = summary
+      writeFileSync(join(out, 'smartbft.json'), `${JSON.stringify(result)}\n`)
+      writeFileSync(join(out, 'smartbft.svg'), drawRatios(Object.values(result.rows)))
+    }
+    return result
+  } finally {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+  }
+}
+
+async function alternate(
+  contenders: Readonly<Record<string, Contender>>,
+  pairs: number,
+  parent: string,
+  say: (text: string) => void,
+): Promise<Record<string, readonly RunFigures[]>> {
+  const runs: Record<string, readonly RunFigures[]> = {}
+  for (let pair = 1; pair <= pairs; pair++) {
+    for (const [name, run] of Object.entries(contenders)) {
+      const folder = mkdtempSync(join(parent, 'run-'))
+      const figures = await run(folder)
+      rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+      say(`  pair ${pair} of ${pairs}, ${name}: ${Math.round(figures.perSecond)} per second`)
+      runs[name] = [...(runs[name] ?? []), figures]
+    }
+  }
+  return runs
+}

@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { contestSmartBft } from '../../bench/peers/contest.js'
+import { V8_FLAGS } from '../../bench/peers/log.js'
+import { drawRatios, summarize } from '../../bench/peers/summary.js'
+
+const runsOf = (...rates: number[]) => rates.map((perSecond) => ({ perSecond, p50Ms: 1, p99Ms: 2 }))
+
+it('the comparison with SmartBFT divides the rates within each pair of runs', () => {
+  const row = summarize('a row', { log: runsOf(100, 300, 200), smartbft: runsOf(200, 100, 100) })
+  expect(row.systems.map(({ ratio }) => ratio)).toEqual([{ median: 2, min: 0.5, max: 3 }, undefined])
+  expect(row.systems[0]?.figures.perSecond).toEqual({ median: 200, min: 100, max: 300 })
+  expect(drawRatios([row])).toContain('2.00 (0.50 to 3.00)')
+})
+
+it('the comparison with SmartBFT uses the V8 flags of the manual', () => {
+  const page = readFileSync(new URL('../../docs/how-to/embed.md', import.meta.url), 'utf8')
+  for (const flag of V8_FLAGS) expect(page).toContain(flag)
+})
+
+it('the comparison with SmartBFT is skipped with a message if Go is missing', async () => {
+  vi.stubEnv('PATH', '/nonexistent')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const say = vi.fn()
+  const result = await contestSmartBft({ rows: ['embedded'], pairs: 1, seconds: 1, warmUp: 0, out: '' }, say)
+  expect(result).toEqual({ skipped: expect.stringContaining('needs Go') })
+  expect(say).toHaveBeenCalledWith(expect.stringContaining('needs Go'))
+})
