@@ -143,7 +143,13 @@ function buildKernel() {
 const COMPILED = ['dist/.tsbuildinfo', 'src']
 
 function bundle() {
-  const inputs = [...COMPILED, 'scripts/bundle.mjs', 'scripts/licenses.mjs', 'scripts/unreached.mjs']
+  const inputs = [
+    ...COMPILED,
+    'scripts/bundle.mjs',
+    'scripts/latin-1.mjs',
+    'scripts/licenses.mjs',
+    'scripts/unreached.mjs',
+  ]
   // Not the whole folder, because npm changes the mode of the executable whenever it links it.
   step('bundle', { inputs, outputs: ['dist/bundle/cli/licenses.txt'] }, () => {
     say('bundling the program')
