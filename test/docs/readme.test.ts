@@ -1,7 +1,8 @@
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
+import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../src/node/local-ports.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -49,4 +50,12 @@ it("the README's commands create and start a replica, and the embedding guide's 
   expect((await lines.next()).value).toMatch(/^block \d+ has 1 calls$/)
   program.kill('SIGINT')
   expect(await once(program, 'exit')).toEqual([0, null])
+})
+
+it("the README's replicated service numbers the orders that reach it through four nodes", async () => {
+  mkdirSync(at('service', 'node_modules'), { recursive: true })
+  symlinkSync(process.cwd(), at('service', 'node_modules', 'etalon'))
+  writeFileSync(at('service', 'orders.mjs'), codeIn('mjs', README.slice(README.indexOf('[replicate your service]'))))
+  const { stdout } = await promisify(execFile)(process.execPath, ['orders.mjs'], { cwd: at('service') })
+  expect(stdout).toBe([1, 2, 3, 4].map((number) => `order number ${number}\n`).join(''))
 })
