@@ -169,9 +169,14 @@ export class Replica implements ReplicaInterface {
 
   /** Like `flush`, unless a later block is in progress, which can share the write. */
   flushIfIdle(): void {
-    const { execution, ordering } = this.#subsystems
+    const { execution, intake, ordering } = this.#subsystems
     const { executed, finalized, pendingBatches } = ordering.cores.core.status()
-    if (executed <= finalized && pendingBatches === 0) execution.chain.flush()
+    if (executed <= finalized && pendingBatches === 0 && intake.lane.gathered === 0) execution.chain.flush()
+  }
+
+  /** Returns whether a block that the ledger lacks below its tip may still be fetched (rule H2). */
+  mayBackfill(height: Height): boolean {
+    return this.#subsystems.sync.history.mayBackfill(height)
   }
 
   /** Returns the highest view id that any peer claims in its latest status. Read-only peers are ignored. */

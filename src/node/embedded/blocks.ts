@@ -53,7 +53,7 @@ export async function* followBlocks(
 /** Waits for a block to be written. Once it is final, its write starts at once, unless a later block can share it. */
 async function awaitBlock({ replica, tip }: BlockModules, height: Height, signal?: AbortSignal): Promise<void> {
   const hurry = async (): Promise<void> => {
-    // Let the replica finish its step, and pack the calls that the receipts prompt.
+    // Let the replica finish its step, and take the calls that the receipts prompt.
     await setImmediate()
     if (replica.isRunning() && height > tip.height && height <= replica.finalHeight) replica.flushIfIdle()
   }

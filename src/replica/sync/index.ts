@@ -30,7 +30,7 @@ export interface Sync {
   readonly pacer: Pick<ReplyPacer, 'onPong'>
   readonly transfer: Pick<SnapshotTransfer, 'height'>
   readonly snapshots: Pick<SnapshotServer, 'describe' | 'isDue' | 'newest' | 'start' | 'stop' | 'written'>
-  readonly history: Pick<HistoryWatch, 'claim' | 'status'>
+  readonly history: Pick<HistoryWatch, 'claim' | 'mayBackfill' | 'status'>
   readonly scrub: Pick<Scrub, 'status'>
   /** @returns the header hash of the reply's newest block, if that is above the final height */
   onReply(frame: { readonly from: ReplicaId; readonly bytes: number }, reply: FetchReply): Digest | undefined

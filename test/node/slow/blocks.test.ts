@@ -3,8 +3,10 @@ import { Random } from '../../../src/base/random.js'
 import { followBlocks } from '../../../src/node/embedded/blocks.js'
 import { LedgerTip } from '../../../src/node/embedded/ledger-tip.js'
 import type { NodeBlock } from '../../../src/node/embedded/types.js'
+import { RUN_GATHER_MS } from '../../../src/replica/execution/timing.js'
 import { InProcessNetwork, until } from '../../support/in-process.js'
 import { shortOrLong } from '../../support/search.js'
+import { skippingClock } from '../../support/skipping-clock.js'
 
 const FOLLOWED = 3
 let network: InProcessNetwork
@@ -19,7 +21,7 @@ async function embed() {
   let tip: LedgerTip | undefined
   const { replica, ledger, runtime } = await network.start(FOLLOWED, { observe: (event) => tip?.observe(event) })
   tip = new LedgerTip(replica, ledger)
-  const modules = { context: replica.context, ledger, runtime, tip }
+  const modules = { context: replica.context, ledger, replica, runtime, tip }
   return (from: number, to?: number) => followBlocks(modules, { from, to })
 }
 
@@ -146,4 +148,49 @@ it('the block iterator throws if the replica halts while a reader is waiting', a
   const waiting = (await embed())(1).next()
   vi.spyOn(ledgerOf(FOLLOWED), 'append').mockRejectedValue(new Error('the disk failed'))
   await Promise.all([expect(waiting).rejects.toMatchObject({ code: 'replica/halted' }), append()])
+})
+
+/** Makes the replicas gather blocks for a write without any time limit. */
+function gatherForever(): void {
+  const { after } = skippingClock
+  vi.spyOn(skippingClock, 'after').mockImplementation((ms, callback) =>
+    after(ms === RUN_GATHER_MS && new Error().stack?.includes('RunWriter') ? 2 ** 30 : ms, callback),
+  )
+}
+
+it('a waiting reader gets its block without a delay if no later block is in progress', async () => {
+  gatherForever()
+  network = new InProcessNetwork(4)
+  sent = new Map()
+  await Promise.all([0, 1, 2].map((id) => network.start(id)))
+  const reader = (await embed())(1)
+  for (let round = 0; round < 4; round++) {
+    // The reader starts to wait either before or after the block is final.
+    const early = round % 2 === 0 ? reader.next() : undefined
+    const height = await append()
+    await until(() => network.get(FOLLOWED).replica.finalHeight >= height, 'the block is final')
+    expect((await (early ?? reader.next())).value).toMatchObject({ height })
+  }
+  expect(ledgerOf(0).tip().header.height).toBe(1)
+})
+
+it('N7: under load, blocks share their writes although a reader waits', async () => {
+  gatherForever()
+  network = new InProcessNetwork(4)
+  sent = new Map()
+  await Promise.all([0, 1, 2].map((id) => network.start(id)))
+  const blocks = await embed()
+  const { counters, replica } = network.get(FOLLOWED)
+  // Each final block prompts another call, so a later block is always in progress.
+  const args = { category: 'c', subject: 's', payload: 'p' }
+  const calls = await Promise.all(
+    Array.from({ length: 30 }, () => network.encode({ organization: 'org3', client: 'c' }, 'logbook', 'append', args)),
+  )
+  const reading = (async () => {
+    for await (const _ of blocks(1, calls.length));
+  })()
+  for (const call of calls) await network.submit(FOLLOWED, call, 'c')
+  replica.flush()
+  await reading
+  expect(counters.get('ledger-syncs')).toBeLessThan(calls.length / 2)
 })

@@ -171,8 +171,7 @@ export class LogReader {
   async #awaitBackfill(height: Height): Promise<void> {
     const { ledger, replica } = this.#modules
     this.#assertOpen()
-    const { history } = replica.status()
-    if (history?.full !== true || height < ledger.floor()) throw prunedError(ledger, height)
+    if (!replica.mayBackfill(height)) throw prunedError(ledger, height)
     const timer = setTimeout(() => this.#wake?.(), BACKFILL_POLL_MS)
     await this.#change().finally(() => clearTimeout(timer))
   }

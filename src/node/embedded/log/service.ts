@@ -1,7 +1,7 @@
 import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
 import { shield } from '../../../base/shield.js'
-import { checkWaitOptions, type WaitOptions } from '../../../client/calls/call-options.js'
+import { badOption, checkWaitOptions, type WaitOptions } from '../../../client/calls/call-options.js'
 import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.js'
 import { unpackCommands } from '../../../protocol/codec/commands.js'
 import type { Logger } from '../../../protocol/ports.js'
@@ -74,6 +74,7 @@ export class Service<Reply> {
   }
 
   async sync(options: WaitOptions = {}): Promise<void> {
+    if (typeof options !== 'object' || options === null) throw badOption('options', options, 'an object')
     checkWaitOptions(options)
     if (this.#ended !== undefined) throw this.#ended
     const early = alreadyAbandoned(options)

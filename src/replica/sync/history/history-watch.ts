@@ -1,7 +1,7 @@
 import { defined } from '../../../base/defined.js'
 import { quorumOf } from '../../../consensus/index.js'
 import type { HistoryClaim } from '../../../protocol/codec/peer-status.js'
-import { complement, type TimeMs } from '../../../protocol/types/index.js'
+import { complement, type Height, hasHeight, type TimeMs } from '../../../protocol/types/index.js'
 import { STATUS_MS_MAX } from '../../peering/timing.js'
 import type { Dependencies } from '../dependencies.js'
 import type { Backfill } from './backfill.js'
@@ -62,6 +62,14 @@ export class HistoryWatch {
         warning: isStarting ? undefined : historyWarning(holders, needed, others.length + 1),
       }),
     }
+  }
+
+  /** Returns whether backfill wants a missing block, and some voter has not reported that it lacks the block too. */
+  mayBackfill(height: Height): boolean {
+    const { context, isFull, ledger } = this.#modules
+    const lacking = this.#heard().filter(({ claim }) => hasHeight(claim.gaps, height))
+    const mayHold = context.views.newest.replicas.some(({ id }) => !lacking.some(({ replica }) => replica === id))
+    return isFull && height >= ledger.floor() && mayHold
   }
 
   /** Logs changes of the warning. Called periodically. */

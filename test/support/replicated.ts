@@ -1,0 +1,74 @@
+import { vi } from 'vitest'
+import { BUILT_IN_CONTRACTS, type CommandLog, defineLog } from '../../src/contracts/index.js'
+import type { EtalonError, LogBlock, LogPosition, ReplicateOptions } from '../../src/index.js'
+import { LedgerTip } from '../../src/node/embedded/ledger-tip.js'
+import { replicate } from '../../src/node/embedded/log/replicate.js'
+import type { ServiceModules } from '../../src/node/embedded/log/service.js'
+import { InProcessNetwork, silent } from './in-process.js'
+
+export const orders = defineLog({ name: 'orders' })
+export const invoices = defineLog({ name: 'invoices' })
+/** Long enough for a slow machine. */
+export const PATIENTLY = { timeoutMs: 200_000 }
+
+export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1')
+
+/** The state of a service that lists its commands, and replies to each with its text. */
+export class Journal {
+  readonly rows: string[] = []
+  readonly texts: string[] = []
+  readonly halts: EtalonError[] = []
+  last: LogPosition | undefined
+
+  apply({ height, hash, timeMs, commands }: LogBlock): string[] {
+    this.last = { height, hash }
+    return commands.map(({ bytes, organization }) => {
+      const text = textOf(bytes)
+      this.texts.push(text)
+      this.rows.push(`${height} ${hash} ${timeMs} ${organization} ${text}`)
+      // No other service, and no ledger, may notice this.
+      bytes.fill(0)
+      return text
+    })
+  }
+}
+
+/** Replicas in memory, each with what a node needs to run services. */
+export class ServiceNetwork extends InProcessNetwork {
+  override contracts = [...BUILT_IN_CONTRACTS, orders, invoices]
+  readonly logError = vi.fn()
+  readonly modules: ServiceModules[] = []
+
+  async embed(...ids: readonly number[]): Promise<this> {
+    const starts = ids.map(async (id) => {
+      let tip: LedgerTip | undefined
+      const { replica, ledger, runtime } = await this.start(id, { observe: (event) => tip?.observe(event) })
+      tip = new LedgerTip(replica, ledger)
+      const logger = { ...silent, error: this.logError }
+      this.modules[id] = { context: replica.context, ledger, replica, runtime, tip, logger }
+    })
+    await Promise.all(starts)
+    return this
+  }
+
+  /** Starts a service that resumes from its journal. */
+  open(id: number, journal = new Journal(), options: Partial<ReplicateOptions<string>> = {}, log: CommandLog = orders) {
+    const service = replicate(this.modules[id] as ServiceModules, log, {
+      after: journal.last,
+      apply: (block) => journal.apply(block),
+      onHalt: (error) => journal.halts.push(error),
+      ...options,
+    })
+    const send = (text: string, given?: Parameters<typeof service.submit>[1]) =>
+      service.submit(Buffer.from(text, 'latin1'), given)
+    return { ...service, journal, send }
+  }
+
+  isolate(id: number): () => void {
+    const others = this.replicas.map((_, other) => other).filter((other) => other !== id)
+    for (const other of others) this.network.disconnect(id, other)
+    return () => {
+      for (const other of others) this.network.reconnect(id, other)
+    }
+  }
+}
