@@ -171,7 +171,7 @@ export class Replica implements ReplicaInterface {
   flushIfIdle(): void {
     const { execution, intake, ordering } = this.#subsystems
     const { executed, finalized, pendingBatches } = ordering.cores.core.status()
-    if (executed <= finalized && pendingBatches === 0 && intake.lane.gathered === 0) execution.chain.flush()
+    if (executed <= finalized && pendingBatches === 0 && intake.lane.gatheredBytes === 0) execution.chain.flush()
   }
 
   /** Returns whether a block that the ledger lacks below its tip may still be fetched (rule H2). */

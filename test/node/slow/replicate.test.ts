@@ -52,7 +52,9 @@ it('memory and ledger give the same commands across a view change, a crash and r
     [net.identity(1), Buffer.concat([packed, Buffer.from([0])])],
     [{ ...net.identity(9), organization: 'org1' }, packed],
   ] as const)
-    expect(await net.submit(1, await encodeBytes(replica.context, identity, call, args))).toMatchObject({ kind: 'final' })
+    expect(await net.submit(1, await encodeBytes(replica.context, identity, call, args))).toMatchObject({
+      kind: 'final',
+    })
 
   await Promise.all([round('during'), net.changeView([{ kind: 'bounds', transactionsMax: 600 }], [0, 1, 2])])
   while (replica.status().view === 0) await round('until')
