@@ -1,0 +1,100 @@
+// A warehouse whose stock is kept in SQLite, and replicated through a log of commands.
+// @ts-expect-error: etalon is checked against the types of Node 20, which lacks this module
+import { DatabaseSync } from 'node:sqlite'
+import { defineLog } from 'etalon/contracts'
+
+export const orders = defineLog({ name: 'orders' })
+
+const TABLES = `
+  PRAGMA journal_mode = WAL;
+  CREATE TABLE IF NOT EXISTS stock (item TEXT PRIMARY KEY, quantity INTEGER NOT NULL);
+  CREATE TABLE IF NOT EXISTS requests (
+    position INTEGER PRIMARY KEY, organization TEXT, id TEXT, reply TEXT, UNIQUE (organization, id));
+  CREATE TABLE IF NOT EXISTS progress (one INTEGER PRIMARY KEY, height INTEGER, hash TEXT);`
+/** Bounds a change, so that sums stay exact. */
+const CHANGE_MAX = 1_000_000
+
+/** @typedef {{ id: string, item: string, change: number }} Request */
+/** @typedef {{ quantity: number } | { refused: string }} Reply */
+
+/**
+ * Any member can submit any bytes. A command that is not a request gets a reply too, because a throw halts the service.
+ * @param {Uint8Array} bytes
+ * @returns {Request | undefined}
+ */
+function parse(bytes) {
+  try {
+    const { id, item, change } = JSON.parse(new TextDecoder().decode(bytes))
+    const isValid = typeof id === 'string' && typeof item === 'string' && Number.isInteger(change)
+    return isValid && Math.abs(change) <= CHANGE_MAX ? { id, item, change } : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Opens the database, and applies the commands that it lacks.
+ * @param {import('etalon').Node} node
+ * @param {string} file
+ */
+export function openWarehouse(node, file) {
+  const database = new DatabaseSync(file)
+  database.exec(TABLES)
+  const findReply = database.prepare('SELECT reply FROM requests WHERE organization = ? AND id = ?')
+  const saveReply = database.prepare('INSERT INTO requests (organization, id, reply) VALUES (?, ?, ?)')
+  const findStock = database.prepare('SELECT quantity FROM stock WHERE item = ?')
+  const saveStock = database.prepare('REPLACE INTO stock VALUES (?, ?)')
+  const saveProgress = database.prepare('REPLACE INTO progress VALUES (1, ?, ?)')
+  const quantityOf = (/** @type {string} */ item) => Number(findStock.get(item)?.quantity ?? 0)
+
+  /**
+   * The reply depends only on the command and the database, so it is the same on every replica.
+   * @param {{ bytes: Uint8Array, organization: string }} command
+   * @returns {Reply}
+   */
+  function execute({ bytes, organization }) {
+    const request = parse(bytes)
+    if (request === undefined) return { refused: 'not a request' }
+    // A caller that got no reply sends its request again, and the log then holds it twice.
+    const earlier = findReply.get(organization, request.id)
+    if (earlier !== undefined) return JSON.parse(String(earlier.reply))
+    const quantity = quantityOf(request.item) + request.change
+    const reply = quantity < 0 ? { refused: 'out of stock' } : { quantity }
+    if (quantity >= 0) saveStock.run(request.item, quantity)
+    saveReply.run(organization, request.id, JSON.stringify(reply))
+    return reply
+  }
+
+  const last = database.prepare('SELECT height, hash FROM progress').get()
+  const service = node.replicate(orders, {
+    after: last && { height: Number(last.height), hash: String(last.hash) },
+    // A block's changes and its height are committed together, so a kill leaves all of the block or none of it.
+    apply({ height, hash, commands }) {
+      database.exec('BEGIN')
+      try {
+        const replies = commands.map(execute)
+        saveProgress.run(height, hash)
+        database.exec('COMMIT')
+        return replies
+      } catch (error) {
+        database.exec('ROLLBACK')
+        throw error
+      }
+    },
+    onHalt: (error) => console.error('the warehouse has halted:', error),
+  })
+
+  return {
+    /** Repeating a request is safe, and returns its first reply. @param {Request} request */
+    submit: (request) => service.submit(new TextEncoder().encode(JSON.stringify(request))),
+    /** Includes every change that any replica has acknowledged. @param {string} item */
+    async quantity(item) {
+      await service.sync()
+      return quantityOf(item)
+    },
+    async close() {
+      await service.stop()
+      database.close()
+    },
+  }
+}
