@@ -18,7 +18,7 @@ These are the limits that an operator, a client or a contract can reach. [Errors
 
 /** A limit belongs to the first section that matches its file. */
 const SECTIONS = [
-  ['Transactions and networks', /^protocol\/types\//],
+  ['Transactions and networks', /^protocol\/(types\/|codec\/commands)/],
   ['API and SDK', /^(node\/api|client)\/|^protocol\/codec\/(channel|idempotency|receipt-code|view-links)/],
   ['Replica', /^(replica|node(?!\/files)|ledger|p2p)\/|^protocol\/codec\/recovery/],
   ['Names and addresses', /^(net|apps\/postgres)\//],
