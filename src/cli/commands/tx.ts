@@ -1,5 +1,7 @@
+import { toBase64, toHex } from '../../base/bytes.js'
 import { timeText } from '../../base/time-text.js'
 import { refuseExisting } from '../../node/files/new-file.js'
+import { unpackCommands } from '../../protocol/codec/commands.js'
 import { group, reading, submitting } from '../command.js'
 import { readArguments } from '../options/arguments.js'
 import { CheckFailed, printResult, readDuration, say, usage } from '../output.js'
@@ -50,13 +52,21 @@ const content = reading('content')
   .addHelpText('after', '\nA replica answers only members and clients of its own organization.')
   .action(async (id, options) => {
     const client = readerOf(options, contentReader(options))
-    const { organization, authentication, contract, method, args, validUntilMs } = await client.content(id)
+    const { organization, authentication, contract, method, args, rawArgs, validUntilMs } = await client.content(id)
     const who = authentication.mode === 'vouched' ? authentication.client : `key ${authentication.publicKey}`
     const result = { transaction: id, organization, contract, method, args, validUntil: timeText(validUntilMs) }
-    const text = `${contract} ${method}, submitted by ${who} of ${organization}\n${JSON.stringify(args, undefined, 2)}`
-    printResult(options.json, { ...result, ...authentication }, text)
+    const shown = rawArgs === undefined ? JSON.stringify(args, undefined, 2) : bytesText(rawArgs)
+    const text = `${contract} ${method}, submitted by ${who} of ${organization}\n${shown}`
+    printResult(options.json, { ...result, ...(rawArgs && { rawArgs: toBase64(rawArgs) }), ...authentication }, text)
     say('verified: the transaction id is a hash of this content')
   })
+
+/** Shows arguments that are not JSON in hex, with one line for each command of a log. */
+function bytesText(bytes: Uint8Array): string {
+  const shown = (some: Uint8Array): string => `${some.length} bytes${some.length > 0 ? `: ${toHex(some)}` : ''}`
+  const commands = unpackCommands(bytes)?.map((command, i) => `command ${i + 1}, ${shown(command)}`)
+  return commands?.join('\n') ?? `unreadable arguments, ${shown(bytes)}`
+}
 
 function readId(text: string): string {
   if (/^[0-9a-f]{64}$/.test(text)) return text

@@ -18,7 +18,10 @@ export interface TransactionContent {
   /** The contract's version at the call's height. It is unproven, and absent if the replica gives none. */
   readonly version?: string
   readonly method: string
+  /** `null` if the arguments are not JSON that can be read exactly. */
   readonly args: unknown
+  /** The arguments as bytes, if `args` cannot hold them. A log's packed commands are such bytes. */
+  readonly rawArgs?: Uint8Array
   readonly validUntilMs: TimeMs
 }
 
@@ -43,7 +46,15 @@ export function readContent(context: CodecContext, id: Digest, answer: unknown):
     contract,
     ...(typeof version === 'string' && { version }),
     method,
-    args: parseExactJson(fromUtf8(args) ?? ''),
+    ...argumentsOf(args),
     validUntilMs,
+  }
+}
+
+function argumentsOf(bytes: Uint8Array): Pick<TransactionContent, 'args' | 'rawArgs'> {
+  try {
+    return { args: parseExactJson(fromUtf8(bytes) ?? '') }
+  } catch {
+    return { args: null, rawArgs: bytes }
   }
 }

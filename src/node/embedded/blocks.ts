@@ -110,7 +110,7 @@ function readBlock(modules: BlockModules, height: Height, only: string | undefin
         organization,
         mode: authentication.mode,
         ...attribute(transaction),
-        args: argsOf(transaction.args),
+        ...argsOf(transaction.args),
         receipt: receiptContent(receipt, header),
       },
     ]
@@ -119,13 +119,13 @@ function readBlock(modules: BlockModules, height: Height, only: string | undefin
 }
 
 /**
- * Parses a call's arguments, or returns `null` if they are not JSON. A faulty replica can get arbitrary bytes into a
- * block, and the call is then refused.
+ * Parses a call's arguments, or copies them if they are not JSON. A log's commands are packed as bytes, and a faulty
+ * replica can get arbitrary bytes into a block.
  */
-function argsOf(bytes: Uint8Array): unknown {
+function argsOf(bytes: Uint8Array): Pick<FinalCall, 'args' | 'rawArgs'> {
   try {
-    return JSON.parse(fromUtf8(bytes) ?? 'null')
+    return { args: JSON.parse(fromUtf8(bytes) ?? '') }
   } catch {
-    return null
+    return { args: null, rawArgs: new Uint8Array(bytes) }
   }
 }

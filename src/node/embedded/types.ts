@@ -32,6 +32,8 @@ export interface FinalCall<M extends string = string, A = unknown, R = unknown> 
    * The call's arguments, or `null` if they are not valid JSON. A refused call's arguments may not match the schema.
    */
   readonly args: A
+  /** The arguments as bytes, if they are not JSON. A log's packed commands are such bytes. */
+  readonly rawArgs?: Uint8Array
   readonly receipt: ReceiptContent<R>
 }
 

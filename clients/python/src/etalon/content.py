@@ -27,6 +27,8 @@ class TransactionContent:
     args: Any
     """`None` if the arguments are not JSON."""
     valid_until_ms: int
+    raw_args: bytes | None = None
+    """The arguments as bytes, if they are not JSON. A log's packed commands are such bytes."""
 
 
 def _read_content(network_id: bytes, id: str, document: dict[str, Any]) -> TransactionContent:
@@ -38,10 +40,11 @@ def _read_content(network_id: bytes, id: str, document: dict[str, Any]) -> Trans
         raise EtalonError("client/unproven", "the transaction is not in base64") from error
     if call.id.hex() != id:
         raise EtalonError("client/unproven", f"it is the content of {call.id.hex()}")
+    raw_args = None
     try:
-        args = with_decimals(json.loads(call.args, parse_float=Decimal))
+        args = with_decimals(json.loads(call.args.decode(), parse_float=Decimal))
     except (ValueError, ArithmeticError, RecursionError):
-        args = None
+        args, raw_args = None, call.args
     return TransactionContent(
         id=id,
         organization=call.organization,
@@ -52,4 +55,5 @@ def _read_content(network_id: bytes, id: str, document: dict[str, Any]) -> Trans
         method=call.method,
         args=args,
         valid_until_ms=call.valid_until_ms,
+        raw_args=raw_args,
     )

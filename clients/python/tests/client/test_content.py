@@ -1,5 +1,9 @@
+import base64
+
 import httpx
 from client_support import forward, note, raises
+
+from etalon.verify.transaction import encode_body, encode_transaction, transaction_id
 
 
 def test_names_the_member_and_the_contract_version(network):
@@ -29,3 +33,16 @@ def test_a_replica_cannot_change_what_the_id_proves(network):
     for forged in (originals[0]["transaction"], "AAAA", "ä", None):
         with raises("client/unproven"):
             lying(transaction=forged).content(second)
+
+
+def test_arguments_that_are_not_json_are_kept_as_bytes(network):
+    packed, network_id = b"\xff\x00\x02\x1b\x00\x00\x00", network.genesis.network_id
+    call = {"organization": "nmi", "contract": "orders", "method": "append", "args": packed, "valid_until_ms": 1}
+    body = encode_body(network_id, **call, nonce=bytes(12), client="embedded", key_type=None, public_key=None)
+    answer = {"transaction": base64.b64encode(encode_transaction(body, b"")).decode()}
+
+    def intercept(_replica, request):
+        return httpx.Response(200, json=answer) if request.url.path.endswith("/content") else None
+
+    content = network.client(intercept).content(transaction_id(network_id, body).hex())
+    assert (content.args, content.raw_args) == (None, packed)
