@@ -5,6 +5,7 @@ import { deployWith } from '../apps/operations/deployment.js'
 import { EtalonError } from '../base/errors.js'
 import { newestVersions } from '../contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS, type Contract, type ContractVersion } from '../contracts/index.js'
+import { refuseForeignIdentity, takenNames, warningText } from '../contracts/taken-names.js'
 import { type NodeConfig, readConfig } from '../node/config/config.js'
 import { loadContracts } from '../node/config/contract-modules.js'
 import { readGenesisFile } from '../node/files/whole-file.js'
@@ -26,6 +27,8 @@ const OTHER_CONTRACTS: readonly string[] = ['runtime/contract-missing', 'ledger/
  */
 export async function foundingContracts(modules: readonly string[]): Promise<readonly string[]> {
   const own = await ownContracts(modules)
+  refuseForeignIdentity(own, BUILT_IN_CONTRACTS)
+  for (const warning of takenNames(own, BUILT_IN_CONTRACTS)) say(`warning: ${warningText(warning)}`)
   return own.map(({ name, version }) => `${name} ${version}`)
 }
 
@@ -42,7 +45,7 @@ export async function resumedContracts(folder: string, given?: readonly string[]
   const own = await ownContracts(modules)
   const inForce = await versionsInForce({ ...config, contracts: modules }).catch((error: unknown) => {
     if (!(error instanceof EtalonError && OTHER_CONTRACTS.includes(error.code))) throw error
-    const message = `the network in ${folder} was created with different contracts: one was added or removed, or its version or declaration changed`
+    const message = `the network in ${folder} was created with different contracts: one was added or removed, or its version or declaration changed (${error.message})`
     throw new EtalonError('cluster/other-contracts', message, { cause: error })
   })
   return own.map(({ name, version }) => {

@@ -30,6 +30,7 @@ import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
 import { pki23 } from './pki/v2-3/contract.js'
 import { privacy } from './privacy/contract.js'
+import { refuseForeignIdentity, takenNames } from './taken-names.js'
 
 /**
  * The built-in contracts with all their versions, oldest first. The first seven entries are from release 0.1.0.
@@ -79,6 +80,7 @@ export function createRuntime(options: RuntimeOptions): Runtime {
 export function runtimeWith(options: RuntimeOptions, deployed: DeployedCode): Runtime {
   const contracts = withAllVersions(options.contracts)
   const initial = initialVersions(contracts, options.genesis)
+  for (const warning of takenNames(contracts, BUILT_IN_CONTRACTS)) options.onWarning?.(warning)
   const system = { ...SYSTEM, deployed }
   return createEngine({
     ...options,
@@ -121,17 +123,20 @@ function initialVersions(contracts: readonly Contract[], genesis: Genesis): Gene
 
 /**
  * Returns the `contracts` field for a new genesis: the newest version of each contract, sorted by name.
+ * @throws EtalonError `config/contract-module` if an unrelated contract is named `identity`
  * @example
  * const genesis = { ...founders, contracts: foundingVersions([...BUILT_IN_CONTRACTS, weights]) }
  */
 export const foundingVersions = (
   contracts: readonly Contract[] = BUILT_IN_CONTRACTS,
-): Readonly<Record<string, string>> =>
-  Object.fromEntries(
+): Readonly<Record<string, string>> => {
+  refuseForeignIdentity(contracts, BUILT_IN_CONTRACTS)
+  return Object.fromEntries(
     newestVersions(contracts)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ name, version }) => [name, version]),
   )
+}
 
 /**
  * Returns the hash that organizations vote on to approve a contract version. For the built-in versions of release

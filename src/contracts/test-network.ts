@@ -35,6 +35,7 @@ import type { Runtime, RuntimeOptions, Warning } from './engine/interface.js'
 import { assertNotAsync } from './engine/promises.js'
 import type { QueryReader } from './engine/query-context.js'
 import { SandboxFault } from './sandbox/faults.js'
+import { warningText } from './taken-names.js'
 
 /** Options for {@link TestNetwork}. */
 export interface TestNetworkOptions extends DebugOptions {
@@ -270,8 +271,8 @@ export class TestNetwork {
   }
 }
 
-function printWarning({ contract, method, problem }: Warning): void {
-  console.warn(`${contract} ${method}: ${problem}`)
+function printWarning(warning: Warning): void {
+  console.warn(warningText(warning))
 }
 
 const parsed = (bytes: Uint8Array): Json => JSON.parse(fromUtf8(bytes) as string) as Json

@@ -52,6 +52,7 @@ export interface Fault {
 /** A likely mistake in a trusted module's method or query. */
 export interface Warning {
   readonly contract: string
+  /** Empty if the warning is about the whole contract. */
   readonly method: string
   /** What is wrong, and what the author can do. */
   readonly problem: string

@@ -21,6 +21,7 @@ import { configuredRuntime, openConfiguredLedger } from '../storage/configured-l
 import { checkVoter } from '../voter-reach.js'
 import { blockTimeFindings } from './block-time-checkup.js'
 import { checkCertificate } from './certificate-checkup.js'
+import { contractNameFindings } from './contract-names.js'
 import { deploymentFindings } from './deployment-checkup.js'
 import type { Finding } from './finding.js'
 import { forwardingFindings } from './forwarding-checkup.js'
@@ -54,6 +55,7 @@ export async function checkMachine(
     await found('contracts', 'all modules load, and every contract in the genesis file is available', async () => {
       await configuredRuntime(config)
     }),
+    ...(await contractNameFindings(config)),
     await found('files', 'the open-file limit is high enough', () => void divideOpenFiles()),
     await diskFinding(config, freeBytesMin),
     ...platformFindings(),

@@ -4,7 +4,7 @@ import { EtalonError } from '../../base/errors.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
 import { contractVersions } from '../../contracts/governance/records.js'
 import { deployments } from '../../contracts/governance/v2-4/records.js'
-import type { Runtime } from '../../contracts/index.js'
+import { BUILT_IN_CONTRACTS, type Runtime } from '../../contracts/index.js'
 import { replaceFile } from '../../platform/replace-file.js'
 import type { Ledger } from '../../protocol/ports.js'
 import {
@@ -39,9 +39,9 @@ export function noteContracts(data: string, added: readonly ContractVersion[]): 
   if (existsSync(path) ? readFileSync(path, 'utf8') !== text : added.length > 0) replaceFile(path, text)
 }
 
-function noted(data: string): readonly Named[] {
+function noted(data: string): readonly ContractVersion[] {
   try {
-    const entries = JSON.parse(readFileSync(join(data, NOTE), 'utf8')) as readonly Named[]
+    const entries = JSON.parse(readFileSync(join(data, NOTE), 'utf8')) as readonly ContractVersion[]
     return entries.filter(({ name, version }) => CONTRACT_NAME.test(name) && CONTRACT_VERSION.test(version))
   } catch {
     return []
@@ -75,10 +75,24 @@ export async function missingContractsText(data: string, ledger: Ledger, runtime
   )
   const missing = [...new Set(versions.map(({ name, version }) => `${name} ${version}`)), ...others]
   if (missing.length > 0) return `the ledger needs the contract ${missing.join(' and ')}, which is missing`
-  const added = addedVersions(runtime).map(({ name, version }) => `${name} ${version}`)
-  return added.length === 0
+  return changedContractsText(noted(data), runtime)
+}
+
+const isSameVersion = (a: Named, b: Named): boolean => a.name === b.name && a.version === b.version
+
+/** Names the custom contracts that differ from those of the last start, or all of them if that is not known. */
+function changedContractsText(before: readonly ContractVersion[], runtime: Runtime): string {
+  const listed = (versions: readonly Named[]): string => versions.map((it) => `${it.name} ${it.version}`).join(', ')
+  const edited = runtime.versions.filter((now) => before.some((it) => isSameVersion(it, now) && it.code !== now.code))
+  if (edited.length > 0)
+    return `the declaration of ${listed(edited)} has changed since this ledger was last opened; a change needs a new version, or a new network`
+  const own = runtime.versions.filter((version) => !BUILT_IN_CONTRACTS.some((it) => isSameVersion(it, version)))
+  const unseen = own.filter(({ name }) => !before.some((it) => it.name === name))
+  if (before.length > 0 && unseen.length > 0)
+    return `the ledger was created without ${listed(unseen)}; a contract that is added later must be marked byVotes`
+  return own.length === 0
     ? 'the ledger needs a contract that is not built in, and its module is missing'
-    : `the ledger was created with contracts other than ${added.join(', ')}: one is missing, changed, in another order, or new and not marked byVotes`
+    : `the ledger was created with contracts other than ${listed(own)}: one is missing, changed, in another order, or new and not marked byVotes`
 }
 
 /** Returns the approved contract versions that have taken effect by the ledger's newest block. */

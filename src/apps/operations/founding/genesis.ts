@@ -1,6 +1,7 @@
 import { nobleSuite } from '../../../base/crypto/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { type Contract, createRuntime, type Warning } from '../../../contracts/index.js'
+import { warningText } from '../../../contracts/taken-names.js'
 import { parseGenesis } from '../../../protocol/codec/genesis.js'
 import type { Genesis } from '../../../protocol/types/index.js'
 import type { Say } from '../../progress.js'
@@ -33,8 +34,7 @@ export function assemble(
 export function checkGenesis(text: string, contracts: readonly Contract[], say: Say): void {
   try {
     const genesis = parseGenesis(text)
-    const onWarning = ({ contract, method, problem }: Warning): void =>
-      say(`warning: ${contract} ${method}: ${problem}`)
+    const onWarning = (warning: Warning): void => say(`warning: ${warningText(warning)}`)
     createRuntime({ contracts, suite: nobleSuite, genesis, onWarning }).genesisState()
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
