@@ -184,7 +184,7 @@ export class EtalonClient {
     const send = (transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> =>
       options.idempotencyKey === undefined
         ? this.#submissions.submit(transaction, false, signal)
-        : this.#submissions.resubmit(transaction, signal)
+        : this.#submissions.submitKeyed(transaction, signal)
     return this.#own(await cancellableCall(options, () => this.#encode(call, options), send))
   }
 

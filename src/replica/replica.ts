@@ -3,6 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import { shield } from '../base/shield.js'
 import type {
   BlockHeader,
+  Digest,
   Evidence,
   FinalityCertificate,
   Height,
@@ -115,6 +116,11 @@ export class Replica implements ReplicaInterface {
       submitter,
       this.#shield('submit', (outcome) => onOutcome(outcome)),
     )
+  }
+
+  /** Stops admitting a transaction until the returned function is called, unless it is pending or executed. @internal */
+  bar(id: Digest): (() => void) | undefined {
+    return this.#subsystems.intake.submissions.bar(id)
   }
 
   /** Like `submit`, with one callback for many transactions. */

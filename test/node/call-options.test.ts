@@ -8,6 +8,7 @@ const paid = table<number>('paid')
 const till = defineContract({
   name: 'till',
   methods: {
+    audit: { roles: ['manufacturer'], handler: () => null },
     pay: {
       args: {
         invoice: Name,
@@ -100,6 +101,20 @@ describe.each([
       reportedCode: 'runtime/unknown-contract',
       transaction: { id: expect.stringMatching(/^[0-9a-f]{64}$/) },
     })
+  })
+
+  it.each([
+    ['runtime/invalid-arguments', 'till', 'pay', { invoice: '' }],
+    ['runtime/unknown-method', 'till', 'steal', {}],
+    ['runtime/unknown-contract', 'missing', 'pay', {}],
+    ['identity/not-authorized', 'till', 'audit', {}],
+  ])('throws %s for a keyed call once the ledger proves that it never executed', async (code, name, method, args) => {
+    const { timeMs } = await handle().pay({ invoice: nextInvoice() })
+    await expect.poll(() => Date.now()).toBeGreaterThan(timeMs + 50)
+    const definition = { ...till, name, methods: { [method]: till.methods.pay } }
+    const call = caller().contract(definition, { key: network.adminKey('nmi') })[method]
+    await expect(call(args, { idempotencyKey: 'bad', validUntil: timeMs + 1 })).rejects.toMatchObject({ code })
+    await expect(call(args, { validUntil: timeMs + 1 })).rejects.toMatchObject({ code: 'transaction/expired' })
   })
 
   it.each([

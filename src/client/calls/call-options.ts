@@ -31,7 +31,8 @@ export interface CallOptions extends CallerOptions, WaitOptions {
   /**
    * Makes the call safe to repeat. Calls with the same caller, method, arguments, `idempotencyKey` and `validUntil`
    * execute at most once. A repeated call returns the first receipt, throws `transaction/expired` if it provably never
-   * executed, or throws `transaction/outcome-unknown`. Store the key and `validUntil` before the first attempt.
+   * executed, or throws `transaction/outcome-unknown`. Store the key and `validUntil` before the first attempt. If the
+   * call's arguments, method or role are refused, that refusal takes the place of `transaction/expired`.
    */
   readonly idempotencyKey?: string | undefined
   /**

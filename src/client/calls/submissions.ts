@@ -11,13 +11,14 @@ import { gather } from '../transport/gather.js'
 import { type Requests, readJson } from '../transport/requests.js'
 import { staleError, staleIn } from '../transport/stale.js'
 import { searchExpired, timeOf } from './absence.js'
-import { isInvalid, OutcomeUnknownError } from './outcome-unknown.js'
+import { isCallRefusal, isInvalid, OutcomeUnknownError } from './outcome-unknown.js'
 import type { EncodedTransaction } from './transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
 
 /** Maximum time to wait for each replica when looking up an existing receipt, in ms. */
 const LOOKUP_MS = 2_000
 const EXPIRED = 'transaction/expired'
+const SETTLE = '?settle=true'
 /** Refusals that can be caused by a wrong client clock. */
 const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
 
@@ -90,10 +91,13 @@ export class Submissions {
    * with a token, has to trust its replicas.
    */
   #mayBeKept(all: readonly FailedAttempt[], last: readonly FailedAttempt[]): boolean {
+    return all.some(mayHaveArrived) || (all.some(wasAnswered) && this.#lacksConfirmation(last))
+  }
+
+  #lacksConfirmation(attempts: readonly FailedAttempt[]): boolean {
     const { witnesses, urls } = this.#requests
-    if (all.some(mayHaveArrived)) return true
     if (this.#hasToken || witnesses === 1 || urls.length < witnesses) return false
-    return all.some(wasAnswered) && confirmedRefusal(last, witnesses) === undefined
+    return confirmedRefusal(attempts, witnesses) === undefined
   }
 
   async #afterFailure(
@@ -133,6 +137,22 @@ export class Submissions {
     }
   }
 
+  /**
+   * Like `resubmit`, for a call with an idempotency key. Its caller answers `transaction/expired` with a new deadline,
+   * so an invalid call that provably never executed gets its refusal instead.
+   */
+  async submitKeyed(transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> {
+    try {
+      return await this.resubmit(transaction, signal)
+    } catch (error) {
+      if ((error as EtalonError).code !== EXPIRED) throw error
+      const answer = await this.#send(transaction, signal, SETTLE)
+      if ('value' in answer) return answer.value
+      const refusal = this.#requests.errorOf(answer.attempts)
+      throw isCallRefusal(refusal) && !this.#lacksConfirmation(answer.attempts) ? refusal : error
+    }
+  }
+
   /** Asks all replicas for a receipt at once. Finding none proves nothing. */
   async lookUp(id: Digest): Promise<VerifiedReceipt | undefined> {
     const requests = this.#requests
@@ -167,7 +187,7 @@ export class Submissions {
       if (!isLater(later)) {
         // An idle network produces no blocks. `settle=true` makes the replica order the expired transaction. That
         // produces a later block, but does not execute the transaction.
-        const answer = await this.#send(transaction, null, '?settle=true')
+        const answer = await this.#send(transaction, null, SETTLE)
         if ('value' in answer) return answer.value
         later = await this.#blocks.newest(isLater)
       }

@@ -107,11 +107,13 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
         nonce: nonceOf(client, key, validUntil !== undefined),
       }
       const isKeyed = key !== undefined
-      const { id, outcome } = await calls.submit({ fields, client, address: ip, isKeyed, wait })
+      const { id, outcome, isInvalid } = await calls.submit({ fields, client, address: ip, isKeyed, wait })
       if (outcome === undefined) {
         return reply.code(202).send({ transaction: id, validUntil: validUntilMs } satisfies AcceptedCall)
       }
-      if (outcome.kind === 'refused') throw refusedCall(outcome, id, isKeyed)
+      // A response that names the transaction tells the client to repeat the request.
+      if (outcome.kind === 'refused')
+        throw isInvalid ? ProblemError.reported(outcome) : refusedCall(outcome, id, isKeyed)
       return reply.type('application/json').send(receiptFile(modules, outcome.block, outcome.index))
     },
   )

@@ -131,6 +131,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     hasLane: () => replica.hasLane(),
     laneTakeover: () => replica.laneTakeover(),
     requestBlock: () => replica.requestBlock(),
+    bar: (id) => replica.bar(id),
     flush: () => replica.flush(),
     readIndex: () => replica.readIndex(),
     status: () => replica.status(),

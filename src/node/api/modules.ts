@@ -17,6 +17,7 @@ export interface ApiModules {
   readonly replica: Pick<
     Replica,
     | 'submitAll'
+    | 'bar'
     | 'flush'
     | 'status'
     | 'isObserver'

@@ -19,6 +19,7 @@ import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModule
 import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
 import type { BatchResults, Problem, TransactionContent } from './responses.js'
+import { settleInvalid } from './retries/invalid-calls.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
@@ -83,7 +84,10 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         throw new ProblemError('api/invalid-request', 'the body must be application/octet-stream')
       }
       const settles = request.query.settle === 'true'
-      const outcome = await submit(request.body, { ...submitterOf(modules, request.headers, request.ip), settles })
+      const submitter = { ...submitterOf(modules, request.headers, request.ip), settles }
+      let outcome = await submit(request.body, submitter)
+      if (settles && outcome.kind === 'refused')
+        outcome = await settleInvalid(modules, request.body, submitter, outcome)
       if (outcome.kind === 'refused') {
         const refusal = isOldPython(request) ? uncounted(outcome) : outcome
         throw ProblemError.reported({ ...refusal, ...openOutcome(modules, request.body, refusal) })

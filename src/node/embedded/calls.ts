@@ -99,7 +99,7 @@ export class PendingCall {
     // Only the ledger can prove that an earlier attempt did not execute, or that a call has expired.
     const needsProof = this.#isKeyed || this.#isLate || outcome.code === 'transaction/expired'
     if (!needsProof) throw this.#errorOf(outcome)
-    return await settleRefused(this.#modules, await this.#transaction, outcome)
+    return await settleRefused(this.#modules, await this.#transaction, outcome, this.#isKeyed)
   }
 
   /**

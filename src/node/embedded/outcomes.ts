@@ -8,7 +8,7 @@ import { type VerifiedReceipt, verifiedReceipt } from '../../client/calls/verifi
 import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
 import type { Outcome, Refusal } from '../../replica/index.js'
-import { findReceipt, provenReceipt, settleExpired } from '../api/index.js'
+import { explainExpiry, findReceipt, provenReceipt, settleExpired } from '../api/index.js'
 import { type CallModules, refusalError } from './modules.js'
 
 export const receiptOf = (modules: CallModules, { block, index }: Exclude<Outcome, Refusal>): VerifiedReceipt =>
@@ -16,6 +16,7 @@ export const receiptOf = (modules: CallModules, { block, index }: Exclude<Outcom
 
 /**
  * Determines the outcome of a transaction that this replica refused, but that may have executed anyway.
+ * @param isKeyed whether the refusal of the call's arguments, method or role replaces `transaction/expired`
  * @throws EtalonError with the refusal's code if the transaction is invalid, or `transaction/expired` if it provably
  * expired without executing
  * @throws OutcomeUnknownError if the outcome cannot be determined
@@ -24,6 +25,7 @@ export async function settleRefused(
   modules: CallModules,
   transaction: EncodedTransaction,
   refusal: Refusal,
+  isKeyed = false,
 ): Promise<VerifiedReceipt> {
   const { replica } = modules
   let outcome = storedReceipt(modules, transaction) ?? refusal
@@ -34,7 +36,8 @@ export async function settleRefused(
     if (replica.isObserver()) replica.submit(transaction.bytes, { settles: true }, () => undefined)
     outcome = await settleExpired(modules, transaction)
     if (outcome.kind === 'final') return receiptOf(modules, outcome)
-    if (outcome.code === 'transaction/expired') throw refusalError(modules, outcome)
+    if (outcome.code === 'transaction/expired')
+      throw refusalError(modules, isKeyed ? explainExpiry(modules, transaction.bytes, outcome) : outcome)
   }
   throw new OutcomeUnknownError(transaction, outcome.detail, refusalError(modules, outcome), outcome.code)
 }

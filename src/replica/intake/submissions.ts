@@ -79,6 +79,7 @@ export class Submissions {
   /** Transactions submitted directly, without going through the backlog or `offer`. */
   readonly #direct = new Tally()
   readonly #forwarding: Forwarding
+  readonly #barred = new Set<Digest>()
   #stopped: OwnRefusal | undefined
 
   constructor(modules: SubmissionModules) {
@@ -106,6 +107,16 @@ export class Submissions {
     const submissions = transactions.map((bytes, position) => ({ bytes, submitter, onOutcome, position, sinceMs }))
     if (submitter.address === undefined || this.#stopped !== undefined) this.#takeAll(submissions)
     else this.#backlog.add(submissions)
+  }
+
+  /**
+   * Stops admitting a transaction, because another encoding of the same call takes its place.
+   * @returns a function that lifts the bar, or `undefined` if the transaction is already pending or executed
+   */
+  bar(id: Digest): (() => void) | undefined {
+    if (this.#waiting.has(id) || this.#modules.chain.locate(id) !== undefined) return undefined
+    this.#barred.add(id)
+    return () => this.#barred.delete(id)
   }
 
   /**
@@ -279,6 +290,10 @@ export class Submissions {
       const isForwarded = this.#forwarding.start(transaction, settles)
       if (isForwarded) this.#wait(transaction, listener)
       return isForwarded
+    }
+    if (this.#barred.size > 0 && this.#barred.has(transaction.id)) {
+      this.#refuse(listener, { code: 'transaction/outcome-unknown', detail: 'repeat this call through /v1/calls' })
+      return true
     }
     // Use the final state rather than the ledger. Receipts are sent before their block is written, and a client may
     // submit as soon as it has the receipt for its enrolment.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient } from '../../../src/client/index.js'
+import { EtalonClient, encodeCall, LightClient } from '../../../src/client/index.js'
 import { transactionDigest } from '../../../src/protocol/codec/statements.js'
 import { encodeTransactionBody } from '../../../src/protocol/codec/transaction.js'
 import { post } from '../../support/http.js'
@@ -31,6 +31,23 @@ async function pay(body: string, { key = 'fee-9', wait = 'final' } = {}) {
   if (response.status !== 200) return await response.json()
   return new LightClient(network.genesis, nativeSuite).readReceipt(await response.text()).proven.receipt
 }
+
+/** Encodes the call as the SDKs do. */
+const sdkCall = () =>
+  encodeCall(
+    network.get(0).replica.context,
+    { organization: 'org0', client: TEST_CLIENT },
+    {
+      contract: 'logbook',
+      method: 'append',
+      args: JSON.parse(FIRST),
+      validUntilMs: validUntil,
+      idempotencyKey: 'fee-9',
+    },
+  )
+
+const submit = ({ bytes }) =>
+  new Promise((resolve) => network.get(0).replica.submit(bytes, { client: TEST_CLIENT }, resolve))
 
 async function restart() {
   await network.stop(0)
@@ -128,4 +145,68 @@ it('the API reports an unknown outcome if a transaction has expired but the repl
   const raw = await post(`${url}/v1/transactions`, encoded.bytes, { 'content-type': 'application/octet-stream' })
   expect(await raw.json()).toMatchObject({ transaction: encoded.id, remedy: expect.stringMatching(/^It may have/) })
   expect(await pay(FIRST)).toMatchObject({ code: 'transaction/outcome-unknown', transaction: expect.any(String) })
+})
+
+it.each(['final', 'pending', 'from before a restart'])(
+  'an SDK call that is %s gives an HTTP retry its receipt',
+  async (state) => {
+    await pay(FIRST, { key: 'fee-8' })
+    const call = await sdkCall()
+    if (state === 'pending') setLinks('disconnect', 0, [1, 2, 3])
+    const first = submit(call)
+    if (state === 'pending') {
+      expect(await pay(FIRST, { wait: 'accepted' })).toMatchObject({ transaction: call.id })
+      setLinks('reconnect', 0, [1, 2, 3])
+    }
+    await first
+    if (state === 'from before a restart') await restart()
+    expect(await pay(FIRST)).toMatchObject({ transaction: call.id, status: 'done' })
+    expect(await executed()).toBe(2)
+  },
+)
+
+it('an SDK call that is overtaken by its HTTP retry does not execute too', async () => {
+  await pay(FIRST)
+  expect(await submit(await sdkCall())).toMatchObject({ code: 'transaction/outcome-unknown' })
+  expect(await executed()).toBe(1)
+})
+
+it('the API stops naming the transaction of an invalid call once the ledger proves that it never executed', async () => {
+  const code = 'runtime/invalid-arguments'
+  expect(await pay('{}')).toMatchObject({ code, transaction: expect.any(String) })
+  advanceClocks(WINDOW_MS)
+  const proven = await pay('{}')
+  expect([proven.code, proven.transaction]).toEqual([code, undefined])
+})
+
+it('the API does not explain an expired transaction to a caller that it cannot authenticate', async () => {
+  const call = { contract: 'logbook', method: 'append', args: {}, validUntilMs: 1 }
+  const encode = (identity) => encodeCall(network.get(0).replica.context, identity, call)
+  const settle = async ({ bytes }) => {
+    const headers = { 'content-type': 'application/octet-stream' }
+    return (await (await post(`${url}/v1/transactions?settle=true`, bytes, headers)).json()).code
+  }
+  const { bytes } = await encode(network.identity(0))
+  expect(await settle({ bytes })).toBe('runtime/invalid-arguments')
+  expect(await settle({ bytes: bytes.with(-1, bytes.at(-1) ^ 1) })).toBe('transaction/expired')
+  expect(await settle(await encode({ organization: 'org0', client: TEST_CLIENT }))).toBe('transaction/expired')
+  expect(await settle(await encode({ ...network.identity(0), organization: 'org1' }))).toBe('transaction/expired')
+})
+
+it.each([
+  [1, 'transaction/expired'],
+  [2, 'runtime/invalid-arguments'],
+])('if %d of 4 replicas call an expired keyed call invalid, a client throws %s', async (count, code) => {
+  await pay(FIRST)
+  const urls = [url, await network.serve(1), await network.serve(2), await network.serve(3)]
+  // The others are unreachable for submissions, so no second opinion outvotes the liars.
+  const lying = (target, init) => {
+    if (!target.endsWith('?settle=true')) return fetch(target, init)
+    if (!urls.slice(-count).some((it) => target.startsWith(`${it}/`))) return Promise.reject(new Error('offline'))
+    return Promise.resolve(Response.json({ code: 'runtime/invalid-arguments', detail: 'a lie' }, { status: 422 }))
+  }
+  await network.written([0, 1, 2, 3])
+  const client = new EtalonClient({ genesis: network.genesis, urls, identity: network.identity(0), fetch: lying })
+  const options = { idempotencyKey: 'late', validUntil: 1 }
+  await expect(client.submit('logbook', 'append', JSON.parse(FIRST), options)).rejects.toMatchObject({ code })
 })

@@ -27,6 +27,8 @@ VALID_MS_DEFAULT = 45_000
 _DECLINED = {"replica/busy", "api/too-many-requests", "replica/disk-full", "replica/following"}
 # These show a mistake in the transaction itself, so no earlier attempt can have executed either.
 _INVALID = {"transaction/malformed", "transaction/too-large", "transaction/wrong-network"}
+# These refuse a call's arguments, method or role. A vote can change those rules, so an earlier attempt may have passed.
+_OF_THE_CALL = ("runtime/", "identity/not-authorized")
 
 
 class Submissions:
@@ -85,7 +87,32 @@ class Submissions:
         transaction = yield from self.prepare(contract, method, args, idempotency_key, valid_until)
         if idempotency_key is None:
             return (yield from self.send(transaction, is_new=True))
-        return (yield from self._resubmit(transaction))
+        try:
+            return (yield from self._resubmit(transaction))
+        except RefusedError as error:
+            if error.code != "transaction/expired":
+                raise
+            expired = error
+        return (yield from self._explain_expiry(transaction, expired))
+
+    def _explain_expiry(self, transaction: Transaction, expired: RefusedError) -> Steps[Receipt]:
+        """Raises an invalid call's refusal in place of its proven expiry, because a new deadline would not help."""
+        replicas = self._replicas
+        can_confirm = not replicas.token_urls and len(replicas.urls) >= replicas.witnesses
+        codes: list[str] = []
+        for url in self._targets():
+            answer = yield from self._post(url, transaction, "?settle=true")
+            try:
+                return (yield from self._receipt_in(answer, transaction))
+            except EtalonError as error:
+                if not answer.is_observer:
+                    codes.append(error.code)
+                is_confirmed = codes.count(error.code) >= replicas.witnesses
+                if error.code.startswith(_OF_THE_CALL) and (is_confirmed or not can_confirm):
+                    raise RefusedError(error, transaction, unconfirmed=not is_confirmed) from None
+                if is_confirmed:
+                    break
+        raise expired
 
     def _resubmit(self, transaction: Transaction) -> Steps[Receipt]:
         """Submits a transaction that may have been sent before. A refusal proves nothing about the earlier attempt."""

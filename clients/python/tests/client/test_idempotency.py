@@ -9,7 +9,7 @@ import httpx
 import pytest
 from client_support import is_submission, note, problem, raises
 
-from etalon import AsyncClient, to_json
+from etalon import AsyncClient, Token, to_json
 
 CLIENT = (Path(__file__).parents[4] / "dist/src/client/index.js").as_uri()
 # A keyed call that reaches no replica throws an error with its transaction.
@@ -102,6 +102,25 @@ def test_only_evidence_shows_that_a_call_never_executed(network, identity):
     network.client().logbook.append(**note())
     with raises("transaction/expired", match=raised.value.transaction.id):
         network.client(identity=identity).logbook.append(**args, **options)
+
+
+def test_an_invalid_call_gets_its_refusal_once_it_provably_never_executed(network, identity):
+    client = network.client(identity=identity)
+    with raises("transaction/outcome-unknown"):
+        client.logbook.append(**note(subject=""), **keyed())
+    deadline = client.logbook.append(**note()).time_ms + 1
+    time.sleep(0.05)
+    with raises("runtime/invalid-arguments") as raised:
+        client.logbook.append(**note(subject=""), **keyed() | {"valid_until": deadline})
+    assert raised.value.unconfirmed == isinstance(identity, Token)
+
+
+def test_one_replica_cannot_make_an_expired_call_look_invalid(network):
+    def lying(replica, request):
+        return problem("runtime/invalid-arguments") if replica == 0 and is_submission(request) else None
+
+    with raises("transaction/expired"):
+        network.client(lying).logbook.append(**note(), **keyed(valid_for=-30))
 
 
 def test_a_distant_deadline_leaves_the_outcome_of_a_keyed_call_unknown(network, identity):

@@ -2,6 +2,7 @@ import type { TransactionFields } from '../../../protocol/codec/transaction.js'
 import type { Digest } from '../../../protocol/types/index.js'
 import type { Outcome } from '../../../replica/index.js'
 import type { ApiModules } from '../modules.js'
+import { explainExpiry } from './invalid-calls.js'
 import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.js'
 import { settleExpired } from './settlement.js'
 
@@ -23,6 +24,8 @@ interface Submitted {
   readonly id: Digest
   /** Absent if the call is still pending and the client did not ask to wait. */
   readonly outcome?: Outcome | undefined
+  /** Set if the call is invalid, and the ledger proves that no attempt executed. */
+  readonly isInvalid?: boolean
 }
 
 /**
@@ -53,12 +56,18 @@ export class JsonCalls {
   async #submit(call: JsonCall, own: EncodedCall): Promise<Submitted> {
     const { fields, isKeyed } = call
     const first = isKeyed ? await this.#keyed.resolve(fields, own) : own
-    if ('kind' in first) return { id: own.id, outcome: first }
+    if ('kind' in first) return this.#explained(own, first)
     const { id, bytes } = first
     const outcome = await this.#order(call, bytes)
     if (outcome?.kind !== 'refused' || outcome.code !== 'transaction/expired') return { id, outcome }
-    const settled = isKeyed ? this.#keyed.settle(fields, id) : settleExpired(this.#modules, { ...fields, id })
-    return { id, outcome: await settled }
+    if (isKeyed) return this.#explained(first, await this.#keyed.settle(fields, id))
+    return { id, outcome: await settleExpired(this.#modules, { ...fields, id }) }
+  }
+
+  /** Reports the refusal of an invalid keyed call, if its outcome is a proven expiry. */
+  #explained({ id, bytes }: EncodedCall, settled: Outcome): Submitted {
+    const outcome = settled.kind === 'final' ? settled : explainExpiry(this.#modules, bytes, settled)
+    return { id, outcome, isInvalid: outcome !== settled }
   }
 
   #order({ client, address, wait }: JsonCall, bytes: Uint8Array): Promise<Outcome | undefined> {

@@ -1,4 +1,6 @@
 import { assert } from '../../../base/assert.js'
+import { fromUtf8, utf8 } from '../../../base/bytes.js'
+import { withSortedKeys } from '../../../protocol/codec/idempotency.js'
 import { transactionDigest } from '../../../protocol/codec/statements.js'
 import {
   encodeTransaction,
@@ -30,6 +32,8 @@ interface Attempt {
   readonly validUntilMs: TimeMs
   /** The encoded transaction. It is dropped to save memory once the call is in the ledger. */
   bytes: Uint8Array | undefined
+  /** Lets the replica admit the SDKs' encoding of the call again. */
+  readonly unbar?: () => void
 }
 
 export function encodeVouched({ networkId, sha256 }: ReplicaContext, fields: TransactionFields): EncodedCall {
@@ -45,7 +49,8 @@ const busy = (detail: string): Refusal => ({ kind: 'refused', code: 'replica/bus
  *
  * Invariant: at most one encoding of a call can execute. This process submits only the first encoding that it receives.
  * Before doing so, it waits until no batch from before the last restart can still execute, and searches the ledger for
- * the call.
+ * the call. The SDKs sort the keys and bypass this class, so their encoding is used if the replica already has it, and
+ * is barred otherwise.
  */
 export class KeyedCalls {
   readonly #modules: ApiModules
@@ -81,7 +86,7 @@ export class KeyedCalls {
 
     this.#sweep()
     const fingerprint = fingerprintOf(context, fields)
-    const attempt = this.#attempts.get(fingerprint) ?? this.#remember(fingerprint, { ...own, validUntilMs })
+    const attempt = this.#attempts.get(fingerprint) ?? this.#remember(fingerprint, fields, own)
     if (attempt === undefined) return busy('too many calls with an Idempotency-Key are pending')
     while (!this.#isLoaded && !hasExpired() && replica.isRunning()) await this.#loadInherited()
     if (!replica.isRunning()) return own
@@ -116,11 +121,15 @@ export class KeyedCalls {
     return 2 * (dedupWindowMs + clockDriftMsMax)
   }
 
-  #remember(fingerprint: string, attempt: Attempt): Attempt | undefined {
-    const size = ENTRY_BYTES + (attempt.bytes?.length ?? 0)
-    if (this.#bytes + size > KEYED_CALL_BYTES_MAX) return undefined
+  #remember(fingerprint: string, fields: TransactionFields, own: EncodedCall): Attempt | undefined {
+    if (this.#bytes + ENTRY_BYTES + own.bytes.length > KEYED_CALL_BYTES_MAX) return undefined
+    const { context, replica } = this.#modules
+    const { args, validUntilMs } = fields
+    const sorted = encodeVouched(context, { ...fields, args: utf8(withSortedKeys(fromUtf8(args) ?? '')) })
+    const unbar = sorted.id === own.id ? undefined : replica.bar(sorted.id)
+    const attempt = unbar === undefined ? { ...sorted, validUntilMs } : { ...own, validUntilMs, unbar }
     this.#attempts.set(fingerprint, attempt)
-    this.#bytes += size
+    this.#bytes += ENTRY_BYTES + attempt.bytes.length
     return attempt
   }
 
@@ -137,6 +146,7 @@ export class KeyedCalls {
         attempt.bytes = undefined
       }
       if (hasExpired) {
+        attempt.unbar?.()
         this.#attempts.delete(fingerprint)
         this.#bytes -= ENTRY_BYTES
       }
