@@ -25,6 +25,9 @@ const DEFINITION = new RegExp(
 const CONSTANT_CHECKS =
   /^((?:export )?function (?:validateField|validateObject|validatePointCons|validateTableBytes|validateW))\([^\n]*\) \{$.*?^\}/gms
 const EDWARDS_CHECKS = /^ *if \(FpLegendre\(Fp, CURVE\.[ad]\).*\n *throw .*\n/gm
+/** The DER parser and the arithmetic keep their checks, but share a message. Verification reports only `false`. */
+const INNER_MODULES = /\/abstract\/(?:der|curve|modular)\.js$/
+const MESSAGES = /(?<=throw new \w+\()'[^']*'(?=\))/g
 
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {
@@ -36,5 +39,6 @@ export const leanCurves = {
           .replace(DEFINITION, "$1$2() { throw new Error('not in the browser build') }")
           .replace(CONSTANT_CHECKS, '$1(checked) { return checked }')
           .replace(EDWARDS_CHECKS, '')
+          .replace(MESSAGES, INNER_MODULES.test(id) ? "'invalid value'" : '$&')
       : undefined,
 }

@@ -1,6 +1,6 @@
 /** The methods of protobufjs for field types that etalon.proto does not use, such as floating-point and packed ones. */
 const UNUSED_METHODS =
-  /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s) = function.*?^\};$/gms
+  /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s|finishInto) = function.*?^\};$/gms
 /** etalon.proto defines no services either, and bytes are never passed as base64. */
 const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/aspromise|util\/base64|util\/eventemitter|util\/float)\.js$/
 /** Browsers have no `Buffer`, so they never use the reader and the writer that are built on it. */
@@ -21,6 +21,9 @@ const ASCII_SHORTCUTS = /^( *)if \(end - start >= TEXT_DECODER_MIN_LENGTH\)\s+(r
 /** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
 const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
 const WRITING_UNKNOWN = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
+/** Nesting in place saves a replica's copies. A page encodes few messages, so it takes the path that copies. */
+const IN_PLACE_NESTING = /^export function (?:finishWithRoom|nestInPlace)\(.*?^\}$/gms
+const COPYING_NESTING = 'export const finishWithRoom = (writer) => writer.finish(), nestInPlace = () => undefined'
 
 /** A plugin for the bundles of web pages. It removes the parts of protobufjs and of the generated codec that never run. */
 export const leanProtobuf = {
@@ -29,6 +32,7 @@ export const leanProtobuf = {
   /** @type {(code: string, id: string) => string | undefined} */
   transform(code, id) {
     if (/\/protobufjs\/src\/(reader|writer)\.js$/.test(id)) return code.replace(UNUSED_METHODS, '')
+    if (id.endsWith('/codec/nested.js')) return `${code.replace(IN_PLACE_NESTING, '')}\n${COPYING_NESTING}`
     if (BUFFER_MODULES.test(id)) return 'exports._configure = () => {}'
     if (id.endsWith('/protobufjs/src/util/minimal.js'))
       return code
