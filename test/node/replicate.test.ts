@@ -61,12 +61,13 @@ describe('commands', () => {
     const append = ledger.append.bind(ledger)
     vi.spyOn(ledger, 'append').mockImplementation((run) => written.promise.then(() => append(run)))
     const services = [network.open(0), network.open(0), network.open(0, undefined, {}, invoices)]
-    expect(await Promise.all(services.map(({ send }, i) => send(`from ${i}`)))).toEqual(['from 0', 'from 1', 'from 2'])
-    await Promise.all(services.map(({ sync }) => sync(PATIENTLY)))
+    const replies = await Promise.all(services.map(({ send }, i) => codeOf(send(`from ${i}`))))
+    await Promise.all(services.map(({ sync }) => codeOf(sync(PATIENTLY))))
+    const { height } = ledger.tip().header
+    written.resolve()
+    expect([height, ...replies]).toEqual([0, 'from 0', 'from 1', 'from 2'])
     const both = ['from 0', 'from 1']
     expect(services.map(({ journal }) => journal.texts)).toEqual([both, both, ['from 2']])
-    expect(ledger.tip().header.height).toBe(0)
-    written.resolve()
   })
 
   it('are removed if they are cancelled before they are sent, and affect no others', async () => {
