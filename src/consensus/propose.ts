@@ -13,6 +13,8 @@ import { logRegency } from './write.js'
 
 /** A proposal with at least this many transactions marks the network as busy for the next `BUSY_MS` ms. */
 const BUSY_TRANSACTIONS = 32
+/** So does a proposal of this size, in bytes, because the few transactions of a log can carry many callers' commands. */
+const BUSY_BYTES = 160 * 1024
 const BUSY_MS = 500
 /** Shortest wait for a fuller proposal under load, in ms. */
 const GATHER_MS_MIN = 5
@@ -171,7 +173,9 @@ function proposeNext(state: CoreState, out: Effect[]): void {
   const chosen = choose(state)
   for (const batch of chosen) batch.proposedIn = regency
   const transactions = chosen.reduce((sum, batch) => sum + batch.transactions, 0)
-  state.proposer.notePropose(transactions >= BUSY_TRANSACTIONS, chosen.at(-1)?.lane, state.time.nowMs)
+  const bytes = chosen.reduce((sum, batch) => sum + batch.bytes, 0)
+  const isLarge = transactions >= BUSY_TRANSACTIONS || bytes >= BUSY_BYTES
+  state.proposer.notePropose(isLarge, chosen.at(-1)?.lane, state.time.nowMs)
   const digests: Digest[] = chosen.map(({ digest }) => digest)
   const value = options.makeValue(state.time.wallMs, digests)
   const instance = instanceAt(state, height)
