@@ -84,12 +84,38 @@ function bursts({ loads, options, cold }, file) {
   ].join('\n\n')
 }
 
+function smartbft({ rows }) {
+  const cells = Object.values(rows).flatMap(({ title, systems }) => {
+    const peer = systems.find(({ ratio }) => ratio === undefined)
+    const both = (figures, name, digits) =>
+      figures[name] === undefined
+        ? ''
+        : [figures, peer.figures].map((it) => number(it[name].median, digits)).join(' / ')
+    return systems
+      .filter((system) => system !== peer)
+      .map(({ name, figures, ratio: { median, min, max } }) => [
+        `${title} (${name})`,
+        `${number(median, 2)} (${number(min, 2)}–${number(max, 2)})`,
+        both(figures, 'perSecond'),
+        both(figures, 'p99Ms'),
+        both(figures, 'cpuMicros', 1),
+      ])
+  })
+  const [{ systems }] = Object.values(rows)
+  return [
+    table(['load', 'ratio', 'per second', '99th percentile, ms', 'CPU per command and node, µs'], cells),
+    `Each ratio is the median and range of [${systems[0].runs.length} pairs of alternating runs](../bench/results/peers/smartbft.json). ` +
+      "The other columns give etalon's median, and then SmartBFT's.",
+  ].join('\n\n')
+}
+
 /** The function that writes each part, and the files that it takes. */
 const PARTS = {
   throughput: [throughput, 'wide-area/results.csv'],
   latency: [latency, 'wide-area/results.csv'],
   links: [links, 'links/simulated.csv', 'links/plain.json', 'links/greedy.json'],
   attacks: [attacks, 'attacks/results.json'],
+  smartbft: [smartbft, 'peers/smartbft.json'],
   loopback: [(result) => bursts(result, 'loopback.json'), 'loopback.json'],
   websocket: [(result) => bursts(result, 'websocket.json'), 'websocket.json'],
 }

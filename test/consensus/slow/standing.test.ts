@@ -123,6 +123,15 @@ describe('a trickle of small batches', () => {
     expect(trickle(underLoad(new OneReplica(LEADER, ROOMY)), 1)).toBe(6)
   })
 
+  it.each([
+    [160 * 1024, true],
+    [160 * 1024 - 1, false],
+  ])('is held back after a single transaction of %i bytes: %s', (bytes, isHeld) => {
+    const one = new OneReplica(LEADER, ROOMY)
+    one.take({ ...testBatch(0, 1), bytes: new Uint8Array(bytes) })
+    expect(trickle(one, 1) === 6).toBe(isHeld)
+  })
+
   it('does not increase the proposal rate under load if it comes from a penalized lane', () => {
     expect(trickle(underLoad(withoutStanding(new OneReplica(LEADER, ROOMY))), 4)).toBe(5)
   })
