@@ -13,7 +13,7 @@ it('the comparison with SmartBFT divides the rates within each pair of runs', ()
   expect(drawRatios([row])).toContain('2.00 (0.50 to 3.00)')
 })
 
-it('the comparison with SmartBFT uses the V8 flags of the manual', () => {
+it('the comparison with SmartBFT uses the flags of the manual', () => {
   const page = readFileSync(new URL('../../docs/how-to/embed.md', import.meta.url), 'utf8')
   for (const flag of V8_FLAGS) expect(page).toContain(flag)
 })

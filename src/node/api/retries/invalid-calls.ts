@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
-import { isCallRefusal } from '../../../client/calls/outcome-unknown.js'
 import { clientSignature, isValidSignature } from '../../../protocol/chain/index.js'
 import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.js'
+import { isCallRefusal } from '../../../protocol/types/call-refusal.js'
 import type { Transaction } from '../../../protocol/types/index.js'
 import type { Outcome, Refusal, Submitter } from '../../../replica/index.js'
 import type { ApiModules } from '../modules.js'
