@@ -1,4 +1,3 @@
-import { SerialQueue } from '../../base/serial-queue.js'
 import { PAGE_MAX } from '../engine/argument-types.js'
 import { type Call, DETAIL_LENGTH_MAX, encodeOutput, Refusal } from '../engine/call.js'
 import { encodeCanonical } from '../engine/canonical.js'
@@ -101,11 +100,16 @@ function resultOf(
 }
 
 /** Queries run one at a time, because they share a single machine. */
-const queryQueue = new SerialQueue()
+let lastQuery: Promise<unknown> = Promise.resolve()
 
 function queryOf({ name, args: schema, ...declared }: DeclaredQuery, code: Code): Query {
-  const handler = (ctx: QueryContext, args: unknown): Promise<Json> =>
-    queryQueue.run(() => runQuery(code, name, ctx, args)).catch((error: unknown) => Promise.reject(sorted(error)))
+  const handler = (ctx: QueryContext, args: unknown): Promise<Json> => {
+    const answer = lastQuery
+      .then(() => runQuery(code, name, ctx, args))
+      .catch((error: unknown) => Promise.reject(sorted(error)))
+    lastQuery = answer.catch(() => undefined)
+    return answer
+  }
   return { ...declared, args: schema as Schema, unlisted: true, handler }
 }
 
