@@ -26,6 +26,9 @@ const BLOCKING = {
   'ledger/tables/table-repair.ts': [],
   'node/create-node.ts': [],
   'node/keys/writable-keys.ts': ['withWritableKeys'],
+  'node/startup/claim-identity.ts': [],
+  'node/startup/open-storage.ts': [],
+  'node/startup/setup.ts': [],
   'node/startup/starts.ts': ['countStart', 'countStop'],
   'node/storage/missing-contracts.ts': ['noteContracts'],
   // Commands, which have a process of their own
@@ -53,7 +56,9 @@ it('outside src/apps, src/cli and src/sim, only the listed source files use bloc
   expect(files.filter((file) => blocks(sourceOf(file))).sort()).toEqual(Object.keys(BLOCKING).sort())
 })
 
-it('create-node.ts calls no blocking helpers other than those for startup and shutdown', () => {
-  const calls = sourceOf('node/create-node.ts').match(new RegExp(`\\b(${HELPERS.join('|')})(?=\\()`, 'g'))
+it('creating a node calls no blocking helpers other than those for startup and shutdown', () => {
+  const steps = ['startup/setup.ts', 'startup/open-storage.ts', 'startup/claim-identity.ts', 'create-node.ts']
+  const source = steps.map((file) => sourceOf(`node/${file}`)).join('')
+  const calls = source.match(new RegExp(`\\b(${HELPERS.join('|')})(?=\\()`, 'g'))
   expect(calls).toEqual(['withWritableKeys', 'noteContracts', 'countStart', 'countStop'])
 })
