@@ -119,8 +119,8 @@ export class Replica implements ReplicaInterface {
   }
 
   /** Stops admitting a transaction until the returned function is called, unless it is pending or executed. @internal */
-  bar(id: Digest): (() => void) | undefined {
-    return this.#subsystems.intake.submissions.bar(id)
+  exclude(id: Digest): (() => void) | undefined {
+    return this.#subsystems.intake.submissions.exclude(id)
   }
 
   /** Like `submit`, with one callback for many transactions. */

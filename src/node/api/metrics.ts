@@ -131,7 +131,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     hasLane: () => replica.hasLane(),
     laneTakeover: () => replica.laneTakeover(),
     requestBlock: () => replica.requestBlock(),
-    bar: (id) => replica.bar(id),
+    exclude: (id) => replica.exclude(id),
     flush: () => replica.flush(),
     readIndex: () => replica.readIndex(),
     status: () => replica.status(),

@@ -17,7 +17,7 @@ export interface ApiModules {
   readonly replica: Pick<
     Replica,
     | 'submitAll'
-    | 'bar'
+    | 'exclude'
     | 'flush'
     | 'status'
     | 'isObserver'

@@ -79,7 +79,7 @@ export class Submissions {
   /** Transactions submitted directly, without going through the backlog or `offer`. */
   readonly #direct = new Tally()
   readonly #forwarding: Forwarding
-  readonly #barred = new Set<Digest>()
+  readonly #excluded = new Set<Digest>()
   #stopped: OwnRefusal | undefined
 
   constructor(modules: SubmissionModules) {
@@ -111,12 +111,12 @@ export class Submissions {
 
   /**
    * Stops admitting a transaction, because another encoding of the same call takes its place.
-   * @returns a function that lifts the bar, or `undefined` if the transaction is already pending or executed
+   * @returns a function that admits it again, or `undefined` if the transaction is already pending or executed
    */
-  bar(id: Digest): (() => void) | undefined {
+  exclude(id: Digest): (() => void) | undefined {
     if (this.#waiting.has(id) || this.#modules.chain.locate(id) !== undefined) return undefined
-    this.#barred.add(id)
-    return () => this.#barred.delete(id)
+    this.#excluded.add(id)
+    return () => this.#excluded.delete(id)
   }
 
   /**
@@ -291,7 +291,7 @@ export class Submissions {
       if (isForwarded) this.#wait(transaction, listener)
       return isForwarded
     }
-    if (this.#barred.size > 0 && this.#barred.has(transaction.id)) {
+    if (this.#excluded.size > 0 && this.#excluded.has(transaction.id)) {
       this.#refuse(listener, { code: 'transaction/outcome-unknown', detail: 'repeat this call through /v1/calls' })
       return true
     }

@@ -33,7 +33,7 @@ interface Attempt {
   /** The encoded transaction. It is dropped to save memory once the call is in the ledger. */
   bytes: Uint8Array | undefined
   /** Lets the replica admit the SDKs' encoding of the call again. */
-  readonly unbar?: () => void
+  readonly readmit?: () => void
 }
 
 export function encodeVouched({ networkId, sha256 }: ReplicaContext, fields: TransactionFields): EncodedCall {
@@ -50,7 +50,7 @@ const busy = (detail: string): Refusal => ({ kind: 'refused', code: 'replica/bus
  * Invariant: at most one encoding of a call can execute. This process submits only the first encoding that it receives.
  * Before doing so, it waits until no batch from before the last restart can still execute, and searches the ledger for
  * the call. The SDKs sort the keys and bypass this class, so their encoding is used if the replica already has it, and
- * is barred otherwise.
+ * is excluded otherwise.
  */
 export class KeyedCalls {
   readonly #modules: ApiModules
@@ -126,8 +126,8 @@ export class KeyedCalls {
     const { context, replica } = this.#modules
     const { args, validUntilMs } = fields
     const sorted = encodeVouched(context, { ...fields, args: utf8(withSortedKeys(fromUtf8(args) ?? '')) })
-    const unbar = sorted.id === own.id ? undefined : replica.bar(sorted.id)
-    const attempt = unbar === undefined ? { ...sorted, validUntilMs } : { ...own, validUntilMs, unbar }
+    const readmit = sorted.id === own.id ? undefined : replica.exclude(sorted.id)
+    const attempt = readmit === undefined ? { ...sorted, validUntilMs } : { ...own, validUntilMs, readmit }
     this.#attempts.set(fingerprint, attempt)
     this.#bytes += ENTRY_BYTES + attempt.bytes.length
     return attempt
@@ -146,7 +146,7 @@ export class KeyedCalls {
         attempt.bytes = undefined
       }
       if (hasExpired) {
-        attempt.unbar?.()
+        attempt.readmit?.()
         this.#attempts.delete(fingerprint)
         this.#bytes -= ENTRY_BYTES
       }
