@@ -6,11 +6,11 @@ import { packCommands } from '../../../src/protocol/codec/commands.js'
 import { encodeTransaction, encodeTransactionBody } from '../../../src/protocol/codec/transaction.js'
 import { openExport } from '../../apps/export/support.js'
 import { inProcess, temporaryFolder } from '../../cli/support.js'
-import orders from '../../support/orders-log.js'
+import orders from '../../support/orders-log.mjs'
 
 /** Everything that reads transactions, on a ledger whose arguments are not JSON. */
 
-const MODULE = ['--module', 'test/support/orders-log.ts']
+const MODULE = ['--module', 'test/support/orders-log.mjs']
 const COMMANDS = [Uint8Array.from({ length: 256 }, (_, i) => i), new Uint8Array(0), new Uint8Array(32_768).fill(0x1b)]
 const MALFORMED = Uint8Array.of(0xff, 0x7f, 0x00, 0x1b, 0x07)
 const ARGUMENTS = [...COMMANDS.map((command) => packCommands([command])), MALFORMED]

@@ -1,0 +1,4 @@
+// A log in its own module, for commands that take `--module`.
+import { defineLog } from 'etalon/contracts'
+
+export default defineLog({ name: 'orders' })
