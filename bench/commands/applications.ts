@@ -1,0 +1,142 @@
+import { join } from 'node:path'
+import { type Command, Option } from 'commander'
+import { printJson, say } from '../../src/cli/output.js'
+import type { BackfillOptions } from '../feed/backfill.js'
+import type { GatewayBenchOptions } from '../gateway.js'
+import { restrictToCores } from '../process-family.js'
+import { BenchError } from '../report/bench-error.js'
+
+import { number } from './arguments.js'
+
+interface GatewayFlags
+  extends GatewayBenchOptions,
+    Partial<Record<'json' | 'month' | 'closing' | 'inbox' | 'failover', boolean>> {
+  readonly gateways: number
+  readonly minutes: number
+  readonly rate: number
+  readonly cores?: number
+}
+
+const NOT_FOR_ARCHIVES = ['postgres', 'workers', 'keep', 'inbox', 'failover']
+
+/** Adds the benchmarks of gateways, contracts and commands. */
+export function addApplicationCommands(program: Command): void {
+  program
+    .command('gateway')
+    .description('a fleet whose readings reach the ledger through Mosquitto and etalon gateway')
+    .option('--meters <n>', 'meters', number(1, 10_000_000), 1_000)
+    .option('--readings <n>', 'readings of each meter', number(1, 1_000), 1)
+    .addOption(new Option('--batch', 'anchor in batches (default)').conflicts('single'))
+    .option('--single', 'anchor each reading by a transaction of its own')
+    .option('--wait <duration>', 'that option of the gateway')
+    .option('--workers <n>', 'that option of the gateway', number(0, 64))
+    .option('--postgres', 'keep the archive in PostgreSQL')
+    .option('--gateways <n>', 'gateways that share it', number(1, 16), 1)
+    .option('--cores <n>', 'restrict all processes to so many cores', number(1, 1_024))
+    .option('--keep <folder>', 'keep the prepared fleet in this folder, for later runs of the same size')
+    .option('--kill', 'kill -9 of the gateway, the broker and a replica in turn')
+    .addOption(new Option('--inbox', 'instead: start with a filled directory and inbox').conflicts(['kill', 'single']))
+    .addOption(
+      new Option('--failover', 'instead: three gateways under load, while they and PostgreSQL fail').conflicts([
+        'inbox',
+        'kill',
+        'keep',
+        'gateways',
+        'readings',
+        'single',
+      ]),
+    )
+    .option('--minutes <m>', 'duration of --failover', number(0, 600), 3)
+    .option('--rate <n>', 'readings per second of --failover, in steps of 10', number(10, 5_000), 50)
+    .addOption(
+      new Option('--month', 'instead: write and verify series from an archive with a month of these meters').conflicts([
+        'closing',
+        ...NOT_FOR_ARCHIVES,
+      ]),
+    )
+    .addOption(
+      new Option(
+        '--closing',
+        'instead: one closing with a new record of each meter, while further records arrive',
+      ).conflicts(NOT_FOR_ARCHIVES),
+    )
+    .option('--json', 'the result as one line of JSON')
+    .action(async (flags: GatewayFlags) => {
+      if (flags.gateways > 1 && flags.postgres !== true) throw new BenchError('--gateways needs --postgres')
+      if (flags.cores !== undefined) restrictToCores(process.pid, flags.cores)
+      const print = (result: object): void => {
+        if (flags.json === true) printJson(result)
+        else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+      }
+      if (flags.month === true || flags.closing === true) {
+        const { benchMonth, benchClosing } = await import('../gateway/archive.js')
+        return print(await (flags.month === true ? benchMonth : benchClosing)(flags.meters, say))
+      }
+      if (flags.failover === true) return print(await (await import('../gateway/failover.js')).tryFailover(flags, say))
+      const fleet = `${flags.inbox === true ? 'inbox' : 'enrolled'}-${flags.meters}x${flags.readings}`
+      const options = { ...flags, keep: flags.keep && join(flags.keep, fleet) }
+      if (flags.inbox === true) return print(await (await import('../gateway/inbox.js')).benchInbox(options, say))
+      const { benchGateway, isExact } = await import('../gateway.js')
+      const result = await benchGateway(options, say)
+      print(result)
+      if (!isExact(result)) process.exitCode = 1
+    })
+
+  program
+    .command('bills')
+    .description('CPU time and memory of etalon meter bills, for monthly bills of meters that sign once a day')
+    .option('--bills <n>', 'rows of the table', number(1, 1_000_000), 10_000)
+    .option('--meters <n>', 'meters, which the rows name in turn', number(2, 1_000_000), 1_000)
+    .action(async ({ meters, bills }: Readonly<Record<'meters' | 'bills', number>>) => {
+      printJson(await (await import('../gateway/bills.js')).benchBills(meters, bills, say))
+    })
+
+  program
+    .command('feed')
+    .description('speed and memory of etalon feed, while it copies the readings of a kept fleet into PostgreSQL')
+    .requiredOption('--keep <folder>', 'folder of `fleet --keep`')
+    .option('--replicas <n>', 'as in that run', number(1, 31), 4)
+    .option('--from <height>', 'first block', number(1, 1e12), 1)
+    .option('--readings <n>', 'end after so many readings', number(1, 1e12), 1e12)
+    .action(async (flags: BackfillOptions) => {
+      const { benchBackfill } = await import('../feed/backfill.js')
+      printJson(await benchBackfill(flags, say))
+    })
+
+  program
+    .command('timestamp')
+    .description('requests, disk space, CPU time and memory of etalon timestamp, with synthetic blocks')
+    .option('--days <n>', 'days of the first run, and days that follow it', number(1, 1_000), 1)
+    .option('--blocks <n>', 'blocks of a day', number(1, 1e7), 86_400)
+    .action(async ({ days, blocks }: Readonly<Record<'days' | 'blocks', number>>) => {
+      const { benchTimestamp } = await import('../timestamp/days.js')
+      printJson(await benchTimestamp(days, blocks, say))
+    })
+
+  program
+    .command('code')
+    .description('CPU time of deployed code, waits beside a member that burns fuel, and memory of many contracts')
+    .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
+    .action(async (flags: { readonly seconds: number }) => {
+      const { benchCode } = await import('../code.js')
+      printJson(await benchCode(flags))
+    })
+
+  program
+    .command('programs')
+    .description('latency and throughput of attested measurements, also beside a member with hostile programs')
+    .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
+    .action(async (flags: { readonly seconds: number }) => {
+      const { benchPrograms } = await import('../programs/main.js')
+      printJson(await benchPrograms(flags))
+    })
+
+  program
+    .command('statement')
+    .description('time and memory of etalon fuel survey, on an invented statement')
+    .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)
+    .option('--columns <n>', 'columns of the file; WEX exports 77', number(10, 200), 10)
+    .action(async ({ rows, columns }: Readonly<Record<'rows' | 'columns', number>>) => {
+      printJson(await (await import('../statement.js')).benchStatement(rows, columns))
+    })
+}
