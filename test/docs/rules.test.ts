@@ -6,7 +6,7 @@ import { MUTANTS } from '../../src/sim/planted/mutants.js'
 /** Keeps docs/internals/consensus.md, the code and the tests consistent: they refer to the rules of the protocol by their ids. */
 
 const ID = /\b([FHNDRVLPOT]\d{1,2}a?)\b/g
-const DEFINED = /^\*\*([FHNDRVLPOT]\d{1,2}a?)\. /gm
+const DEFINED = /^### ([FHNDRVLPOT]\d{1,2}a?)\. /gm
 /** `rule N1`, `rules R1 and R2`, `rules N7, D1`. */
 const CITED = /\brules? ((?:[FHNDRVLPOT]\d{1,2}a?(?:, | and | to | or )?)+)/g
 const TITLE = /\b(?:describe|it)(?:\.each)?\((?:[^'"`]*\)\()?\s*(['"`])(.*?)\1/gs
@@ -35,6 +35,13 @@ describe('the protocol rules', () => {
   it('are each cited in the source code', () => {
     expect(defined.size).toBeGreaterThan(35)
     expect(missing(defined, code)).toEqual([])
+  })
+
+  it('are all in the index, in their order and with their titles', () => {
+    const index = page.split(/^## /m).find((section) => section.startsWith('Index of rules')) ?? ''
+    const listed = [...index.matchAll(/\[(\w+)\]\(#(\w+)-[^)]*\) (.*?)(?= [·|])/g)]
+    expect(listed.map(([, id, , title]) => `### ${id}. ${title}`)).toEqual(page.match(/^### \w+\d\w?\. .*/gm))
+    expect(listed.map(([, , anchor]) => anchor)).toEqual([...defined].map((id) => id.toLowerCase()))
   })
 
   it('are each named in a test title', () => {

@@ -206,7 +206,7 @@ describe('the specification', () => {
   it('cites a rule of the protocol in each guard', () => {
     const page = readFileSync('docs/internals/consensus.md', 'utf8')
     const guards = ACTIONS.flatMap(({ guards, spare }) => Object.keys({ ...guards, ...spare }))
-    expect(guards.filter((name) => !page.includes(`\n**${name.split(':')[0]}. `))).toEqual([])
+    expect(guards.filter((name) => !page.includes(`\n### ${name.split(':')[0]}. `))).toEqual([])
   })
 
   it('assigns each variable at most once per action', () => {
