@@ -96,6 +96,7 @@ const COMMANDS = {
   refresh: refreshPages,
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [bin('typedoc/bin/typedoc')],
+  site: () => [join(root, 'site/build.mjs'), ...rest],
   pack: () => [join(root, 'scripts/pack.mjs'), ...rest],
 }
 

@@ -1,7 +1,7 @@
 /**
  * Embeds a replica in your own program. See `etalon/client` for the client, and `etalon/contracts` for writing
  * contracts.
- * @module
+ * @module etalon
  */
 import './base/polyfill.js'
 

@@ -1,7 +1,7 @@
 /**
  * The etalon client for Node and browsers. It submits transactions, and verifies receipts and state against the genesis
  * document.
- * @module
+ * @module etalon/client
  */
 
 export type { EcdsaScheme } from '../base/crypto/ecdsa.js'

@@ -1,7 +1,7 @@
 /**
  * The API for writing contracts, and the types of the built-in contracts. See `examples/own-contract` for a complete
  * example.
- * @module
+ * @module etalon/contracts
  */
 export type { CryptoSuite } from '../base/crypto/suite.js'
 export type { KeyCurve } from '../metrology/formats/frozen/public-key.js'

@@ -5,7 +5,7 @@
  * import { readIntervals, tableTextOf } from 'etalon/readers'
  *
  * const { energy, notes } = await readIntervals(await tableTextOf(await readFile('load.csv')), { zone: 'Europe/Berlin' })
- * @module
+ * @module etalon/readers
  */
 
 export { EtalonError } from '../../base/errors.js'

@@ -5,7 +5,7 @@
  * import { verifyEvidence } from 'etalon/verify'
  *
  * const { kind, valid } = await verifyEvidence(await readFile('certificate.xml'))
- * @module
+ * @module etalon/verify
  */
 
 export { EtalonError } from '../../base/errors.js'
