@@ -2,7 +2,7 @@
 import { slug } from 'github-slugger'
 
 /** The HTML that the pages use. Anything else in angle brackets is text, such as a placeholder or a type parameter. */
-const HTML = /^\s*<(!--|br\b|img |a id=|\/a>)/
+const HTML = /^<(!--|br\b|img |a id=|\/a>)/
 
 /**
  * Renders Markdown as a repository's viewer does. Vue would otherwise run `{{ … }}` and unknown tags.
@@ -15,9 +15,12 @@ function asPlainMarkdown(markdown) {
     const render = rules[type]
     rules[type] = (...args) => render(...args).replaceAll('{{', '&#123;&#123;')
   }
-  for (const type of ['html_inline', 'html_block'])
-    rules[type] = (tokens, i) =>
-      HTML.test(tokens[i].content) ? tokens[i].content : markdown.utils.escapeHtml(tokens[i].content)
+  // A line that begins with a placeholder is still a paragraph.
+  markdown.disable('html_block')
+  rules.html_inline = (tokens, i) => {
+    const { content } = tokens[i]
+    return HTML.test(content) ? content : markdown.utils.escapeHtml(content)
+  }
 }
 
 /**
