@@ -7,7 +7,7 @@ import { createApi } from '../../src/node/api/index.js'
 import { readConfig } from '../../src/node/config/config.js'
 import { announcementArguments, Chain, genesisOf, VIEW } from '../contracts/support.js'
 import { InProcessNetwork, silent } from '../support/in-process.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
 
 /**
  * A client that could announce the next key of a replica could vote in its place or silence it. No client may do so,
@@ -49,8 +49,8 @@ describe("a replica's next consensus key", () => {
   })
 
   it('cannot be announced by a client named "replica", because a config with that client name is refused', async () => {
-    const node = await RealNode.create()
-    close = () => node.close()
+    const node = await soleNode()
+    close = () => node.network.close()
     const clients = [{ name: 'replica', tokenHash: '00'.repeat(32) }]
     writeFileSync(node.path('config.json'), JSON.stringify({ ...node.config(), clients }))
     expect(() => readConfig(node.path('config.json'))).toThrow(/the client name replica is reserved/)

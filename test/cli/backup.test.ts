@@ -4,8 +4,9 @@ import { readConfig } from '../../src/node/config/config.js'
 import type { NodeParts } from '../../src/node/create-node.js'
 import { readReplicaKeys } from '../../src/node/keys/keystore.js'
 import { areVotesLost } from '../../src/node/startup/starts.js'
-import { eventually } from '../support/processes.js'
-import { RealNode } from '../support/real-node.js'
+import { eventually } from '../support/eventually.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -17,13 +18,13 @@ const backup = (out: string) => inProcess('backup', '--config', config, '--out',
 const restore = (from: string) => inProcess('restore', at(from), '--config', config, '--json')
 
 beforeAll(async () => {
-  node = await RealNode.create()
+  node = await soleNode()
   config = node.path('config.json')
   running = await node.start()
-  await node.append(running, 'one')
+  await node.append('one')
   await eventually(() => running.ledger.tip().header.height === 1, 'the written block')
 })
-afterAll(() => node.close())
+afterAll(() => node.network.close())
 
 describe('etalon backup', () => {
   it('copies a running replica without stopping it', async () => {
@@ -55,16 +56,17 @@ it.each([
 ])(
   'a backup that lacks %s triggers an error or a warning in ledger verify, export and ledger import',
   async (what, lost, detail) => {
-    const ofNode = await RealNode.create()
-    onTestFinished(() => ofNode.close())
+    const ofNode = await soleNode()
+    onTestFinished(() => ofNode.network.close())
     // The second start moves the first block into a table, so the backup opens without its logs.
     for (const payload of ['one', 'two']) {
-      await ofNode.append(await ofNode.start(), payload)
+      await ofNode.start()
+      await ofNode.append(payload)
       await ofNode.stop()
     }
     const [folder, own] = [ofNode.path('backup'), ['--config', ofNode.path('config.json')]]
     await inProcess('backup', ...own, '--out', folder)
-    const source = ['--data', folder, '--genesis', ofNode.genesisPath, '--json']
+    const source = ['--data', folder, '--genesis', ofNode.network.genesisPath, '--json']
     expect((await inProcess('ledger', 'verify', ...source)).exit).toBe(0)
     for (const name of readdirSync(folder, { recursive: true })) if (lost.test(name)) rmSync(`${folder}/${name}`)
     expect(lastJson(await inProcess('ledger', 'verify', ...source))).toMatchObject({

@@ -3,7 +3,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config/config.js'
 import { type NodeParts, startNode } from '../../src/node/create-node.js'
 import { silent } from '../support/in-process.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -13,9 +14,9 @@ let copy: NodeParts
 
 /** Starts the only replica of a network twice, from copies of one data folder. No other replica can notice it. */
 beforeAll(async () => {
-  files = await RealNode.create()
-  const first = await files.start()
-  for (const payload of ['one', 'two', 'three']) await files.append(first, payload)
+  files = await soleNode()
+  await files.start()
+  for (const payload of ['one', 'two', 'three']) await files.append(payload)
   await files.stop()
   cpSync(files.path('..'), at('copy'), { recursive: true })
   const path = at('copy', 'nmi', 'config.json')
@@ -29,7 +30,7 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await copy?.stop()
-  await files?.close()
+  await files?.network.close()
 })
 
 it('etalon diff reports the height up to which two replicas agree', async () => {
@@ -39,8 +40,10 @@ it('etalon diff reports the height up to which two replicas agree', async () => 
 
 it('etalon diff finds the first block that differs, and the header fields that differ', async () => {
   for (const payload of ['four', 'five', 'six']) {
-    await files.append(node, payload)
-    await files.append(copy, `another ${payload}`)
+    await files.append(payload)
+    await files.network
+      .client([copy.url])
+      .submit('logbook', 'append', { category: 'c', subject: 's', payload: `another ${payload}` })
   }
   const different = await inProcess('diff', node.url, copy.url, '--json')
   expect(different.exit).toBe(1)

@@ -1,21 +1,20 @@
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { Nodes } from '../support/processes.js'
+import { RealNetwork } from '../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 const [NMI, UTILITY] = [0, 3]
-let nodes: Nodes
+let nodes: RealNetwork
 
 beforeAll(async () => {
-  nodes = await Nodes.start(1, { organizations: 4 })
+  nodes = await RealNetwork.start(1, { organizations: 4 })
   const [nmi, utility] = [nodes.client(0, NMI), nodes.client(0, UTILITY)]
   await nmi.submit('fuel', 'openRegion', { region: 'sp', country: 'br' })
   await utility.submit('fuel', 'registerStation', { station: 's', region: 'sp' })
   await utility.submit('fuel', 'registerDispenser', { dispenser: 'p', station: 's' })
 })
-afterAll(() => nodes.close(false))
+afterAll(() => nodes.close())
 
 /** Enrols a vehicle, and returns its key file. */
 async function enrol(vehicle: string): Promise<string> {
@@ -46,8 +45,8 @@ it.each([
   )
   const car = ['car', ...reasons].join('-')
   const files = ['--levels', at('log.csv'), '--vehicle-key', await enrol(car), '--opening', at(`${car}.json`)]
-  const network = ['--url', nodes.url(0), '--genesis', join(nodes.cluster.folder, 'genesis.json')]
-  const key = nodes.cluster.adminKeyFile('nmi')
+  const network = ['--url', nodes.node(0).url, '--genesis', nodes.genesisPath]
+  const key = nodes.adminKeyFile('nmi')
   const outcome = await inProcess('fuel', 'commit', car, 'p', ...files, ...network, '--key', key, '--json', ...flags)
   expect(outcome.exit).toBe(0)
   expect(lastJson(outcome).warnings).toEqual(reasons.map((reason) => ({ reason, message: expect.any(String) })))

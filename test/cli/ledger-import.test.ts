@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { heightKey, treeKey } from '../../src/ledger/keyspaces.js'
 import { rawDatabase } from '../ledger/support.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson } from './support.js'
 
 let files: RealNode
@@ -20,17 +21,17 @@ const contentsOf = (folder: string) =>
     .map((name) => [name, readFileSync(join(folder, name), 'latin1')])
 
 beforeAll(async () => {
-  files = await RealNode.create()
-  other = await RealNode.create()
+  files = await soleNode()
+  other = await soleNode()
   const node = await files.start()
-  await files.append(node, 'the first entry')
+  await files.append('the first entry')
   await inProcess('backup', ...config(), '--out', files.path('older'))
-  for (let i = 0; i < 3; i++) await files.append(node, `entry ${i}`)
+  for (let i = 0; i < 3; i++) await files.append(`entry ${i}`)
   newest = node.replica.status().finalized
   await files.stop()
   cpSync(files.path('data'), files.path('copy'), { recursive: true })
 })
-afterAll(() => Promise.all([files?.close(), other?.close()]))
+afterAll(() => Promise.all([files?.network.close(), other?.network.close()]))
 
 it('a ledger import fills a new ledger from a backup and a data folder, without changing the source or copying keys or the write-ahead log', async () => {
   rmSync(files.path('data'), { recursive: true })

@@ -3,19 +3,20 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { prune } from '../../src/apps/operations/stopped-ledger.js'
 import { readConfig } from '../../src/node/config/config.js'
 import { openConfiguredLedger } from '../../src/node/storage/configured-ledger.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson } from './support.js'
 
 const BLOCKS = 8
 let files: RealNode
 
 beforeAll(async () => {
-  files = await RealNode.create()
-  const node = await files.start()
-  for (let i = 0; i < BLOCKS; i++) await files.append(node, `entry ${i}`)
+  files = await soleNode()
+  await files.start()
+  for (let i = 0; i < BLOCKS; i++) await files.append(`entry ${i}`)
   await files.stop()
 })
-afterAll(() => files?.close())
+afterAll(() => files?.network.close())
 
 const command = (...args: readonly string[]) =>
   inProcess('ledger', 'prune', '--config', files.path('config.json'), ...args)

@@ -6,13 +6,13 @@ import { fleetBatchOf, fleetLeaf, fleetRecordFile, instrumentStateKey } from '..
 import type { BareRecord } from '../../src/metrology/rules/pki/signed-record.js'
 import { START_MS, stationRecord } from '../contracts/pki-station.js'
 import { testKey } from '../contracts/pki-support.js'
-import { NodeCluster } from '../support/node-cluster.js'
+import { RealNetwork } from '../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** Follows three meters through their legal life with the commands, against one replica. */
 
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 
 const keys = [1, 2, 3].map((seed) => testKey('p256', 950 + seed))
 const keyOf = (meter: number) => keys[meter - 1] as (typeof keys)[number]
@@ -58,8 +58,8 @@ let list: string
 const IMPORT = ['--type', 'energy meter', '--curve', 'p256', '--operator', 'utility']
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
-  const [replica] = await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: at('up'), organizations: 4 })
+  const [replica] = cluster.nodes
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
   list = file('instrument,public-key,serial', ...keys.map(({ key }, i) => `m-${i + 1},${key},S-${i + 1}`))

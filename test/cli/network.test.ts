@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { NodeCluster } from '../support/node-cluster.js'
+import { RealNetwork } from '../support/real-network.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -10,14 +10,14 @@ const up = at('up')
 const PROPOSAL = JSON.stringify({ instrument: 'm-1', type: 'meter', pem: 'x', possession: 'x' })
 const ENTRY = JSON.stringify({ category: 'note', subject: 'first', payload: 'hello' })
 
-let cluster: NodeCluster
+let cluster: RealNetwork
 let url: string
 let key: string
 let genesis: string
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: up, replicas: 1 })
-  const [replica] = await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: up })
+  const [replica] = cluster.nodes
   url = replica?.url ?? ''
   key = cluster.adminKeyFile('nmi')
   genesis = at('up', 'genesis.json')

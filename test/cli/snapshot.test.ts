@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -8,13 +9,14 @@ let files: RealNode
 let config: string
 
 beforeAll(async () => {
-  files = await RealNode.create()
+  files = await soleNode()
   config = files.path('config.json')
   // A replica takes its first snapshot at its start if it has a block.
-  await files.append(await files.start(), 'first')
+  await files.start()
+  await files.append('first')
   await files.stop()
 })
-afterAll(() => files?.close())
+afterAll(() => files?.network.close())
 
 it('etalon snapshot lists the snapshots of running replicas', async () => {
   const { url } = await files.start()

@@ -7,14 +7,14 @@ import { EtalonClient } from '../../src/client/index.js'
 import { GENESIS } from '../apps/verify/series/operator.js'
 import { BRAKE_PARAMETERS } from '../contracts/measuring-support.js'
 import { testKey } from '../contracts/pki-support.js'
-import { NodeCluster } from '../support/node-cluster.js'
+import { RealNetwork } from '../support/real-network.js'
 import { firstDays, household } from './bill-support.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** The status of a type approval is a notice in every command that shows or judges an instrument. */
 
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 let heightBefore: number
 
 const [BAD, GOOD] = ['DE/T-1', 'T-2']
@@ -38,8 +38,8 @@ function file(name: string, text: string): string {
 }
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
-  const [replica] = await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: at('up'), organizations: 4 })
+  const [replica] = cluster.nodes
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
   const terms = [file('certificate', 'text'), '--type', 'meter', '--manufacturer', 'maker']

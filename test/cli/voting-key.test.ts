@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -7,10 +8,10 @@ let files: RealNode
 let url: string
 
 beforeAll(async () => {
-  files = await RealNode.create()
+  files = await soleNode()
   url = (await files.start()).url
 })
-afterAll(() => files?.close())
+afterAll(() => files?.network.close())
 
 const votes = async (file: string, address: string) => {
   const json = lastJson(await inProcess('keys', 'show', file, '--url', address, '--json'))

@@ -8,20 +8,19 @@ import { readReplicaKeys } from '../../src/node/keys/keystore.js'
 import { createSigner } from '../../src/node/keys/signer.js'
 import { inProcess, lastJson } from '../cli/support.js'
 import { NET } from '../contracts/measuring-bench.js'
-import type { Processes } from '../support/processes.js'
+import type { RealNetwork } from '../support/real-network.js'
 import { resultWith, wasiProgram } from '../support/wasi-program.js'
 
 /** Records results of programs for the system `tank`, on a network of one replica. 1.0.0 is WASI, and 2.0.0 JavaScript. */
-export async function recordPrograms(processes: Processes) {
-  const { cluster } = processes
-  const at = (name: string) => join(cluster.folder, name)
+export async function recordPrograms(processes: RealNetwork) {
+  const at = (name: string) => join(processes.folder, name)
   const fileWith = (name: string, content: string | Uint8Array): string => {
     writeFileSync(at(name), content, { mode: 0o600 })
     return at(name)
   }
   const as = async (organization: string, ...args: readonly string[]) => {
-    const key = cluster.adminKeyFile(organization)
-    const outcome = await inProcess(...args, '--key', key, '--up', cluster.folder, '--json')
+    const key = processes.adminKeyFile(organization)
+    const outcome = await inProcess(...args, '--key', key, '--up', processes.folder, '--json')
     expect(outcome.exit, outcome.stderr).toBe(0)
     return lastJson(outcome)
   }
@@ -111,6 +110,6 @@ export async function recordPrograms(processes: Processes) {
     js,
     version,
     falseResults,
-    genesis: fileWith('tank-genesis.json', JSON.stringify(cluster.genesis)),
+    genesis: fileWith('tank-genesis.json', JSON.stringify(processes.genesis)),
   }
 }

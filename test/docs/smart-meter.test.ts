@@ -13,7 +13,7 @@ const world = new World()
 
 it(`the steps in ${PAGE} attest a key and then verify a bill`, async () => {
   mkdirSync(at('.etalon'))
-  symlinkSync(world.nodes.cluster.folder, at('.etalon', 'up'))
+  symlinkSync(world.nodes.folder, at('.etalon', 'up'))
   symlinkSync(resolve('examples'), at('examples'))
   const shell = new Terminal(at('.'), {
     ETALON_URL: world.urls.join(' '),

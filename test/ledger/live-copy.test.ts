@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { copyLiveLedger } from '../../src/ledger/index.js'
 import { readManifest } from '../../src/ledger/level/level-manifest.js'
 import { temporaryFolder } from '../cli/support.js'
-import { eventually } from '../support/processes.js'
+import { eventually } from '../support/eventually.js'
 
 const at = temporaryFolder()
 const KEYS = 200

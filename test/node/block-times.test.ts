@@ -1,13 +1,14 @@
 import { afterAll, expect, it } from 'vitest'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 
 let files: RealNode | undefined
-afterAll(() => files?.close())
+afterAll(() => files?.network.close())
 
 it('a node measures how long blocks take to execute, to become final, and to be written', async () => {
-  files = await RealNode.create()
+  files = await soleNode()
   const node = await files.start()
-  await files.append(node, 'one')
+  await files.append('one')
   await expect
     .poll(async () => (await fetch(`${node.url}/metrics`)).text(), { timeout: 100_000 })
     .toMatch(/etalon_block_phase_seconds_count\{phase="write"\} [1-9]/)

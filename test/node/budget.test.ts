@@ -2,20 +2,20 @@ import { expect, it, onTestFinished } from 'vitest'
 import { logbook } from '../../src/contracts/index.js'
 import { inProcess } from '../cli/support.js'
 import { avoidMidnight } from '../support/midnight.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
 
 it('a used-up daily budget survives a restart, is shown to operators, and is enforced on single, batch, channel and embedded submissions', async () => {
   await avoidMidnight()
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   const first = await files.start()
-  const access = ['--url', first.url, '--genesis', files.genesisPath]
+  const access = ['--url', first.url, '--genesis', files.network.genesisPath]
   const org = (...args) => inProcess('org', ...args, ...access, '--key', files.path('admin.key.json'))
   await org('propose', 'parameters', 'governance', '{"dailyBytesMax":65536}')
   await org('vote', '0', '--approve')
   while (first.replica.budget()?.warnings.nmi?.includes('used up') !== true) {
     expect(first.replica.budget()).toBeDefined()
-    await files.append(first, 'a'.repeat(4_000))
+    await files.append('a'.repeat(4_000))
   }
   const { bytes } = first.replica.budget()
   await files.stop()
@@ -30,7 +30,7 @@ it('a used-up daily budget survives a restart, is shown to operators, and is enf
 
   const refusal = { code: 'identity/over-budget', retryAfterMs: expect.any(Number) }
   const entry = { category: 'c', subject: 's', payload: 'p' }
-  const client = files.client(node)
+  const client = files.client()
   const transaction = await client.encode('logbook', 'append', entry)
   const post = (path, type, body) => fetch(node.url + path, { method: 'POST', headers: { 'content-type': type }, body })
   const single = await post('/v1/transactions', 'application/octet-stream', transaction.bytes)

@@ -3,7 +3,8 @@ import { defineContract } from '../../src/contracts/index.js'
 import type { NodeParts } from '../../src/node/create-node.js'
 import { handWritten } from '../support/built-code.js'
 import { decide, uploaded } from '../support/deploy.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 
 const definitionOf = (name: string) => defineContract({ name, queries: { ask: { handler: (): number => 7 } } })
 
@@ -11,15 +12,15 @@ let files: RealNode
 let node: NodeParts
 
 beforeAll(async () => {
-  files = await RealNode.create()
+  files = await soleNode()
   node = await files.start()
-  const admin = files.client(node)
+  const admin = files.client()
   const fileOf = (name: string): string => handWritten(`return '["done",7]'`, { name })
   await decide(admin, await uploaded(admin, fileOf('first')), await uploaded(admin, fileOf('second')))
   await node.contract(definitionOf('first')).ask({})
 })
 afterEach(() => vi.restoreAllMocks())
-afterAll(() => files.close())
+afterAll(() => files.network.close())
 
 const askRuntime = (contract: string) =>
   node.runtime.query(contract, 'ask', {}, node.ledger, node.ledger.tip().header.height)

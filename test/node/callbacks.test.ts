@@ -7,7 +7,8 @@ import type { LogFields } from '../../src/protocol/ports.js'
 import type { Outcome } from '../../src/replica/index.js'
 import { Ingress } from '../../src/replica/peering/ingress.js'
 import { silent } from '../support/in-process.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 
 interface Started {
   readonly files: RealNode
@@ -19,12 +20,12 @@ interface Started {
 }
 
 async function start(options: Partial<TunedOptions> = {}): Promise<Started> {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   onTestFinished(() => void vi.restoreAllMocks())
   const errors: LogFields[] = []
   const node = await files.start({ logger: { ...silent, error: (fields) => errors.push(fields) }, ...options })
-  const client = files.client(node)
+  const client = files.client()
   const entry = { category: 'c', subject: 's', payload: 'p' }
   return {
     files,
@@ -72,7 +73,7 @@ describe.each(FAILURES)('a callback that %s', (_, fail) => {
     const onHalt = vi.fn(fail)
     const logger = { debug: fail, info: fail, warn: fail, error: fail }
     const { files, node, encode, submit } = await start({ logger, onHalt })
-    expect((await files.append(node, 'p')).status).toBe('done')
+    expect((await files.append('p')).status).toBe('done')
     vi.spyOn(Ingress.prototype, 'verifyTransactions').mockRejectedValue(new Error('broken'))
     const answers = submit(await encode())
     await nextTurn()
@@ -104,7 +105,7 @@ it('a listener that re-registers itself is called only once per block', async ()
     })
   }
   listen()
-  const { height } = await files.append(node, 'p')
+  const { height } = await files.append('p')
   expect(heights.filter((heard) => heard === height)).toEqual([height])
 })
 

@@ -5,13 +5,13 @@ import { afterEach, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config/config.js'
 import { RestartingNode } from '../../src/node/restarting-node.js'
 import { silent, until } from '../support/in-process.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
 
 /** A real full file system (consensus.md, rule D5). The test needs the right to mount one. */
 
 const MIB = 1024 * 1024
-const files = await RealNode.create()
-const disk = join(files.folder, 'disk')
+const files = await soleNode()
+const disk = join(files.network.folder, 'disk')
 mkdirSync(disk)
 const isMounted = mountSmallDisk()
 let node: RestartingNode | undefined
@@ -31,7 +31,7 @@ afterEach(async () => {
     await node?.stop()
   } finally {
     if (isMounted) execFileSync('umount', [disk])
-    await files.close()
+    await files.network.close()
   }
 })
 
@@ -53,9 +53,8 @@ it.skipIf(!isMounted)(
     const running = () => node?.node
     const status = () => running()?.replica.status()
     const append = async (text: string) => {
-      const current = running()
-      if (current === undefined) throw new Error('the node is being opened')
-      return await files.append(current, text)
+      if (running() === undefined) throw new Error('the node is being opened')
+      return await files.append(text)
     }
     const { url } = running() ?? {}
     const first = await append('before')

@@ -6,18 +6,19 @@ import { WebSocketServer } from 'ws'
 import { FORWARD_WAIT_MS_MAX } from '../../src/node/forwarder.js'
 import { systemClock } from '../../src/node/machine/system-clock.js'
 import { decodeChannelRequest, encodeChannelAnswer } from '../../src/protocol/codec/channel.js'
-import { RealObserver } from '../support/real-observer.js'
+import { admittedObserver, launch } from '../support/forwarding-observer.js'
+import type { RealNode } from '../support/real-node.js'
 
 /** An observer asks its voters again while one is busy. Its answer must account for every round. */
 
-let observer: RealObserver
+let observer: RealNode
 /** The headers that the stand-ins for voters have received. */
 const upgrades: string[] = []
 
 beforeAll(async () => {
-  observer = await RealObserver.create()
+  observer = await admittedObserver()
 })
-afterAll(() => observer.close())
+afterAll(() => observer.network.close())
 
 /** Starts a stand-in for a voter that answers its first transaction with `firstCode`, and refuses all later ones. */
 async function refusingVoter(firstCode: string): Promise<string> {
@@ -55,9 +56,9 @@ it.each([
   ],
 ])('after f + 1 voters refuse a retry, an observer %s', async (_, firstCode, code) => {
   waitForSlowVoters()
-  await observer.launch([await refusingVoter(firstCode), await refusingVoter('replica/busy')])
+  await launch(observer, [await refusingVoter(firstCode), await refusingVoter('replica/busy')])
   const entry = { category: 'c', subject: 's', payload: 'p' }
-  const { bytes } = await observer.client(observer.voters).encode('logbook', 'append', entry)
+  const { bytes } = await observer.network.client(observer.network.urls()).encode('logbook', 'append', entry)
   const request = { method: 'POST', headers: { 'content-type': 'application/octet-stream' }, body: bytes }
   const answer = await fetch(`${observer.url}/v1/transactions`, request)
   expect(await answer.json()).toMatchObject({ code })
@@ -69,9 +70,9 @@ it("an observer does not pass its client's token on to the voters", async () => 
   const clients = [{ name: 'service', tokenHash: hash('sha256', 'secret') }]
   writeFileSync(observer.path('config.json'), JSON.stringify({ ...config, clients }))
   upgrades.length = 0
-  await observer.launch([await refusingVoter('identity/revoked'), await refusingVoter('identity/revoked')])
+  await launch(observer, [await refusingVoter('identity/revoked'), await refusingVoter('identity/revoked')])
   const entry = { category: 'c', subject: 's', payload: 'q' }
-  const { bytes } = await observer.client(observer.voters).encode('logbook', 'append', entry)
+  const { bytes } = await observer.network.client(observer.network.urls()).encode('logbook', 'append', entry)
   const headers = { 'content-type': 'application/octet-stream', authorization: 'Bearer secret' }
   const answer = await fetch(`${observer.url}/v1/transactions`, { method: 'POST', headers, body: bytes })
   expect(await answer.json()).toMatchObject({ code: 'identity/revoked' })

@@ -1,27 +1,23 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
-import { startNode } from '../../src/node/create-node.js'
-import { silent } from '../support/in-process.js'
+import type { NodeConfigFile } from '../../src/node/config/config.js'
 import { RealNetwork } from '../support/real-network.js'
 
 /** After a rotation, the consensus key in the genesis no longer tells whose key file this is. */
 
 let network: RealNetwork
 beforeEach(async () => {
-  network = await RealNetwork.create(4)
+  network = await RealNetwork.found(4)
 })
 afterEach(() => network.close())
 
-const path = (name: string) => join(network.folder, 'network', 'notified', name)
+const path = (name: string) => network.node(1).path(name)
 
 /** Starts replica 1 with changes to its config, after its key has rotated. */
 function start(changes: Partial<NodeConfigFile>) {
   const keys = JSON.parse(readFileSync(path('keys.json'), 'utf8'))
   writeFileSync(path('keys.json'), JSON.stringify({ ...keys, erased: 1 }))
-  network.configure(1, changes)
-  return startNode(readConfig(path('config.json')), { logger: silent })
+  return network.node(1).configure(changes).start()
 }
 
 it('a node refuses to start if its config and its key file belong to different replicas', async () => {

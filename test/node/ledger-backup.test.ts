@@ -7,14 +7,14 @@ import { heightKey } from '../../src/ledger/keyspaces.js'
 import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.js'
 import { readConfig } from '../../src/node/config/config.js'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
 
 it('a backup retries if the copy lacks the oldest block, and fails if the source ledger lacks it too', async () => {
-  const node = await RealNode.create()
-  onTestFinished(() => node.close())
+  const node = await soleNode()
+  onTestFinished(() => node.network.close())
   node.configure({ sync: false })
   const running = await node.start()
-  for (let i = 0; i <= TAIL_BLOCKS; i++) await node.append(running, `note ${i}`)
+  for (let i = 0; i <= TAIL_BLOCKS; i++) await node.append(`note ${i}`)
   await node.stop()
   const config = readConfig(node.path('config.json'))
 

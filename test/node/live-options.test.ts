@@ -7,20 +7,21 @@ import { LiveOptions } from '../../src/node/config/live-options.js'
 import { tokenHash } from '../../src/node/config/network-files.js'
 import { startNode } from '../../src/node/create-node.js'
 import type { LogFields } from '../../src/protocol/ports.js'
+import { eventually } from '../support/eventually.js'
 import { silent } from '../support/in-process.js'
-import { eventually } from '../support/processes.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 import { writeCertificate } from '../support/tls-files.js'
 
 let node: RealNode
 let path: string
 
 beforeEach(async () => {
-  node = await RealNode.create()
+  node = await soleNode()
   path = node.path('config.json')
   node.configure({ clients: [{ name: 'billing', tokenHash: tokenHash('old'), requestsPerSecond: 5 }] })
 })
-afterEach(() => node.close())
+afterEach(() => node.network.close())
 
 function reload(live: LiveOptions) {
   const problems: LogFields[] = []
@@ -56,8 +57,8 @@ describe('a config reload', () => {
     const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, reads: 'open', tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })
-    const genesis = JSON.parse(readFileSync(node.genesisPath, 'utf8'))
-    writeFileSync(node.genesisPath, JSON.stringify({ ...genesis, network: 'other' }))
+    const genesis = JSON.parse(readFileSync(node.network.genesisPath, 'utf8'))
+    writeFileSync(node.network.genesisPath, JSON.stringify({ ...genesis, network: 'other' }))
     for (const _ of [1, 2]) {
       const names = String(reload(live).problems[0]?.options).split(', ')
       expect(names.sort()).toEqual(['api.port', 'api.tls', 'genesis', 'retainBlocks'])

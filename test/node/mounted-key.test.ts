@@ -5,14 +5,15 @@ import { type NodeConfig, readConfig } from '../../src/node/config/config.js'
 import { attestationOptions, verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
 import { memoryLimitBytes } from '../../src/node/machine/memory.js'
 import { isPrivate } from '../../src/platform/private-files.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 
 const MIB = 1024 * 1024
 const inHours = (hours: number): string => new Date(Date.now() + hours * 3_600_000).toISOString()
 
 async function create(settings: Readonly<Record<string, unknown>>): Promise<RealNode> {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   files.configure(settings)
   return files
 }
@@ -44,7 +45,8 @@ describe('a node with a read-only key file', () => {
     // Peers ignore the requests of a start with a lower number than they know.
     expect(Number.parseInt(readFileSync(files.path('volume/data/starts'), 'utf8'), 10)).toBeGreaterThan(1_000_000)
     files.configure({ firstStartBefore: inHours(-1) })
-    await files.append(await files.start(), 'votes with its folders')
+    await files.start()
+    await files.append('votes with its folders')
     await files.stop()
     rmSync(files.path('volume'), { recursive: true })
     // The only replica of a network refuses to start. Others abstain.

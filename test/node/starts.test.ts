@@ -3,16 +3,17 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config/config.js'
 import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.js'
 import { areVotesLost, countStart } from '../../src/node/startup/starts.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 
 /** Votes that are missing from the data folder are noticed without the help of other replicas. */
 
 let node: RealNode
 beforeEach(async () => {
-  node = await RealNode.create()
+  node = await soleNode()
   await node.start()
 })
-afterEach(() => node.close())
+afterEach(() => node.network.close())
 
 /** The only replica of a network refuses to start. Others abstain. */
 const check = () => areVotesLost(readConfig(node.path('config.json')), readReplicaKeys(node.path('keys.json')))

@@ -1,8 +1,9 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, it, onTestFinished } from 'vitest'
-import { eventually } from '../support/processes.js'
-import { RealNode } from '../support/real-node.js'
+import { eventually } from '../support/eventually.js'
+import { soleNode } from '../support/real-network.js'
+import type { RealNode } from '../support/real-node.js'
 
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void
@@ -15,8 +16,8 @@ async function runOnce(files: RealNode): Promise<WeakRef<object>> {
 }
 
 it('a stopped replica can be garbage-collected', async () => {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   const replicas = [await runOnce(files), await runOnce(files)]
   await eventually(() => {
     collectGarbage()

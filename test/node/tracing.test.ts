@@ -8,7 +8,7 @@ import {
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Logger } from '../../src/protocol/ports.js'
 import { silent, until } from '../support/in-process.js'
-import { RealNetwork } from '../support/real-network.js'
+import { LONG_VALIDITY, RealNetwork } from '../support/real-network.js'
 
 const REPLICAS = [0, 1, 2, 3]
 const PHASES = ['order', 'execute', 'accept', 'write']
@@ -27,9 +27,8 @@ class FailingProcessor extends SimpleSpanProcessor {
 
 beforeAll(async () => {
   trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [new FailingProcessor(exporter)] }))
-  network = await RealNetwork.create(REPLICAS.length)
-  for (const id of REPLICAS) network.configure(id, { tracing: { share: 0.5 } })
-  await Promise.all(REPLICAS.map((id) => network.start(id, logger)))
+  network = await RealNetwork.found(REPLICAS.length, { ...LONG_VALIDITY, config: { tracing: { share: 0.5 } } })
+  await Promise.all(REPLICAS.map((id) => network.node(id).start({ logger })))
 })
 
 afterAll(async () => {
@@ -43,9 +42,10 @@ const replicaOf = ({ attributes }: ReadableSpan) => attributes['etalon.replica']
 
 it("tracing records all replicas' work on a transaction in one trace, at the configured sampling rate", async () => {
   const ids: string[] = []
-  network.get(0).replica.onFinal(({ transactions }) => ids.push(...transactions))
+  network.node(0).parts.replica.onFinal(({ transactions }) => ids.push(...transactions))
   const ofShare = (traced: boolean) => ids.filter((id) => Number.parseInt(id.slice(-8), 16) < 2 ** 31 === traced)
-  while (ofShare(true).length === 0 || ofShare(false).length === 0) await network.append(0, `entry ${ids.length}`)
+  while (ofShare(true).length === 0 || ofShare(false).length === 0)
+    await network.node(0).appendDirectly(`entry ${ids.length}`)
 
   const [traced = expect.fail()] = ofShare(true)
   const roots = () => spansOf(traced).filter(({ name }) => name === 'transaction')
@@ -65,8 +65,9 @@ it("tracing records all replicas' work on a transaction in one trace, at the con
 
 it('a span processor that throws does not stop the replica', async () => {
   isFailing = true
-  while (!warnings.includes('a trace could not be written')) await network.append(0, 'while the exporter fails')
+  while (!warnings.includes('a trace could not be written'))
+    await network.node(0).appendDirectly('while the exporter fails')
   isFailing = false
-  await network.append(0, 'afterwards')
-  expect(REPLICAS.map((id) => network.get(id).replica.status().health)).toEqual(REPLICAS.map(() => 'running'))
+  await network.node(0).appendDirectly('afterwards')
+  expect(REPLICAS.map((id) => network.node(id).parts.replica.status().health)).toEqual(REPLICAS.map(() => 'running'))
 })

@@ -4,10 +4,10 @@ import { afterAll, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config/config.js'
 import { readReplicaKeys } from '../../src/node/keys/keystore.js'
 import { inProcess } from '../cli/support.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
 
-const files = await RealNode.create()
-afterAll(() => files.close())
+const files = await soleNode()
+afterAll(() => files.network.close())
 
 it('if stateDir is set, a node stores its start counter in that folder instead of next to the key file', async () => {
   files.configure({ stateDir: 'state' })
@@ -35,7 +35,8 @@ it('a node starts with a read-only key file, and `etalon keys add` writes to a c
     await files.start()
     await files.stop()
     expect((await inProcess('keys', 'add', '--config', files.path('config.json'))).exit).toBe(0)
-    await files.append(await files.start(), 'signed')
+    await files.start()
+    await files.append('signed')
     await files.stop()
     expect(readReplicaKeys(files.path('writable/keys.json')).consensusSeeds).toHaveLength(2)
     // Root may write everywhere, so the permissions alone prove nothing.

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { LightClient, parseGenesis } from '../../src/client/index.js'
 import { jsonMutations } from '../support/json-mutations.js'
-import { Nodes } from '../support/processes.js'
+import { RealNetwork } from '../support/real-network.js'
 import { shortOrLong } from '../support/search.js'
 
 let folder: string
@@ -14,7 +14,7 @@ let light: LightClient
 /** Only two files leave the network, which is deleted before the verification. */
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'etalon-receipt-'))
-  const nodes = await Nodes.start(4)
+  const nodes = await RealNetwork.start(4)
   let failed = true
   try {
     const entry = { category: 'calibration', subject: 'meter-1 °C', payload: '21.5' }
@@ -24,7 +24,7 @@ beforeAll(async () => {
     const refused = await nodes.client(1).submit('logbook', 'append', { ...entry, payloadHash: '00'.repeat(32) })
     expect(refused).toMatchObject({ status: 'refused', code: 'logbook/hash-mismatch' })
     writeFileSync(join(folder, 'refused.json'), refused.file)
-    writeFileSync(join(folder, 'genesis.json'), readFileSync(join(nodes.cluster.folder, 'genesis.json')))
+    writeFileSync(join(folder, 'genesis.json'), readFileSync(nodes.genesisPath))
     failed = false
   } finally {
     await nodes.close(failed)

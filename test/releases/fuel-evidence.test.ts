@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
-import { Nodes } from '../support/processes.js'
+import { RealNetwork } from '../support/real-network.js'
 import { surveyStations } from '../support/surveyed-stations.js'
 import { releaseFolder, testedSince } from './builds.js'
 
@@ -16,8 +16,8 @@ it.each(testedSince('f2da1a4'))(
     const program = join(releaseFolder(release), 'dist/bundle/cli/main.js')
     const released = async (...args: readonly string[]): Promise<object> =>
       JSON.parse((await promisify(execFile)(process.execPath, [program, ...args, '--json'])).stdout)
-    const network = await Nodes.start(1, { organizations: 4 })
-    onTestFinished(() => network.close(false))
+    const network = await RealNetwork.start(1, { organizations: 4 })
+    onTestFinished(() => network.close())
     await surveyStations(network)
     const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
     await nmi.submit('fuel', 'openRegion', { region: 'north', country: 'br' })
@@ -25,8 +25,8 @@ it.each(testedSince('f2da1a4'))(
     await utility.submit('fuel', 'registerDispenser', { dispenser: 'p1', station: 'harbour' })
     await nmi.submit('fuel', 'analyse', { region: 'north' })
 
-    const genesis = ['--genesis', join(network.cluster.folder, 'genesis.json')]
-    const source = [...genesis, '--url', network.url(0)]
+    const genesis = ['--genesis', network.genesisPath]
+    const source = [...genesis, '--url', network.node(0).url]
     await inProcess('fuel', 'verdict', 'sp/short', '--out', at('station'), ...source)
     await inProcess('fuel', 'verdict', 'p1', '--out', at('new'), ...source)
     await released('fuel', 'verdict', 'p1', '--out', at('old'), ...source)

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { RELEASES, releasesSince, unpackRelease } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
-import { eventually } from '../support/processes.js'
+import { eventually } from '../support/eventually.js'
 import { SHORT, statement } from '../support/statements.js'
 import { isCampaign, testedSince } from './builds.js'
 import {

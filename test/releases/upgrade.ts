@@ -1,18 +1,20 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished } from 'vitest'
 import { RELEASE } from '../../src/base/release.js'
 import type * as Client from '../../src/client/index.js'
 import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import type * as Node from '../../src/index.js'
+import type { ReplicaStatus } from '../../src/replica/index.js'
 import type { Releases } from '../../src/replica/status/releases.js'
 import { lastJson, spawned } from '../cli/support.js'
 import { testKey } from '../contracts/pki-support.js'
+import { eventually } from '../support/eventually.js'
 import { pcdfRecord } from '../support/meter-records.js'
-import { eventually, Processes, type StatusDocument } from '../support/processes.js'
+import { RealNetwork } from '../support/real-network.js'
+import { etalonStart } from '../support/real-node.js'
 import { wasiProgram } from '../support/wasi-program.js'
 import { importReleased, isCampaign, releaseFolder } from './builds.js'
 import { AllContractsLoad } from './upgrade-load.js'
@@ -20,7 +22,7 @@ import { AllContractsLoad } from './upgrade-load.js'
 /** Upgrades a running network of a release one replica at a time, and then switches contracts by votes. */
 
 const MODULE = resolve('test/support/next-logbook.mjs')
-const FLOODER = { path: pathToFileURL(resolve('dist/bench/byzantine-node.js')), args: ['costly-input'] }
+const FLOODER = [process.execPath, resolve('dist/bench/byzantine-node.js'), 'costly-input']
 const FOUNDERS = [0, 1, 2, 3]
 /** Keeps every block. */
 const ARCHIVE = 0
@@ -28,37 +30,31 @@ const JOINER = 4
 /** Starts after code is deployed, and only follows. */
 const LATE_JOINER = 5
 
-type Status = StatusDocument &
+type Status = ReplicaStatus &
   Partial<Releases> & { voting: number; silent?: string; snapshot: number; peers: { release?: string }[] }
 
 /** The state of the one upgrade that runs in this process. */
 let folder: string
 /** The version of the release. */
 let old: string
-/** Replicas that run this build. The others run the release. */
-let upgraded: Set<number>
-/** The replica that floods the others, if any. */
-let attacker: number | undefined
-let processes: Processes
+/** The command line of its replicas. */
+let released: readonly string[]
+let processes: RealNetwork
 let load: AllContractsLoad
 
 const etalon = (args: readonly string[]) => (isCampaign ? spawned(args) : load.slowedUntil(spawned(args)))
-const status = (id: number) => processes.status(id) as Promise<Status>
-const organization = (id: number): string => processes.cluster.genesis.organizations[id]?.id ?? ''
+const status = (id: number) => processes.node(id).status() as Promise<Status>
+const organization = (id: number): string => processes.genesis.organizations[id]?.id ?? ''
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
 
 /** Whether the release founds a network with a version of fuel that has surveys. */
-const hasSurveys = (): boolean => (processes.cluster.genesis.contracts?.fuel ?? '1.0.0') !== '1.0.0'
+const hasSurveys = (): boolean => (processes.genesis.contracts?.fuel ?? '1.0.0') !== '1.0.0'
 
 /** Whether the release founds a network that can run code from the ledger. */
-const hasCode = (): boolean => (processes.cluster.genesis.contracts?.measuring ?? '1.0.0') !== '1.0.0'
+const hasCode = (): boolean => (processes.genesis.contracts?.measuring ?? '1.0.0') !== '1.0.0'
 
 /** Whether the release founds a network that can run measuring programs. */
-const hasPrograms = (): boolean => hasCode() && processes.cluster.genesis.contracts?.measuring !== '1.1.0'
-
-function configure(id: number, changes: object): void {
-  writeFileSync(configOf(id), JSON.stringify({ ...JSON.parse(readFileSync(configOf(id), 'utf8')), ...changes }))
-}
+const hasPrograms = (): boolean => hasCode() && processes.genesis.contracts?.measuring !== '1.1.0'
 
 /** Waits for a condition, and fails at once if the load has failed. */
 async function until(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
@@ -68,7 +64,7 @@ async function until(condition: () => boolean | Promise<boolean>, what: string):
 
 /** Waits until all running replicas vote, and every contract has been called again. */
 async function settle(members = 5): Promise<void> {
-  const ids = processes.cluster.running().flatMap(({ id }) => (id < members ? [id] : []))
+  const ids = processes.running().flatMap(({ id }) => (id < members ? [id] : []))
   await until(
     async () => (await Promise.all(ids.map(status))).every((it) => it.voting === ids.length && !it.silent),
     'all vote',
@@ -79,27 +75,26 @@ async function settle(members = 5): Promise<void> {
 
 /** Ends a stopped replica's pruning, without bringing its old blocks back. Newcomers must need a snapshot. */
 async function stopPruning(id: number): Promise<void> {
-  const prunes = 'retainBlocks' in JSON.parse(readFileSync(configOf(id), 'utf8'))
+  const prunes = 'retainBlocks' in processes.node(id).config()
   // What a release up to 0.6.0 pruned stays pruned anyway.
   if (prunes && !/^0\.[1-6]\./.test(old)) {
     const pruned = await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(id)])
     expect(pruned.exit, pruned.stderr).toBe(0)
   }
-  configure(id, { retainBlocks: undefined })
+  processes.node(id).configure({ retainBlocks: undefined })
 }
 
 /** Starts a stopped replica on a release. This build also gets the next version of logbook. */
 async function startOn(id: number, release: string): Promise<void> {
-  if (release === old) upgraded.delete(id)
-  else upgraded.add(id)
+  processes.node(id).program = release === old ? released : etalonStart()
   await stopPruning(id)
-  configure(id, { contracts: release === old ? undefined : [MODULE] })
-  await processes.cluster.startReplica(id)
+  processes.node(id).configure({ contracts: release === old ? undefined : [MODULE] })
+  await processes.start(id)
   expect((await status(id)).release ?? '0.1.0').toBe(release)
 }
 
 async function replace(id: number, release: string): Promise<void> {
-  await processes.cluster.stopReplica(id)
+  await processes.stop(id)
   await startOn(id, release)
   await settle()
 }
@@ -110,17 +105,16 @@ async function found(release: string): Promise<void> {
   const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
-  const released = { path: pathToFileURL(join(releaseFolder(release), 'dist/bundle/cli/main.js')), args: ['start'] }
-  for (const name of ['notified', 'maker', 'utility']) {
-    const path = join(folder, name, 'config.json')
-    writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), retainBlocks: 1 }))
-  }
-  const program = (id: number) => (id === attacker ? FLOODER : upgraded.has(id) ? undefined : released)
-  processes = await Processes.start(4, { folder, organizations: 6, program, config: { snapshotEveryBlocks: 20 } })
-  const { genesis } = processes.cluster
+  released = etalonStart(join(releaseFolder(release), 'dist/bundle/cli/main.js'))
+  const config = { snapshotEveryBlocks: 20 }
+  processes = await RealNetwork.found(4, { folder, organizations: 6, processes: true, config })
+  for (const node of processes.nodes) node.program = released
+  for (const id of [1, 2, 3]) processes.node(id).configure({ retainBlocks: 1 })
+  await processes.start()
+  const { genesis } = processes
   expect(genesis.contracts === undefined).toBe(old === '0.1.0')
   const clients = FOUNDERS.map((id) => {
-    const urls = [id, ...FOUNDERS.filter((other) => other !== id)].map((it) => processes.url(it))
+    const urls = [id, ...FOUNDERS.filter((other) => other !== id)].map((it) => processes.node(it).url)
     return [organization(id), new ReleasedClient({ genesis, urls, identity: processes.identity(id) })]
   })
   load = new AllContractsLoad(Object.fromEntries(clients), hasSurveys())
@@ -128,8 +122,8 @@ async function found(release: string): Promise<void> {
 
 /** The client of this build reads freshly from these replicas, whichever release they run. */
 async function expectFreshRead(ids: readonly number[]): Promise<void> {
-  const urls = ids.map((id) => processes.url(id))
-  const client = new EtalonClient({ genesis: processes.cluster.genesis, urls, timeoutMs: 200_000 })
+  const urls = ids.map((id) => processes.node(id).url)
+  const client = new EtalonClient({ genesis: processes.genesis, urls, timeoutMs: 200_000 })
   const acknowledged = Math.max(...load.acknowledged.map(({ receipt }) => receipt.height))
   const { height, value } = await client.confirmedQuery('identity', 'organization', { id: 'nmi' }, { fresh: true })
   expect(value).toMatchObject({ id: 'nmi' })
@@ -138,13 +132,12 @@ async function expectFreshRead(ids: readonly number[]): Promise<void> {
 
 /** Both releases go on serving while a member floods them, and replica 1, which runs this build, throttles it. */
 async function floodFrom(id: number): Promise<void> {
-  await processes.cluster.stopReplica(id)
-  attacker = id
+  await processes.stop(id)
+  processes.node(id).program = FLOODER
   // The attacker runs this build, where removing the setting later would bring the pruned blocks back.
   await stopPruning(id)
-  await processes.cluster.startReplica(id)
-  attacker = undefined
-  const metrics = async () => (await fetch(`${processes.url(1)}/metrics`)).text()
+  await processes.start(id)
+  const metrics = async () => (await fetch(`${processes.node(1).url}/metrics`)).text()
   await until(async () => /kind="throttled\.pulls"\} [1-9]/.test(await metrics()), 'the attacker is throttled')
   const { length } = load.acknowledged
   await until(() => load.acknowledged.length >= length + 10, 'service during the flood')
@@ -153,37 +146,36 @@ async function floodFrom(id: number): Promise<void> {
 async function changeLeader(): Promise<void> {
   const { leader, regency } = await status(1)
   const witness = leader === 1 ? 2 : 1
-  await processes.cluster.stopReplica(leader, 'SIGKILL')
+  await processes.kill(leader)
   await until(async () => (await status(witness)).regency > regency, 'another leader')
   await settle()
-  await startOn(leader, upgraded.has(leader) ? RELEASE : old)
+  await startOn(leader, processes.node(leader).program === released ? old : RELEASE)
   await settle()
 }
 
 /** The status has the height of a snapshot a moment before its installation is complete and counted. */
 async function expectSnapshotInstalled(id: number): Promise<void> {
-  const metrics = async () => (await fetch(`${processes.url(id)}/metrics`)).text()
+  const metrics = async () => (await fetch(`${processes.node(id).url}/metrics`)).text()
   await until(async () => /snapshot_total\{kind="installed"\} [1-9]/.test(await metrics()), 'an installed snapshot')
 }
 
 /** The archive is stopped meanwhile, because the new replica would take its blocks instead of a snapshot. */
 async function joinBySnapshot(): Promise<void> {
-  const { cluster } = processes
-  const changes = [{ kind: 'add', ...(await cluster.publicInfo(JOINER)) }]
+  const changes = [{ kind: 'add', ...(await processes.publicInfo(JOINER)) }]
   const proposed = await load.submit('notified', 'governance', 'propose', {
     title: 'join',
     changes,
     expiresMs: Date.now() + 3_600_000,
   })
   const { proposal } = proposed.result as { proposal: number }
-  await cluster.stopReplica(ARCHIVE)
+  await processes.stop(ARCHIVE)
   await startOn(JOINER, RELEASE)
   await until(async () => (await status(JOINER)).finalized > proposed.height, 'the new replica has caught up')
   await expectSnapshotInstalled(JOINER)
   await startOn(ARCHIVE, old)
   await until(async () => (await status(JOINER)).oldest === 1, 'the release has served the oldest blocks')
   // No voter but the archive may have block 1 when the late replica joins.
-  await Promise.all([ARCHIVE, JOINER].map((id) => cluster.stopReplica(id)))
+  await Promise.all([ARCHIVE, JOINER].map((id) => processes.stop(id)))
   expect((await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(JOINER)])).exit).toBe(0)
   await Promise.all([ARCHIVE, JOINER].map((id) => startOn(id, RELEASE)))
   await settle(4)
@@ -220,7 +212,7 @@ async function built(source: string): Promise<string> {
 async function deployReleasedWeights(release: string): Promise<void> {
   await decide('code', resolve('test/fixtures', release, 'code/weights-1.0.0.js'))
   const { height } = await load.submit('nmi', 'logbook', 'append', { category: 'load', subject: 'code', payload: '' })
-  for (const id of FOUNDERS) await processes.reaches(id, height)
+  for (const id of FOUNDERS) await processes.node(id).reaches(height)
   load.callsWeights = true
 }
 
@@ -282,7 +274,9 @@ async function measureWithProgram(attester: number): Promise<void> {
   await measure(1, 'approve', 'heat', '1.0.0', '--code', code)
   await measure(3, 'register', 'flat-7', 'heat')
   const attested = `replica 1 of notified, replica ${attester} of ${organization(attester)};`
-  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.url(attester))).toContain(attested)
+  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.node(attester).url)).toContain(
+    attested,
+  )
   expect(await measure(3, 'log', 'flat-7')).toContain(`attested by ${attested}`)
   expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
   await settle()
@@ -290,28 +284,27 @@ async function measureWithProgram(attester: number): Promise<void> {
 
 /** A further replica gets the code in a snapshot. The archive is stopped meanwhile, so its ledger can be replayed. */
 async function joinWithCode(): Promise<void> {
-  const { cluster } = processes
   const deployed = await processes.height()
   for (const id of [1, 2, 3, JOINER]) await until(async () => (await status(id)).snapshot > deployed, 'a snapshot')
-  const changes = [{ kind: 'add', ...(await cluster.publicInfo(LATE_JOINER)) }]
+  const changes = [{ kind: 'add', ...(await processes.publicInfo(LATE_JOINER)) }]
   const expiresMs = Date.now() + 3_600_000
   const proposed = await load.submit('notified', 'governance', 'propose', { title: 'join', changes, expiresMs })
-  await cluster.stopReplica(ARCHIVE)
+  await processes.stop(ARCHIVE)
   await startOn(LATE_JOINER, RELEASE)
   await until(async () => (await status(LATE_JOINER)).finalized > proposed.height, 'the late replica has caught up')
   await expectSnapshotInstalled(LATE_JOINER)
   const { height } = await processes.client(1, 2).submit('weights', 'migrate', { ids: ['kg-1'] })
-  await processes.reaches(LATE_JOINER, height)
+  await processes.node(LATE_JOINER).reaches(height)
   expect(await processes.client(LATE_JOINER).query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-1', 'kg-2'])
-  const network = ['--url', processes.url(LATE_JOINER), '--genesis', join(folder, 'genesis.json')]
+  const network = ['--url', processes.node(LATE_JOINER).url, '--genesis', join(folder, 'genesis.json')]
   await etalon(['code', 'show', 'weights', '--out', join(folder, 'shown.js'), ...network])
   expect(readFileSync(join(folder, 'shown.js'), 'utf8')).toBe(readFileSync(join(folder, 'upgrade.js'), 'utf8'))
-  await cluster.stopReplica(LATE_JOINER)
+  await processes.stop(LATE_JOINER)
   await load.submit('notified', 'governance', 'withdraw', {
     proposal: (proposed.result as { proposal: number }).proposal,
   })
 
-  configure(ARCHIVE, { contracts: undefined })
+  processes.node(ARCHIVE).configure({ contracts: undefined })
   const replay = lastJson(await etalon(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
   expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
   expect(replay.blocks).toBeGreaterThan(deployed)
@@ -321,8 +314,8 @@ async function joinWithCode(): Promise<void> {
 
 /** Runs a command of this build as the admin of an organization. */
 function asAdmin(id: number, ...args: string[]) {
-  const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
-  return etalon([...args, ...network, '--key', processes.cluster.adminKeyFile(organization(id))])
+  const network = ['--url', processes.node(1).url, '--genesis', join(folder, 'genesis.json')]
+  return etalon([...args, ...network, '--key', processes.adminKeyFile(organization(id))])
 }
 
 const org = (id: number, ...args: string[]) => asAdmin(id, 'org', ...args)
@@ -333,7 +326,7 @@ async function proposeVersion(): Promise<string> {
   const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
   const warning = `logbook 99.0.0, which proposal ${proposal} would run as soon as possible, is missing at utility (${old})`
   await until(async () => (await status(1)).missingVersions?.length === 1, 'the warning')
-  const shown = await etalon(['status', '--url', processes.url(1), '--url', processes.url(3)])
+  const shown = await etalon(['status', '--url', processes.node(1).url, '--url', processes.node(3).url])
   expect(shown.stdout).toContain(warning)
   expect(shown.stdout).toMatch(new RegExp(`notified .* ${RELEASE}\\n.*utility .* ${old}\\n`))
   expect((await etalon(['doctor', configOf(1)])).stdout).toMatch(/WARNING +contracts +logbook 99\.0\.0/)
@@ -356,11 +349,11 @@ async function switchVersion(proposal: string): Promise<number> {
 
 /** Switches to each later built-in version, while the client of the release goes on anchoring records. */
 async function switchPki(): Promise<void> {
-  const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
+  const network = ['--url', processes.node(1).url, '--genesis', join(folder, 'genesis.json')]
   const verify = async () =>
     (await etalon(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
   const inForce = async () => (await status(1)).contractVersions?.find((it) => it.name === 'pki' && it.inForce)?.version
-  const first = old === '0.1.0' ? '2.0.0' : processes.cluster.genesis.contracts?.pki
+  const first = old === '0.1.0' ? '2.0.0' : processes.genesis.contracts?.pki
   expect(await inForce()).toBe(first)
   expect(await verify()).toContain(
     first === '2.0.0' ? 'records in the format pcdf need pki 2.1.0' : 'pki/unknown-instrument',
@@ -394,13 +387,13 @@ async function switchFuel(): Promise<void> {
 async function expectNothingLost(): Promise<void> {
   const ids = [...FOUNDERS, JOINER]
   const height = await processes.height()
-  for (const id of ids) await processes.reaches(id, height)
-  const tips = await Promise.all(ids.map((id) => processes.block(id, height)))
+  for (const id of ids) await processes.node(id).reaches(height)
+  const tips = await Promise.all(ids.map((id) => processes.node(id).block(height)))
   expect(new Set(tips.map(({ hash }) => hash)).size).toBe(1)
-  for (const id of ids) expect(await processes.evidence(id)).toEqual([])
+  for (const id of ids) expect(await processes.node(id).evidence()).toEqual([])
   const heights = new Set(load.acknowledged.map(({ receipt }) => receipt.height))
   for (const height of heights) {
-    const { hash, receipts } = await processes.block(ARCHIVE, height)
+    const { hash, receipts } = await processes.node(ARCHIVE).block(height)
     for (const { receipt } of load.acknowledged.filter(({ receipt }) => receipt.height === height)) {
       expect(receipt.proven.sealed.hash).toBe(hash)
       expect(receipts.map(({ transaction }) => transaction)).toContain(receipt.transaction)
@@ -412,7 +405,6 @@ async function expectNothingLost(): Promise<void> {
 export async function upgradeFrom(release: string): Promise<void> {
   folder = mkdtempSync(join(tmpdir(), 'etalon-upgrade-'))
   old = JSON.parse(readFileSync(join(releaseFolder(release), 'package.json'), 'utf8')).version
-  upgraded = new Set()
   onTestFinished(async ({ task }) => {
     await processes?.close(task.result?.state === 'fail')
     await load?.finish()
@@ -465,7 +457,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   expect(load.acknowledged.some(({ method }) => method === 'reportSurvey')).toBe(!/^0\.[123]\./.test(old))
   await expectNothingLost()
 
-  await processes.cluster.stop()
+  await processes.stop()
   const replay = lastJson(await etalon(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
   expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, attestedResults: 1, problems: [] })
   expect(replay.transactions).toBeGreaterThanOrEqual(load.acknowledged.length)

@@ -11,7 +11,7 @@ import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.js'
 import { ERRORS } from '../../src/base/error-catalogue.js'
 import { p256Signer } from '../../src/client/index.js'
 import { installPackage } from '../support/install-package.js'
-import { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.js'
 
 const run = promisify(execFile)
 const BROWSER_BYTES_MAX = 60 * 1024
@@ -43,12 +43,12 @@ console.log(...verdicts, kind)
 describe('the package etalon-client', () => {
   const project = mkdtempSync(join(tmpdir(), 'etalon-client-'))
   const built = join(project, 'built')
-  const node = RealNode.create()
+  const node = soleNode()
 
   beforeAll(() => installPackage('client', project))
 
   afterAll(async () => {
-    await (await node).close()
+    await (await node).network.close()
     rmSync(project, { recursive: true })
   })
 
@@ -67,7 +67,7 @@ describe('the package etalon-client', () => {
     expect(program.getInstantiationCount()).toBeLessThan(INSTANTIATIONS_MAX)
     program.emit()
     const { url } = await (await node).start()
-    const files = [(await node).genesisPath, (await node).path('admin.key.json')].map((file) =>
+    const files = [(await node).network.genesisPath, (await node).path('admin.key.json')].map((file) =>
       readFileSync(file, 'utf8'),
     )
     const { stdout } = await run(process.execPath, [join(project, 'program.js'), url, ...files])

@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { expect, onTestFinished } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import type { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
-import { ChangingNetwork, type Site } from './changing-network.js'
+import type { LocalCluster } from '../../src/node/local-cluster.js'
+import { type ChangingNetwork, foundChanging, loseDisk, move, via } from './changing-network.js'
+import type { RealNode } from './real-node.js'
 
 /** Short, so that blocks can be pruned early. */
 const DEDUP_WINDOW_MS = 4_000
@@ -10,8 +11,8 @@ const SNAPSHOT_EVERY_BLOCKS = 4
 
 /** A released build on which the network is founded. */
 export interface Release {
-  readonly build: string
-  readonly found: typeof createDevelopmentNetwork
+  readonly program: readonly string[]
+  readonly founder: typeof LocalCluster
   /** Whether its pruning can wait for full replicas. Otherwise it rejects the setting `pruneWaitMs`. */
   readonly hasPruneWait: boolean
 }
@@ -20,7 +21,7 @@ export interface Release {
 export const agingSeeds = (count: number): readonly number[] =>
   process.env.ETALON_AGING_SEEDS?.split(',').map(Number) ?? Array.from({ length: count }, (_, i) => i + 1)
 
-const isFull = (site: Site): boolean => site.config.retainBlocks === undefined
+const isFull = (node: RealNode): boolean => node.config().retainBlocks === undefined
 
 /**
  * What happens to four voters and an observer in fifteen years. The seed decides the order and the victims, and which
@@ -28,11 +29,11 @@ const isFull = (site: Site): boolean => site.config.retainBlocks === undefined
  */
 class Years {
   readonly #network: ChangingNetwork
-  readonly #observer: Site
+  readonly #observer: RealNode
   readonly #random: Random
   readonly #waits: boolean
 
-  constructor(network: ChangingNetwork, observer: Site, random: Random, waits: boolean) {
+  constructor(network: ChangingNetwork, observer: RealNode, random: Random, waits: boolean) {
     this.#network = network
     this.#observer = observer
     this.#random = random
@@ -42,7 +43,7 @@ class Years {
   /** Returns every event once, in a random order. */
   events(): readonly (readonly [string, () => Promise<void>])[] {
     return shuffled(this.#random, [
-      ...this.#network.voters.map((site) => [`replace founder ${site.id}`, () => this.#replace(site)] as const),
+      ...this.#network.voters.map((node) => [`replace founder ${node.id}`, () => this.#replace(node)] as const),
       ['rotate a key', () => this.#rotate()],
       ['move a voter', () => this.#move()],
       ['move a voter', () => this.#move()],
@@ -54,48 +55,49 @@ class Years {
 
   /** Waits until every replica has caught up and the full ones have no gaps, as an operator would before the next step. */
   async settle(): Promise<void> {
-    const sites = [...this.#network.voters, this.#observer]
-    await this.#network.settle(sites)
-    for (const site of sites.filter(isFull)) await hasEveryBlock(site)
+    const nodes = [...this.#network.voters, this.#observer]
+    await this.#network.settle(nodes)
+    for (const node of nodes.filter(isFull)) await hasEveryBlock(node)
     // An entry would become outdated, and it overrides every other address.
-    for (const site of sites.filter(({ config }) => config.peers !== undefined)) site.configure({ peers: undefined })
+    for (const node of nodes.filter((it) => it.config().peers !== undefined))
+      node.configure({ peers: undefined }).reload()
   }
 
   /** Returns a voter that can tell others the way. Release 0.6.0 cannot, so one may have to be upgraded. */
-  async source(except: readonly Site[] = []): Promise<Site> {
-    const others = this.#network.voters.filter((site) => !except.includes(site))
-    const upgraded = others.filter(({ build }) => build === undefined)
+  async source(except: readonly RealNode[] = []): Promise<RealNode> {
+    const others = this.#network.voters.filter((node) => !except.includes(node))
+    const upgraded = others.filter(({ program }) => program === undefined)
     const source = this.#random.pick(upgraded.length > 0 ? upgraded : others)
     await this.#upgrade(source)
     return source
   }
 
-  async #upgrade(site: Site): Promise<void> {
-    if (site.build === undefined) return
-    await site.stop()
-    await this.#start(site)
+  async #upgrade(node: RealNode): Promise<void> {
+    if (node.program === undefined) return
+    await node.stop()
+    await this.#start(node)
     await this.#network.settle()
   }
 
   /** Whatever restarts runs this checkout from then on. */
-  async #start(site: Site, source?: Site): Promise<void> {
-    site.build = undefined
-    await site.configure({ ...this.#pruning(site), ...(source && via(source)) }).start()
+  async #start(node: RealNode, source?: RealNode): Promise<void> {
+    node.program = undefined
+    await node.configure({ ...this.#pruning(node), ...(source && via(source)) }).start()
   }
 
-  #pruning(site: Site) {
-    return isFull(site) || this.#waits ? {} : { pruneWaitMs: 0 }
+  #pruning(node: RealNode) {
+    return isFull(node) || this.#waits ? {} : { pruneWaitMs: 0 }
   }
 
   /** Returns voters whose disks the history can do without. */
-  #dispensable(): readonly Site[] {
+  #dispensable(): readonly RealNode[] {
     const keeper = this.#random.pick(this.#network.voters.filter(isFull))
-    return shuffled(this.#random, this.#network.voters).filter((site) => site !== keeper)
+    return shuffled(this.#random, this.#network.voters).filter((node) => node !== keeper)
   }
 
-  async #replace(old: Site): Promise<void> {
-    const config = { retainBlocks: old.config.retainBlocks, ...this.#pruning(old), ...via(await this.source([old])) }
-    await this.#network.replace(old, config, (site) => (isFull(site) ? hasEveryBlock(site) : Promise.resolve()))
+  async #replace(old: RealNode): Promise<void> {
+    const config = { retainBlocks: old.config().retainBlocks, ...this.#pruning(old), ...via(await this.source([old])) }
+    await this.#network.replace(old, config, (node) => (isFull(node) ? hasEveryBlock(node) : Promise.resolve()))
   }
 
   async #rotate(): Promise<void> {
@@ -105,59 +107,58 @@ class Years {
   async #move(): Promise<void> {
     // Nobody dials an observer, so it must look for the voter.
     await this.#upgrade(this.#observer)
-    const site = this.#random.pick(this.#network.voters)
-    await site.move()
-    await this.#start(site)
+    const node = this.#random.pick(this.#network.voters)
+    await move(node)
+    await this.#start(node)
   }
 
   async #loseDisk(): Promise<void> {
     const { voters } = this.#network
-    const site = this.#random.pick(this.#waits ? voters.filter(isFull) : [...voters, this.#observer])
-    const source = await this.source([site])
-    await site.loseDisk()
-    if (!this.#network.running.some(isFull)) {
+    const node = this.#random.pick(this.#waits ? voters.filter(isFull) : [...voters, this.#observer])
+    const source = await this.source([node])
+    await loseDisk(node)
+    if (!this.#network.runningVoters.some(isFull)) {
       // Only the observer has the old blocks now.
       await this.#observer.stop()
-      await this.#network.etalon('ledger', 'import', this.#observer.path('data'), '--config', site.path())
+      await this.#network.etalon('ledger', 'import', this.#observer.path('data'), '--config', node.configPath)
       await this.#start(this.#observer)
     }
-    await this.#start(site, source)
+    await this.#start(node, source)
   }
 
   async #switchOff(): Promise<void> {
     const full = this.#network.voters.filter(isFull)
-    const [voter, other] = shuffled(this.#random, full) as [Site, Site?]
+    const [voter, other] = shuffled(this.#random, full) as [RealNode, RealNode?]
     const source = await this.source(full)
     await this.#observer.stop()
     await voter.stop()
     const { height, timeMs } = await this.#network.append()
-    for (const site of this.#network.running.filter((it) => !isFull(it))) {
-      if (!this.#waits) await prunes(this.#network, site, height)
+    for (const node of this.#network.runningVoters.filter((it) => !isFull(it))) {
+      if (!this.#waits) await prunes(this.#network, node, height)
     }
     // Long enough that voters which did not wait would have pruned what the full replicas lack.
     while ((await this.#network.append()).timeMs < timeMs + 2 * DEDUP_WINDOW_MS) await pace()
     // Without the other full voter, they must take a snapshot, and can fill the gap only after it is back.
     await other?.stop()
-    for (const site of [voter, this.#observer]) await this.#start(site, source)
+    for (const node of [voter, this.#observer]) await this.#start(node, source)
     if (other === undefined) return
-    for (const site of [voter, this.#observer]) await site.until(({ history }) => history.gaps.length > 0, 'has a gap')
+    for (const node of [voter, this.#observer]) await node.until(({ history }) => history.gaps.length > 0, 'has a gap')
     await this.#start(other)
   }
 
   async #recover(): Promise<void> {
-    const [one, other] = this.#dispensable() as [Site, Site]
-    const survivors = this.#network.voters.filter((site) => site !== one && site !== other)
+    const [one, other] = this.#dispensable() as [RealNode, RealNode]
+    const survivors = this.#network.voters.filter((node) => node !== one && node !== other)
     // It must not be ahead of the survivors, whose blocks are the only ones that this recovery uses.
     await this.#observer.stop()
     await this.#network.settle()
-    for (const site of [one, other]) await site.loseDisk()
+    for (const node of [one, other]) await loseDisk(node)
     await this.#network.recover(this.#random.chance(0.5) ? [one] : [one, other])
-    for (const site of survivors) await this.#start(site)
-    for (const site of [one, other, this.#observer]) await this.#start(site, this.#random.pick(survivors))
+    for (const node of survivors) await this.#start(node)
+    for (const node of [one, other, this.#observer]) await this.#start(node, this.#random.pick(survivors))
   }
 }
 
-const via = ({ id, address }: Site) => ({ peers: { [id]: [address] } })
 const pace = () => new Promise((resolve) => setTimeout(resolve, 200))
 
 function shuffled<T>(random: Random, items: readonly T[]): readonly T[] {
@@ -166,15 +167,15 @@ function shuffled<T>(random: Random, items: readonly T[]): readonly T[] {
 }
 
 /** Release 0.6.0 reports no gaps, and has none above `oldest`. */
-const hasEveryBlock = (site: Site): Promise<void> =>
-  site.until(
+const hasEveryBlock = (node: RealNode): Promise<void> =>
+  node.until(
     ({ finalized, oldest, history }) => finalized > 0 && oldest <= 1 && (history?.gaps ?? []).length === 0,
     'has every block',
   )
 
 /** Adds blocks until a replica has pruned a height. */
-const prunes = (network: ChangingNetwork, site: Site, height: number): Promise<void> =>
-  site.until(async ({ oldest }) => oldest > height || !(await network.append()), `prunes block ${height}`)
+const prunes = (network: ChangingNetwork, node: RealNode, height: number): Promise<void> =>
+  node.until(async ({ oldest }) => oldest > height || !(await network.append()), `prunes block ${height}`)
 
 /**
  * Ages a network, and then lets a newcomer join with the genesis file and one address. It must get the whole history.
@@ -182,11 +183,10 @@ const prunes = (network: ChangingNetwork, site: Site, height: number): Promise<v
  */
 export async function ageAndJoin(seed: number, release?: Release): Promise<void> {
   const random = new Random(seed)
-  const network = await ChangingNetwork.found({
-    voters: 4,
+  const network = await foundChanging(4, {
     parameters: { dedupWindowMs: DEDUP_WINDOW_MS },
     config: { snapshotEveryBlocks: SNAPSHOT_EVERY_BLOCKS },
-    ...(release && { found: release.found }),
+    ...(release && { founder: release.founder }),
   })
   const story: string[] = []
   onTestFinished(async ({ task }) => {
@@ -198,16 +198,16 @@ export async function ageAndJoin(seed: number, release?: Release): Promise<void>
   const waits = seed % 2 === 1 && canWait
   const pruning = shuffled(random, network.voters).slice(waits ? 1 : 2)
   const patience = waits || !canWait ? {} : { pruneWaitMs: 0 }
-  for (const site of pruning) site.configure({ retainBlocks: 1 + random.below(8), ...patience })
-  const observer = (await network.newObserver()).configure({ observer: { allowSnapshots: !waits } })
-  for (const site of network.sites) site.build = release?.build
-  await Promise.all(network.voters.map((site) => site.start()))
+  for (const node of pruning) node.configure({ retainBlocks: 1 + random.below(8), ...patience })
+  const observer = (await network.addObserver()).configure({ observer: { allowSnapshots: !waits } })
+  for (const node of network.nodes) node.program = release?.program
+  await network.start()
   const first = await network.append()
   await network.admit(observer)
-  await observer.start()
+  await network.start(observer.id)
   const years = new Years(network, observer, random, waits)
   await years.settle()
-  for (const site of pruning) await prunes(network, site, first.height)
+  for (const node of pruning) await prunes(network, node, first.height)
 
   for (const [name, happen] of years.events()) {
     story.push(name)
@@ -219,8 +219,8 @@ export async function ageAndJoin(seed: number, release?: Release): Promise<void>
   story.push('join')
   const founders = network.genesis.replicas.map(({ id }) => id)
   expect(network.voters.filter(({ id }) => founders.includes(id))).toEqual([])
-  for (const site of network.voters.filter((it) => !isFull(it))) await prunes(network, site, first.height)
-  const newcomer = await network.newObserver()
+  for (const node of network.voters.filter((it) => !isFull(it))) await prunes(network, node, first.height)
+  const newcomer = await network.addObserver()
   await network.admit(newcomer)
   const source = await years.source()
   const isByUrl = random.chance(0.5)
@@ -231,11 +231,11 @@ export async function ageAndJoin(seed: number, release?: Release): Promise<void>
   await network.settle([newcomer])
   await hasEveryBlock(newcomer)
 
-  const found = await network.client(undefined, [newcomer]).receipt(first.transaction)
+  const found = await network.client([newcomer.url]).receipt(first.transaction)
   expect(found).toMatchObject({ height: first.height, status: 'done' })
   const { finalized } = await newcomer.status()
   await newcomer.stop()
-  const verified = await network.etalon('ledger', 'verify', '--replay', '--config', newcomer.path())
+  const verified = await network.etalon('ledger', 'verify', '--replay', '--config', newcomer.configPath)
   expect(verified).toMatchObject({ holds: true, oldest: 1, replayed: true, problems: [] })
   expect(verified.blocks).toBeGreaterThanOrEqual(finalized)
   writeFileSync(newcomer.path('first.json'), first.file)

@@ -1,10 +1,11 @@
 import { expect } from 'vitest'
 import { governanceKeys, type ProposalRecord } from '../../src/contracts/index.js'
-import { eventually, type Processes } from './processes.js'
+import { eventually } from './eventually.js'
+import type { RealNetwork } from './real-network.js'
 
 /** Proposes a change as organization 0, and lets the organizations of the given replicas vote until it is approved. */
 export async function changeView(
-  processes: Processes,
+  processes: RealNetwork,
   changes: readonly object[],
   voters: readonly number[],
   founders: readonly number[],
@@ -24,17 +25,17 @@ export async function changeView(
 }
 
 /** A proposal with enough votes waits until the added replicas have caught up. */
-async function isApproved(processes: Processes, id: number): Promise<boolean> {
+async function isApproved(processes: RealNetwork, id: number): Promise<boolean> {
   const { value } = await processes.client(0).state(governanceKeys.proposal(id))
   return (value as ProposalRecord | undefined)?.status === 'approved'
 }
 
-async function hasNextKey(processes: Processes, replica: number): Promise<boolean> {
+async function hasNextKey(processes: RealNetwork, replica: number): Promise<boolean> {
   const key = `governance/next-keys/${String(replica).padStart(8, '0')}`
   return (await processes.client(0).state(key)).value !== undefined
 }
 
-async function govern(processes: Processes, voter: number, method: string, args: unknown) {
+async function govern(processes: RealNetwork, voter: number, method: string, args: unknown) {
   const receipt = await submitted(() => processes.client(voter).submit<string, string>('governance', method, args))
   expect(receipt.code).toBe('')
   return receipt.result as {
@@ -56,8 +57,9 @@ async function submitted<T>(submit: () => Promise<T>): Promise<T> {
 }
 
 /** Waits until the given replicas are in a view. */
-export const inView = (processes: Processes, ids: readonly number[], view: number) =>
+export const inView = (processes: RealNetwork, ids: readonly number[], view: number) =>
   eventually(
-    async () => (await Promise.all(ids.map((id) => processes.status(id)))).every((status) => status.view === view),
+    async () =>
+      (await Promise.all(ids.map((id) => processes.node(id).status()))).every((status) => status.view === view),
     `view ${view} at replicas ${ids.join()}`,
   )

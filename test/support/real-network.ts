@@ -1,147 +1,222 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { encodeCall, type Identity } from '../../src/client/index.js'
-import type { CoreTimings } from '../../src/consensus/index.js'
-import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
-import { createDevelopmentNetwork, type MemberKeyFile } from '../../src/node/config/network-files.js'
-import { type NodeParts, startNode, type TunedOptions } from '../../src/node/create-node.js'
+import { EtalonClient, type Identity } from '../../src/client/index.js'
+import type { MemberKeyFile } from '../../src/node/config/network-files.js'
+import { createObserver } from '../../src/node/config/observer-files.js'
+import { readReplicaKeys } from '../../src/node/keys/keystore.js'
+import { publicPartOfReplica } from '../../src/node/keys/replica-part.js'
 import { createSigner } from '../../src/node/keys/signer.js'
+import { type ClusterOptions, LocalCluster } from '../../src/node/local-cluster.js'
+import { admitObservers } from '../../src/node/local-observers.js'
 import { freePorts } from '../../src/node/local-ports.js'
-import { markerOf } from '../../src/node/startup/starts.js'
-import { validityMs } from '../../src/protocol/codec/genesis.js'
-import type { Logger } from '../../src/protocol/ports.js'
-import type { Outcome } from '../../src/replica/index.js'
-import { silent } from './in-process.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
+import { WAIT_MS_MAX } from './eventually.js'
+import { type ConfigChanges, etalonStart, RealNode } from './real-node.js'
 
-/** Nodes of one network in this process, with real disks and sockets. */
+const LOG_TAIL_LENGTH = 2_000
+
+/** Gives transactions the client's full validity period, which a slow machine needs. */
+export const LONG_VALIDITY = { parameters: { dedupWindowMs: 600_000 } }
+
+export const addressAt = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`
+export const publicPartOf = (node: RealNode) => publicPartOfReplica(readReplicaKeys(node.path('keys.json')))
+
+export interface NetworkOptions extends Pick<ClusterOptions, 'organizations' | 'parameters' | 'modules' | 'contracts'> {
+  /** By default a temporary one. A network that is already in it keeps its files and data, and gets new ports. */
+  readonly folder?: string
+  /** Whether `start` runs the nodes as child processes, for tests that kill or pause them, or that are about the program. */
+  readonly processes?: boolean
+  /** Options of every node. The founders' configs list each other in `peers`, unless this removes it. */
+  readonly config?: ConfigChanges
+  /** Further fields of `api` in the founders' configs. */
+  readonly api?: object
+  /** The class that writes the founders' files, to use that of a release. */
+  readonly founder?: typeof LocalCluster
+}
+
+/**
+ * A network of nodes with real disks and sockets, in this process or in child processes.
+ * @example
+ * const network = await RealNetwork.start(4)
+ * onTestFinished(() => network.close())
+ * await network.stop(3)
+ * const { height } = await network.node(0).append('without replica 3')
+ * await network.start(3)
+ * await network.node(3).reaches(height)
+ */
 export class RealNetwork {
-  readonly folder = mkdtempSync(join(tmpdir(), 'etalon-network-'))
-  readonly #running = new Map<string, NodeParts>()
-  #configs: readonly string[] = []
+  readonly folder: string
+  readonly genesis: Genesis
+  readonly genesisPath: string
+  /** One for each organization, followed by those that were added. */
+  readonly nodes: RealNode[] = []
+  readonly #files: LocalCluster
+  readonly #options: NetworkOptions
 
-  readonly #timings: Partial<CoreTimings>
-
-  private constructor(timings: Partial<CoreTimings>) {
-    this.#timings = timings
+  constructor(files: LocalCluster, options: NetworkOptions) {
+    this.folder = files.folder
+    this.genesis = files.genesis
+    this.genesisPath = join(files.folder, 'genesis.json')
+    this.#files = files
+    this.#options = options
+    for (const { id } of this.genesis.organizations) {
+      const node = this.add(join(this.folder, id, 'config.json'), id)
+      node.configure({ api: { ...node.config().api, ...options.api } })
+    }
   }
 
-  static async create(replicas: number, timings: Partial<CoreTimings> = {}): Promise<RealNetwork> {
-    const network = new RealNetwork(timings)
-    const free = await freePorts(2 * replicas)
-    const ports = Array.from({ length: replicas }, (_, i) => ({ p2p: free[2 * i] ?? 0, api: free[2 * i + 1] ?? 0 }))
-    const folder = join(network.folder, 'network')
-    const made = await createDevelopmentNetwork({
-      folder,
-      replicas,
-      ports,
-      createdMs: Date.now(),
-      // Gives transactions the client's full validity period, which a slow machine needs.
-      parameters: { dedupWindowMs: 600_000 },
+  /** Writes the files of a network, as `etalon up` does, and starts nothing. */
+  static async found<Network extends RealNetwork>(
+    this: new (
+      files: LocalCluster,
+      options: NetworkOptions,
+    ) => Network,
+    replicas: number,
+    options: NetworkOptions = {},
+  ): Promise<Network> {
+    const { founder = LocalCluster, folder = mkdtempSync(join(tmpdir(), 'etalon-network-')) } = options
+    return new this(await founder.prepare({ ...options, config: {}, folder, replicas }), options)
+  }
+
+  /** Founds a network, and starts its voters. */
+  static async start(replicas: number, options: NetworkOptions = {}): Promise<RealNetwork> {
+    const network = await RealNetwork.found(replicas, options)
+    await network.start().catch(async (error: unknown) => {
+      await network.close(true)
+      throw error
     })
-    network.#configs = made.replicas.map(({ config }) => config)
-    // The worker is not compiled when tests run from the sources.
-    for (const id of network.#configs.keys()) network.configure(id, { verifyWorkers: 0 })
     return network
   }
 
-  #path(id: number): string {
-    const config = this.#configs[id]
-    if (config === undefined) throw new Error(`no replica ${id}`)
-    return config
-  }
-
-  #config(id: number): NodeConfigFile {
-    return JSON.parse(readFileSync(this.#path(id), 'utf8')) as NodeConfigFile
-  }
-
-  configure(id: number, changes: Readonly<Record<string, unknown>>, path = this.#path(id)): void {
-    writeFileSync(path, JSON.stringify({ ...this.#config(id), ...changes }))
-  }
-
-  get(id: number): NodeParts {
-    const node = this.#running.get(String(id))
-    if (node === undefined) throw new Error(`replica ${id} is not running`)
+  /** Takes charge of a node whose files exist. */
+  add(configPath: string, organization: string): RealNode {
+    const { processes, config } = this.#options
+    const node = new RealNode(this, configPath, organization)
+    if (processes) node.program = etalonStart()
+    // The worker is not compiled when tests run from the sources.
+    this.nodes.push(node.configure({ ...(processes ? {} : { verifyWorkers: 0 }), ...config }))
     return node
   }
 
-  async start(id: number, logger: Partial<Logger> = {}, options: Partial<TunedOptions> = {}): Promise<NodeParts> {
-    const node = await startNode(readConfig(this.#path(id)), {
-      logger: { ...silent, ...logger },
-      timings: this.#timings,
-      ...options,
-    })
-    this.#running.set(String(id), node)
+  /** Writes the files of an observer. It can join after `admit`. */
+  async addObserver(): Promise<RealNode> {
+    const { organization } = this.node(0)
+    return this.add(await this.#createFiles(organization), organization)
+  }
+
+  /** Writes the files of a voter with new keys, a new number and a new address. It can join after a vote. */
+  async addVoter(organization: string): Promise<RealNode> {
+    const path = await this.#createFiles(organization)
+    const replica = this.nodes.filter((node) => node.config().observer === undefined).length
+    const listen = (await freePorts(1)).map(addressAt)
+    new RealNode(this, path, organization).configure({ replica, listen, observer: undefined })
+    return this.add(path, organization)
+  }
+
+  async #createFiles(organization: string): Promise<string> {
+    const [port = 0] = await freePorts(1)
+    const settings = { organization, api: { host: '127.0.0.1', port }, observer: {}, genesis: '../genesis.json' }
+    return (await createObserver(join(this.folder, `node-${this.nodes.length}`), settings)).config
+  }
+
+  /** Lets the founders vote for an observer. */
+  async admit(observer: RealNode): Promise<void> {
+    const { genesis } = this
+    const adminKeys = genesis.replicas.map(({ organization }) => readFileSync(this.adminKeyFile(organization), 'utf8'))
+    const observers = [{ organization: observer.organization, ...(await publicPartOf(observer)) }]
+    await admitObservers({ genesis, urls: this.urls(), adminKeys, observers })
+  }
+
+  node(id: number): RealNode {
+    const node = this.nodes.find((it) => it.id === id)
+    if (node === undefined) throw new Error(`no replica ${id}`)
     return node
   }
 
-  /** A second process with the key of a replica, on a copy of its data folder. */
-  async startTwin(id: number): Promise<NodeParts> {
-    const [p2p = 0, api = 0] = await freePorts(2)
-    this.copyData(id, 'data-of-the-twin')
-    const path = join(this.#path(id), '..', 'config-of-the-twin.json')
-    const listen = [`/ip4/127.0.0.1/tcp/${p2p}`]
-    // With the address that the others know, it would find the first process and refuse to start.
-    const peers = { [id]: listen }
-    this.configure(id, { data: 'data-of-the-twin', listen, peers, api: { host: '127.0.0.1', port: api } }, path)
-    const node = await startNode(readConfig(path), { logger: silent })
-    this.#running.set(`twin of ${id}`, node)
-    return node
+  running(): readonly RealNode[] {
+    return this.nodes.filter(({ isRunning }) => isRunning)
   }
 
-  async stop(id: number): Promise<void> {
-    const node = this.#running.get(String(id))
-    this.#running.delete(String(id))
-    await node?.stop()
+  /** Returns the API addresses of the running voters. */
+  urls(): string[] {
+    return this.running().flatMap((node) => (node.config().observer === undefined ? node.url : []))
   }
 
-  async stopTwin(id: number): Promise<void> {
-    const node = this.#running.get(`twin of ${id}`)
-    this.#running.delete(`twin of ${id}`)
-    await node?.stop()
+  /** Starts some nodes, by default the founders. */
+  async start(...ids: number[]): Promise<void> {
+    const nodes = (ids.length > 0 ? ids : this.genesis.replicas.map(({ id }) => id)).map((id) => this.node(id))
+    await Promise.all(nodes.map((node) => (node.program === undefined ? node.start() : node.spawn(node.program))))
   }
 
-  /** Copies the data folder as a nightly backup would. The replica may be running. */
-  copyData(id: number, to: string): void {
-    const data = readConfig(this.#path(id)).data
-    cpSync(data, join(this.#path(id), '..', to), { recursive: true })
+  /** Stops some nodes in order, by default all. */
+  stop(...ids: number[]): Promise<void> {
+    return this.#stop(ids, 'SIGTERM')
   }
 
-  /** Replaces the data folder of a stopped replica with a copy. The count of starts is as old, so it tells nothing. */
-  restoreData(id: number, from: string): void {
-    const { data, keys } = readConfig(this.#path(id))
-    rmSync(data, { recursive: true })
-    cpSync(join(this.#path(id), '..', from), data, { recursive: true })
-    cpSync(join(data, 'starts'), markerOf({ keys }))
+  /** Kills some child processes, by default all. */
+  kill(...ids: number[]): Promise<void> {
+    return this.#stop(ids, 'SIGKILL')
   }
 
-  /** The admin of the organization that operates a replica. */
-  identity(id: number): Identity {
-    const key = JSON.parse(readFileSync(join(this.#path(id), '..', 'admin.key.json'), 'utf8')) as MemberKeyFile
-    const { organization, publicKey } = key
-    const { sign } = createSigner(Buffer.from(key.seed, 'hex'))
-    return { organization, signer: { keyType: 'ed25519', publicKey, sign } }
+  async #stop(ids: number[], signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    await Promise.all((ids.length > 0 ? ids.map((id) => this.node(id)) : this.nodes).map((node) => node.stop(signal)))
   }
 
-  /** Submits a log entry through a replica. @returns the height of its block */
-  async append(id: number, payload: string): Promise<number> {
-    const { replica, context } = this.get(id)
-    const validUntilMs = Date.now() + validityMs(context.genesis.parameters, 300_000)
-    const args = { category: 'c', subject: 's', payload }
-    const call = { contract: 'logbook', method: 'append', args, validUntilMs }
-    const { bytes } = await encodeCall(
-      { networkId: context.networkId, sha256: nativeSuite.sha256 },
-      this.identity(id),
-      call,
-    )
-    const outcome = await new Promise<Outcome>((resolve) => replica.submit(bytes, {}, resolve))
-    if (outcome.kind === 'refused') throw new Error(`${outcome.code}: ${outcome.detail}`)
-    return outcome.block.sealed.header.height
+  adminKeyFile(organization: string): string {
+    return this.#files.adminKeyFile(organization)
   }
 
-  async close(): Promise<void> {
-    await Promise.all([...this.#running.values()].map((node) => node.stop()))
-    rmSync(this.folder, { recursive: true, force: true })
+  token(organization: string): string {
+    return this.#files.token(organization)
+  }
+
+  /** Returns what a proposal needs to add the replica of an organization that has none in the genesis. */
+  publicInfo(id: number) {
+    return this.#files.publicInfo(id)
+  }
+
+  /** Returns the admin of an organization, given its id or its position in the genesis. */
+  identity(of: number | string): Identity {
+    const path = this.adminKeyFile(typeof of === 'string' ? of : this.node(of).organization)
+    const { organization, publicKey, seed } = JSON.parse(readFileSync(path, 'utf8')) as MemberKeyFile
+    return {
+      organization,
+      signer: { keyType: 'ed25519', publicKey, sign: createSigner(Buffer.from(seed, 'hex')).sign },
+    }
+  }
+
+  /**
+   * Returns the client of an admin.
+   * @param at the only node that it contacts, or API addresses
+   * @param organization by default the one that operates that node, or else the first
+   */
+  client(at: number | readonly string[] = this.urls(), organization?: number | string, timeoutMs = WAIT_MS_MAX) {
+    const node = typeof at === 'number' ? this.node(at) : undefined
+    const urls = node === undefined ? (at as readonly string[]) : [node.url]
+    const identity = this.identity(organization ?? node?.organization ?? 0)
+    return new EtalonClient({ genesis: this.genesis, urls, identity, suite: nativeSuite, timeoutMs })
+  }
+
+  /** Returns the highest final height of the running nodes. */
+  async height(): Promise<number> {
+    const statuses = await Promise.all(this.running().map((node) => node.status()))
+    return Math.max(...statuses.map(({ finalized }) => finalized))
+  }
+
+  /** Ends every node, and removes a temporary folder. After a failure, it first prints their statuses and logs. */
+  async close(hasFailed = false): Promise<void> {
+    for (const node of hasFailed ? this.nodes : []) {
+      node.child?.kill('SIGCONT')
+      const status = node.isRunning ? JSON.stringify(await node.status().catch(String)) : 'stopped'
+      process.stderr.write(`== replica ${node.id}: ${status}\n${node.log.slice(-LOG_TAIL_LENGTH)}\n`)
+    }
+    await this.kill()
+    if (this.#options.folder === undefined) rmSync(this.folder, { recursive: true, force: true })
   }
 }
+
+/** Founds a network with one voter, and returns that node, which has not started. */
+export const soleNode = async (): Promise<RealNode> =>
+  (await RealNetwork.found(1, { config: { peers: undefined } })).node(0)

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { vi } from 'vitest'
 import { run } from '../../src/cli/program.js'
 import { Shell } from './console.js'
-import { MAIN } from './replica-process.js'
+import { MAIN } from './real-node.js'
 
 /** Variables of the shell that commands read. */
 const VARIABLES = [

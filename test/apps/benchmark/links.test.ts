@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { Links } from '../../../src/apps/benchmark/links.js'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
 
 /** Three peers that keep what they receive, and the links of replica 0 to them. */
 async function network(order: object) {

@@ -26,7 +26,8 @@ import {
 } from '../../../src/client/index.js'
 import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
-import { eventually, type Nodes, type Processes, WAIT_MS_MAX } from '../../support/processes.js'
+import { eventually, WAIT_MS_MAX } from '../../support/eventually.js'
+import type { RealNetwork } from '../../support/real-network.js'
 import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 
@@ -95,7 +96,7 @@ export const hashOf = (data: string | Uint8Array): string => createHash('sha256'
  * Gives every table rows, and every question an answer. Call it once per network.
  * @param network has at least four organizations, and replica 0 and enough attesters run
  */
-export async function populate(network: Nodes | Processes): Promise<void> {
+export async function populate(network: RealNetwork): Promise<void> {
   const clients = new Map(ORGANIZATIONS.map((name, index) => [name, network.client(0, index)]))
   const clientOf = (organization: string): EtalonClient => clients.get(organization) as EtalonClient
   const submit: Submit = async (organization, contract, method, args) => {
@@ -263,7 +264,7 @@ async function measuring(submit: Submit, client: EtalonClient): Promise<void> {
 }
 
 /** A program of two parts, with an attempt before its approval, and a recalibration and a result before its withdrawal. */
-async function program(submit: Submit, network: Nodes | Processes): Promise<void> {
+async function program(submit: Submit, network: RealNetwork): Promise<void> {
   const [code, rawData] = [wasiProgram({ padding: 40_000 }), Buffer.from('1 2 3')]
   for (const file of [code, rawData]) {
     const hash = hashOf(file)
@@ -287,10 +288,9 @@ async function program(submit: Submit, network: Nodes | Processes): Promise<void
   await submit('notified', 'measuring', 'approve', { software, version, codeHash, parametersHash, deviceParameters })
   await submit('maker', 'measuring', 'calibrate', { system, version, values: '{"gain":2}', reason: 'factory' })
   await submit('notified', 'measuring', 'calibrate', { system, version, values: '{"gain":-3}', reason: 'drift' })
-  const { cluster } = network
-  const urls = cluster.running().map(({ url }) => url)
+  const urls = network.urls()
   const operator = new EtalonClient({
-    genesis: cluster.genesis,
+    genesis: network.genesis,
     urls,
     identity: network.identity(3),
     timeoutMs: WAIT_MS_MAX,

@@ -6,7 +6,7 @@ import { Level } from 'level'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { GatewayOptions } from '../../../src/apps/gateway/gateway.js'
 import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
 import { type Caller, World } from './support.js'
 
 const world = new World()

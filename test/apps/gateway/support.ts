@@ -19,7 +19,8 @@ import {
 import type { Logger } from '../../../src/protocol/ports.js'
 import { inProcess } from '../../cli/support.js'
 import { ocmfOf, type TestKey, testKey } from '../../contracts/pki-support.js'
-import { eventually, Nodes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
 
@@ -180,7 +181,7 @@ export class World {
   /** `false` while in-postgres.test.ts loads the other files. */
   static inFolders = true
   readonly inFolders = World.inFolders
-  nodes: Nodes = undefined as never
+  nodes: RealNetwork = undefined as never
   readonly folder = mkdtempSync(join(tmpdir(), 'etalon-gateway-'))
   postgres: Postgres | undefined
   #callers: Caller[] = []
@@ -189,20 +190,20 @@ export class World {
   constructor(replicas = 1) {
     beforeAll(async () => {
       if (!this.inFolders) this.postgres = await Postgres.start()
-      this.nodes = await Nodes.start(replicas, { organizations: 4 })
+      this.nodes = await RealNetwork.start(replicas, { organizations: 4 })
     })
     afterEach(async () => {
       await Promise.all(this.#callers.splice(0).map(({ stop }) => stop()))
     })
     afterAll(async () => {
-      await this.nodes.close(false)
+      await this.nodes.close()
       await this.postgres?.remove()
       rmSync(this.folder, { recursive: true })
     })
   }
 
   get urls(): readonly string[] {
-    return this.nodes.cluster.running().map(({ url }) => url)
+    return this.nodes.urls()
   }
 
   newFolder(): string {
@@ -218,7 +219,7 @@ export class World {
   client(organization = UTILITY, options: Partial<ClientOptions> = {}): EtalonClient {
     const { nodes } = this
     const identity = nodes.identity(organization)
-    const own = { genesis: nodes.cluster.genesis, urls: this.urls, suite: nativeSuite, timeoutMs: 200_000 }
+    const own = { genesis: nodes.genesis, urls: this.urls, suite: nativeSuite, timeoutMs: 200_000 }
     return new EtalonClient({ ...own, identity, ...options })
   }
 
@@ -268,14 +269,13 @@ export class World {
 
   /** Backs up the only replica. @returns a function by which it loses its disk, and recovers from that backup */
   async backUp(): Promise<() => Promise<void>> {
-    const { cluster } = this.nodes
-    const organization = cluster.genesis.organizations[NMI]?.id ?? ''
+    const organization = this.nodes.genesis.organizations[NMI]?.id ?? ''
     const folder = this.newFolder()
     mkdirSync(folder)
     const places: Readonly<Record<string, readonly string[]>> = {
-      CONFIG: ['--config', join(cluster.folder, organization, 'config.json')],
-      GENESIS: ['--genesis', join(cluster.folder, 'genesis.json')],
-      KEY: ['--key', cluster.adminKeyFile(organization)],
+      CONFIG: ['--config', join(this.nodes.folder, organization, 'config.json')],
+      GENESIS: ['--genesis', this.nodes.genesisPath],
+      KEY: ['--key', this.nodes.adminKeyFile(organization)],
     }
     const etalon = async (line: string): Promise<string> => {
       const args = line.split(' ').flatMap((word) => places[word] ?? word.replace(/^\//, `${folder}/`))
@@ -288,15 +288,15 @@ export class World {
     do rmSync(join(folder, 'backup'), { recursive: true, force: true })
     while (JSON.parse(await etalon('backup CONFIG --out /backup --json')).height < height)
     return async () => {
-      await cluster.stopReplica(0)
-      rmSync(join(cluster.folder, organization, 'data'), { recursive: true })
+      await this.nodes.stop(0)
+      rmSync(join(this.nodes.folder, organization, 'data'), { recursive: true })
       await etalon('restore /backup CONFIG')
       await etalon('recovery key CONFIG --out /candidate')
       await etalon('recovery draft /candidate --reason lost GENESIS --out /statement')
       await etalon('recovery sign /statement KEY GENESIS --out /signed')
       await etalon('recovery combine /signed GENESIS --out /recovery')
       await etalon('recovery apply /recovery CONFIG --yes')
-      await cluster.startReplica(0)
+      await this.nodes.start(0)
     }
   }
 
@@ -327,10 +327,10 @@ export class World {
     const answer = await fetch(gateway.url + path)
     const text = await answer.text()
     expect(answer.status, text).toBe(200)
-    return { ...(await readSeries(new LightClient(this.nodes.cluster.genesis, nativeSuite), nativeSuite, text)), text }
+    return { ...(await readSeries(new LightClient(this.nodes.genesis, nativeSuite), nativeSuite, text)), text }
   }
 
   verify(proof: string): ReturnType<typeof verifyEvidence> {
-    return verifyEvidence(proof, { genesis: this.nodes.cluster.genesis })
+    return verifyEvidence(proof, { genesis: this.nodes.genesis })
   }
 }

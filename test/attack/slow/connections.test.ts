@@ -3,9 +3,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { EtalonClient } from '../../../src/client/index.js'
 import { EVENT_STREAMS_MAX } from '../../../src/node/api/events.js'
+import { eventually } from '../../support/eventually.js'
 import { expectProblem } from '../../support/http.js'
 import { InProcessNetwork } from '../../support/in-process.js'
-import { eventually } from '../../support/processes.js'
 
 let network: InProcessNetwork
 let url: string

@@ -6,16 +6,17 @@ import { EtalonError } from '../../../src/base/errors.js'
 import { openWriteAheadLog } from '../../../src/ledger/index.js'
 import type { NodeParts } from '../../../src/node/create-node.js'
 import { until } from '../../support/in-process.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 import { shortOrLong } from '../../support/search.js'
 
 let node: RealNode
 
 beforeEach(async () => {
-  node = await RealNode.create()
+  node = await soleNode()
 })
 
-afterEach(() => node.close())
+afterEach(() => node.network.close())
 
 /** Asserts that the node refuses to start with a code and a remedy, and releases its resources. */
 async function expectRefusal(code: string, says: string | RegExp = ''): Promise<void> {
@@ -33,13 +34,13 @@ async function expectRefusal(code: string, says: string | RegExp = ''): Promise<
 async function expectStart(height = 0): Promise<void> {
   const running = await node.start()
   expect(running.replica.status().finalized).toBeGreaterThanOrEqual(height)
-  expect(await node.append(running, 'works')).toMatchObject({ status: 'done' })
+  expect(await node.append('works')).toMatchObject({ status: 'done' })
 }
 
 /** Produces some blocks and stops. */
 async function grow(blocks = 3): Promise<number> {
   const running = await node.start()
-  for (let i = 0; i < blocks; i++) await node.append(running, `entry ${i}`)
+  for (let i = 0; i < blocks; i++) await node.append(`entry ${i}`)
   const { finalized } = running.replica.status()
   await node.stop()
   return finalized
@@ -98,9 +99,9 @@ describe('the config', () => {
     node.configure({ replica: 1 })
     await expectRefusal('config/not-in-genesis', 'no replica 1')
     node.configure({ replica: 0 })
-    const other = await RealNode.create()
+    const other = await soleNode()
     cpSync(other.path('keys.json'), node.path('keys.json'))
-    await other.close()
+    await other.network.close()
     await expectRefusal('config/wrong-key')
   })
 
@@ -128,7 +129,7 @@ describe('the config', () => {
   })
 
   it('must point to a valid genesis file', async () => {
-    const whole = readFileSync(node.genesisPath, 'utf8')
+    const whole = readFileSync(node.network.genesisPath, 'utf8')
     const genesis = JSON.parse(whole)
     const [organization] = genesis.organizations
     const [replica] = genesis.replicas
@@ -147,14 +148,14 @@ describe('the config', () => {
       { parameters: { ...genesis.parameters, dedupWindowMs: 0 } },
       { more: true },
     ]) {
-      writeFileSync(node.genesisPath, JSON.stringify({ ...genesis, ...wrong }))
+      writeFileSync(node.network.genesisPath, JSON.stringify({ ...genesis, ...wrong }))
       await expectRefusal('genesis/invalid')
     }
     for (const wrong of ['', '[]', whole.slice(0, -3)]) {
-      writeFileSync(node.genesisPath, wrong)
+      writeFileSync(node.network.genesisPath, wrong)
       await expectRefusal('genesis/invalid')
     }
-    rmSync(node.genesisPath)
+    rmSync(node.network.genesisPath)
     await expectRefusal('config/unreadable', 'genesis.json')
   })
 })
@@ -162,21 +163,21 @@ describe('the config', () => {
 describe('the data folder', () => {
   it("is refused by another network's node, and remains usable by its own node", async () => {
     const height = await grow()
-    const other = await RealNode.create()
+    const other = await soleNode()
     renameSync(node.path('data'), other.path('data'))
     const [mine, theirs] = [node, other]
     node = theirs
     await expectRefusal('ledger/other-network')
     node = mine
     renameSync(theirs.path('data'), mine.path('data'))
-    await theirs.close()
+    await theirs.network.close()
     await expectStart(height)
   })
 
   it('is refused by a second node while it is in use, and the first node keeps running', async () => {
-    const running = await node.start()
+    await node.start()
     await expectRefusal('ledger/locked')
-    expect(await node.append(running, 'goes on')).toMatchObject({ status: 'done' })
+    expect(await node.append('goes on')).toMatchObject({ status: 'done' })
   })
 
   it('is refused if its path, or the path of its ledger folder, is a regular file', async () => {
@@ -296,7 +297,7 @@ describe('the ledger', () => {
 
   async function growAndCopy(): Promise<readonly unknown[]> {
     const running = await node.start()
-    for (let i = 0; i < 4; i++) await node.append(running, `entry ${i}`)
+    for (let i = 0; i < 4; i++) await node.append(`entry ${i}`)
     // A receipt can arrive before its block is written.
     await until(() => running.ledger.tip().header.height === 4, 'all to be written')
     const chain = chainOf(running)

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { DAY_MS } from '../../../src/base/units.js'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** Runs the commands against one replica that once started with its clock a year ahead. */
 
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 let url: string
 
 const asAdmin = (...args: readonly string[]) => inProcess(...args, '--key', at('up', 'nmi', 'admin.key.json'))
@@ -14,23 +14,23 @@ const propose = (...more: readonly string[]) => asAdmin('org', 'propose', 'bound
 const doctor = async () => lastJson(await inProcess('doctor', at('up', 'nmi', 'config.json'), '--json'))
 
 async function start(): Promise<void> {
-  url = (await cluster.startReplica(0)).url
+  url = (await cluster.node(0).start()).url
   vi.stubEnv('ETALON_URL', url)
   expect((await inProcess('status', '--wait', '2m')).exit).toBe(0)
 }
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1 })
+  cluster = await RealNetwork.found(1, { folder: at('up') })
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
   await start()
   expect((await propose()).exit).toBe(0)
-  await cluster.stopReplica(0)
+  await cluster.stop(0)
   const { now } = Date
   Date.now = () => now() + 365 * DAY_MS
   try {
     await start()
     expect((await asAdmin('log', 'append', 'note', 'a', 'b')).exit).toBe(0)
-    await cluster.stopReplica(0)
+    await cluster.stop(0)
   } finally {
     Date.now = now
   }

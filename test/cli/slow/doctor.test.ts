@@ -14,8 +14,7 @@ import { genesisView } from '../../../src/protocol/codec/genesis.js'
 import { genesisBounds } from '../../../src/protocol/types/proposal-bounds.js'
 import { ViewSchedule } from '../../../src/replica/index.js'
 import { silent } from '../../support/in-process.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { RealNode } from '../../support/real-node.js'
+import { LONG_VALIDITY, RealNetwork, soleNode } from '../../support/real-network.js'
 import { writeCertificate } from '../../support/tls-files.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from '../support.js'
 
@@ -90,7 +89,7 @@ it('etalon doctor reports unreachable peers, wrong keys, low disk space and a po
 })
 
 it('etalon doctor warns if the config has peer addresses for an unknown replica', async () => {
-  const files = await RealNode.create()
+  const files = await soleNode()
   const warn = vi.spyOn(silent, 'warn')
   try {
     files.configure({ peers: { 9: ['/dns4/b.example/tcp/4001'] } })
@@ -98,16 +97,16 @@ it('etalon doctor warns if the config has peer addresses for an unknown replica'
     const { exit, stdout } = await inProcess('doctor', files.path('config.json'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/^WARNING +config +/m)])
     expect(stdout).toContain(text)
-    await files.start()
+    await files.start({ logger: silent })
     expect(warn).toHaveBeenCalledWith(expect.anything(), text)
   } finally {
     warn.mockRestore()
-    await files.close()
+    await files.network.close()
   }
 })
 
 it("etalon doctor queries a running replica's status", async () => {
-  const files = await RealNode.create()
+  const files = await soleNode()
   try {
     await files.start()
     const { exit, result } = await examine(files.path('config.json'))
@@ -126,7 +125,7 @@ it("etalon doctor queries a running replica's status", async () => {
       'release',
     ])
   } finally {
-    await files.close()
+    await files.network.close()
   }
 })
 
@@ -138,7 +137,7 @@ it.for([
   ['an automatically assigned port', '127.0.0.1', true, 0],
 ] as const)('etalon doctor finds a running replica with %s', async ([, host, hasTls, port], { skip }) => {
   skip(host === '::1' && !hasIpv6, 'this machine has no IPv6')
-  const files = await RealNode.create()
+  const files = await soleNode()
   try {
     const tls = hasTls ? { tls: writeCertificate(files.path(), 'replica.example') } : {}
     files.configure({ api: { host, port: port ?? files.config().api.port, ...tls } })
@@ -148,13 +147,13 @@ it.for([
     writeCertificate(files.path(), 'replica.example', -1_000)
     expect((await examine(files.path('config.json'))).bad).toEqual([expect.stringMatching(/^tls: .* expired at/)])
   } finally {
-    await files.close()
+    await files.network.close()
   }
 })
 
 it('etalon doctor detects a wrong genesis file by comparing it with both the peers and the data folder', async () => {
-  const network = await RealNetwork.create(4)
-  const at = (...names: string[]) => join(network.folder, 'network', ...names)
+  const network = await RealNetwork.found(4, LONG_VALIDITY)
+  const at = (...names: string[]) => join(network.folder, ...names)
   const config = at('utility', 'config.json')
   try {
     for (const id of [0, 1, 3]) await network.start(id)
@@ -163,10 +162,10 @@ it('etalon doctor detects a wrong genesis file by comparing it with both the pee
 
     const genesis = JSON.parse(readFileSync(at('genesis.json'), 'utf8'))
     writeFileSync(at('other.json'), JSON.stringify({ ...genesis, network: 'other' }))
-    network.configure(3, { genesis: '../other.json' })
+    network.node(3).configure({ genesis: '../other.json' })
     const peers = 'peers: 2 of 3 peers run another network or protocol version: nmi, notified'
     expect((await examine(config)).bad).toEqual([expect.stringMatching(/^ledger: ledger\/other-network/), peers])
-    network.configure(3, { data: 'empty' })
+    network.node(3).configure({ data: 'empty' })
     expect((await examine(config)).bad).toEqual([peers])
   } finally {
     await network.close()
@@ -190,13 +189,13 @@ it('etalon doctor counts reachable peers against the current view, not against t
 })
 
 it('etalon doctor reports a process that holds the lock on the data folder but does not respond', async () => {
-  const files = await RealNode.create()
+  const files = await soleNode()
   const ledger = await openConfiguredLedger(readConfig(files.path('config.json')))
   try {
     const { bad } = await examine(files.path('config.json'))
     expect(bad).toEqual([expect.stringMatching(/^replica: a process is using the data folder but is not responding/)])
   } finally {
     await ledger.close()
-    await files.close()
+    await files.network.close()
   }
 })

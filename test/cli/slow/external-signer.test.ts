@@ -8,8 +8,8 @@ import { type ClientSigner, EtalonClient, p256Signer, signWith } from '../../../
 import { admissionStatement } from '../../../src/protocol/codec/key-statement.js'
 import { Shell } from '../../support/console.js'
 import { signedRead } from '../../support/http.js'
-import { NodeCluster } from '../../support/node-cluster.js'
 import { followPage } from '../../support/pages.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { BUILT, inProcess, lastJson, temporaryFolder } from '../support.js'
 
 const hasSoftHsm =
@@ -19,7 +19,7 @@ if (!hasSoftHsm) console.warn('SoftHSM, OpenSC or OpenSSL is not installed, so t
 
 const NOTE = { category: 'note', subject: 'device', payload: 'signed elsewhere' }
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 let url: string
 
 /** Returns a device whose every signature has a high s. */
@@ -38,8 +38,8 @@ const clientOf = (signer: ClientSigner): EtalonClient =>
 const asAdmin = (...args: readonly string[]) => inProcess(...args, '--key', cluster.adminKeyFile('nmi'), '--json')
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: at('.etalon', 'up'), replicas: 1, organizations: 4 })
-  url = (await cluster.start())[0]?.url ?? ''
+  cluster = await RealNetwork.start(1, { folder: at('.etalon', 'up'), organizations: 4 })
+  url = cluster.node(0).url
   vi.stubEnv('ETALON_URL', url)
   vi.stubEnv('ETALON_GENESIS', at('.etalon', 'up', 'genesis.json'))
   writeFileSync(

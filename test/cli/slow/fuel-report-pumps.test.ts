@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { registerText } from '../../../src/apps/demo/statements.js'
 import { monthOf } from '../../../src/apps/surveys/period.js'
@@ -7,7 +6,7 @@ import { readReportFile, surveyIdOf } from '../../../src/apps/surveys/report-fil
 import { Random } from '../../../src/base/random.js'
 import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.js'
 import { BUILT_IN_CONTRACTS, type ReportedResult } from '../../../src/contracts/index.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { monthsAgoMs, SHORT, STATIONS, statement } from '../../support/statements.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
@@ -34,12 +33,12 @@ function pumpStatement(seed: number, shortage = 0.15): string {
 }
 
 async function town(contracts = BUILT_IN_CONTRACTS) {
-  const network = await Nodes.start(1, { organizations: 8, contracts })
-  onTestFinished(() => network.close(false))
-  vi.stubEnv('ETALON_URL', network.url(0))
-  vi.stubEnv('ETALON_GENESIS', join(network.cluster.folder, 'genesis.json'))
+  const network = await RealNetwork.start(1, { organizations: 8, contracts })
+  onTestFinished(() => network.close())
+  vi.stubEnv('ETALON_URL', network.node(0).url)
+  vi.stubEnv('ETALON_GENESIS', network.genesisPath)
   const by = (organization: string, ...args: string[]) =>
-    inProcess('fuel', ...args, '--key', network.cluster.adminKeyFile(organization))
+    inProcess('fuel', ...args, '--key', network.adminKeyFile(organization))
   writeFileSync(at('register.csv'), registerText(STATIONS))
   await by('utility', 'import', at('register.csv'), '--region', 'town')
   const report = (fleet: string, path: string, ...more: string[]) =>

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { registerText } from '../../../src/apps/demo/statements.js'
 import { readReportFile, surveyIdOf } from '../../../src/apps/surveys/report-file.js'
 import type { ReportedResult } from '../../../src/contracts/index.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { monthsAgoMs, SHORT, STATIONS, statement, withRows } from '../../support/statements.js'
 import { CARD, SENSOR, samplesOf, stamp, table, trips } from '../../support/trucks.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
@@ -14,7 +14,7 @@ import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 const at = temporaryFolder()
 const TEXTS = [statement(), statement({ name: 'KWV', method: 'counter', noise: 0.07 }, 3)]
-let network: Nodes
+let network: RealNetwork
 let files = 0
 
 function file(content: string): string {
@@ -24,7 +24,7 @@ function file(content: string): string {
 }
 
 const by = (organization: string, ...args: string[]) =>
-  inProcess('fuel', ...args, '--key', network.cluster.adminKeyFile(organization), '--json')
+  inProcess('fuel', ...args, '--key', network.adminKeyFile(organization), '--json')
 const list = async (region: string, text = registerText(STATIONS), ...more: string[]) =>
   lastJson(await by('utility', 'import', file(text), '--region', region, ...more))
 const report = (fleet: string, region: string, path: string, ...more: string[]) =>
@@ -48,14 +48,14 @@ const repeat = async (...paths: string[]) => {
 }
 
 beforeAll(async () => {
-  network = await Nodes.start(1, { organizations: 8 })
-  vi.stubEnv('ETALON_URL', network.url(0))
-  vi.stubEnv('ETALON_GENESIS', join(network.cluster.folder, 'genesis.json'))
+  network = await RealNetwork.start(1, { organizations: 8 })
+  vi.stubEnv('ETALON_URL', network.node(0).url)
+  vi.stubEnv('ETALON_GENESIS', network.genesisPath)
 })
 
 afterAll(async () => {
   vi.unstubAllEnvs()
-  await network?.close(false)
+  await network?.close()
 })
 
 it('a report that needs per-file options can be reproduced after its files are renamed', async () => {
@@ -93,10 +93,10 @@ describe('a station that under-delivers by 10 %', () => {
     const found = await suspects()
     expect(found).toMatchObject([{ station: `town/${SHORT}`, address: '4 Airport Road', stationVerdict: 'suspect' }])
 
-    const at = ['--key', network.cluster.adminKeyFile('nmi')]
+    const at = ['--key', network.adminKeyFile('nmi')]
     await owner.submit('fuel', 'registerStation', { station: SHORT, region: 'town' })
     await owner.submit('fuel', 'registerDispenser', { dispenser: 'pump', station: SHORT })
-    const { publicKey: key } = network.cluster.genesis.organizations[0]?.members[0] ?? { publicKey: '' }
+    const { publicKey: key } = network.genesis.organizations[0]?.members[0] ?? { publicKey: '' }
     await nmi.submit('fuel', 'registerVehicle', { vehicle: 'car', tankMicrolitre: 54_000_000, sensorClass: 'obd', key })
     const levels = file(JSON.stringify({ before: Array(31).fill(200_000), after: Array(31).fill(700_000) }))
     const opening = `${levels}.json`
@@ -302,8 +302,8 @@ describe('etalon fuel repeat', () => {
 })
 
 it('the ledger contains no licence plate, driver or refuel time after fuel reports are submitted', async () => {
-  await network.cluster.stop()
-  const folder = join(network.cluster.folder, 'nmi', 'data')
+  await network.stop()
+  const folder = join(network.folder, 'nmi', 'data')
   const parts: Buffer[] = []
   // LevelDB compresses its files, so the rows are read through it.
   for (const marker of readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((it) =>

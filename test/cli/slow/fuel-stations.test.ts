@@ -1,5 +1,4 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { dispenserReport, groupReport } from '../../../src/apps/verify/fuel/dispenser-report.js'
 import { oddsText } from '../../../src/apps/verify/fuel/report.js'
@@ -11,7 +10,7 @@ import { emptyFinding } from '../../../src/contracts/fuel/methods/analyse.js'
 import type { JudgedPump, JudgedStation, PumpResult } from '../../../src/contracts/index.js'
 import { resume } from '../../stored/resume.js'
 import { etalon, fixtureCopies } from '../../stored/support.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { ODD_NAME, RANKED, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
@@ -20,11 +19,10 @@ import { inProcess, lastJson, temporaryFolder } from '../support.js'
 const at = temporaryFolder()
 const copy = fixtureCopies()
 const SHOWN_NAME = ODD_NAME.replace('\u202e\u2028', '\\u202e\\u2028')
-let network: Nodes
+let network: RealNetwork
 
 const fuel = (...args: string[]) => inProcess('fuel', ...args)
-const by = (organization: string, ...args: string[]) =>
-  fuel(...args, '--key', network.cluster.adminKeyFile(organization))
+const by = (organization: string, ...args: string[]) => fuel(...args, '--key', network.adminKeyFile(organization))
 const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ')
 
 let files = 0
@@ -35,9 +33,9 @@ async function evidenceOn(id: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  network = await Nodes.start(1, { organizations: 4 })
-  vi.stubEnv('ETALON_URL', network.url(0))
-  vi.stubEnv('ETALON_GENESIS', join(network.cluster.folder, 'genesis.json'))
+  network = await RealNetwork.start(1, { organizations: 4 })
+  vi.stubEnv('ETALON_URL', network.node(0).url)
+  vi.stubEnv('ETALON_GENESIS', network.genesisPath)
   await surveyStations(network)
   const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
   await nmi.submit('fuel', 'openRegion', { region: 'north', country: 'br' })
@@ -49,7 +47,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   vi.unstubAllEnvs()
-  await network?.close(false)
+  await network?.close()
 })
 
 it.each([
@@ -115,10 +113,10 @@ describe('the evidence on a station', () => {
     const judged = lastJson(await fuel('verdict', station, '--json'))
     const path = await evidenceOn(station)
     const printed = lastJson(await inProcess('verify', path, '--json'))
-    const { timeMs } = await network.block(0, Number(printed.height))
+    const { timeMs } = await network.node(0).block(Number(printed.height))
     const expected = { key: `fuel/station-evidence/${station}`, fuel: { kind: 'station', station, timeMs, judged } }
     expect(printed).toMatchObject({ valid: true, present: true, value: { listing: { station } }, ...expected })
-    expect(await verifyEvidence(readFileSync(path), { genesis: network.cluster.genesis })).toMatchObject(expected)
+    expect(await verifyEvidence(readFileSync(path), { genesis: network.genesis })).toMatchObject(expected)
   })
 
   it('states the station, the verdict, the shortage, the supporting evidence, and what is not proven', async () => {

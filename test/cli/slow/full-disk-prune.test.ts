@@ -5,16 +5,16 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
 import { readConfig } from '../../../src/node/config/config.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 import { inProcess, lastJson } from '../support.js'
 
 /** Pruning on a real full file system. The tests need the right to mount one. */
 
 const MIB = 1024 * 1024
 const PARAMETERS = { window: 1, dedupWindowMs: 600_000 }
-const files = await RealNode.create()
+const files = await soleNode()
 const config = files.path('config.json')
-const disk = join(files.folder, 'disk')
+const disk = join(files.network.folder, 'disk')
 mkdirSync(disk)
 const mount = () => spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=40m', 'tmpfs', disk]).status === 0
 const canMount = mount() && spawnSync('umount', [disk]).status === 0
@@ -24,25 +24,25 @@ let reserveBytes: number
 
 beforeAll(async () => {
   if (!canMount) return
-  const genesis = JSON.parse(readFileSync(files.genesisPath, 'utf8'))
+  const genesis = JSON.parse(readFileSync(files.network.genesisPath, 'utf8'))
   const parameters = { ...genesis.parameters, ...PARAMETERS }
-  writeFileSync(files.genesisPath, JSON.stringify({ ...genesis, parameters }))
+  writeFileSync(files.network.genesisPath, JSON.stringify({ ...genesis, parameters }))
   files.configure({ diskFreeBytesMin: MIB })
-  const node = await files.start()
-  const entry = () => files.append(node, randomBytes(3_000).toString('base64'))
+  await files.start()
+  const entry = () => files.append(randomBytes(3_000).toString('base64'))
   for (let blocks = 0; blocks < 20; blocks++) await Promise.all(Array.from({ length: 50 }, entry))
   await files.stop()
   // The blocks so far leave the deduplication window.
   const { now } = Date
   vi.spyOn(Date, 'now').mockImplementation(() => now() + 2 * PARAMETERS.dedupWindowMs)
-  const later = await files.start()
-  for (let blocks = 0; blocks < 5; blocks++) await files.append(later, 'recent')
+  await files.start()
+  for (let blocks = 0; blocks < 5; blocks++) await files.append('recent')
   await files.stop()
   reserveBytes = statSync(files.path('data', 'wal.reserve')).size
 })
 afterAll(() => {
   vi.restoreAllMocks()
-  return files.close()
+  return files.network.close()
 })
 
 it.skipIf(!canMount).each([
@@ -77,5 +77,6 @@ it.skipIf(!canMount).each([
   expect(statSync(join(data, 'wal.reserve')).size).toBe(reserveBytes)
   expect(freeBytes()).toBeGreaterThan(2 * MIB)
   expect(lastJson(await inProcess('ledger', 'verify', '--config', config, '--json'))).toMatchObject({ holds: true })
-  expect((await files.append(await files.start(), 'after')).height).toBeGreaterThan(lastJson(pruned).newest)
+  await files.start()
+  expect((await files.append('after')).height).toBeGreaterThan(lastJson(pruned).newest)
 })

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 import { inProcess, temporaryFolder, withFileLimit } from '../support.js'
 
 const at = temporaryFolder()
@@ -16,10 +16,10 @@ it('a full disk leaves no partial key file, so the command can be repeated', asy
 })
 
 it('a full disk leaves no partial proof or snapshot, even if only the last bytes do not fit', async () => {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   const node = await files.start()
-  await files.append(node, 'first')
+  await files.append('first')
   const network = ['--url', node.url, '--genesis', files.path('../genesis.json')]
   await expectNoFile(1, at('proof'), ['state', 'log/none', ...network, '--out'])
   await files.stop()

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { decryptSecret } from '../../../src/node/keys/encrypted-secret.js'
 import { readReplicaKeys, replaceReplicaKeys } from '../../../src/node/keys/keystore.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 import { BUILT, inProcess, spawned, temporaryFolder } from '../support.js'
 
 const at = temporaryFolder()
@@ -50,8 +50,8 @@ it.skipIf(!hasScript)(
 )
 
 it("the CLI encrypts a replica's keys only while it is stopped, and a process with the old passphrase cannot overwrite them", async () => {
-  const node = await RealNode.create()
-  onTestFinished(() => node.close())
+  const node = await soleNode()
+  onTestFinished(() => node.network.close())
   node.configure({ data: at('elsewhere') })
   await node.start()
   const path = node.path('keys.json')
@@ -70,8 +70,8 @@ it("the CLI encrypts a replica's keys only while it is stopped, and a process wi
 it.skipIf(!hasScript)(
   "the CLI asks for confirmation on a terminal, and otherwise warns, before it replaces the only admin's key with an unverified key",
   async () => {
-    const node = await RealNode.create()
-    onTestFinished(() => node.close())
+    const node = await soleNode()
+    onTestFinished(() => node.network.close())
     const { url, replica } = await node.start()
     for (const [out, part] of [
       ['a', 'a.json'],
@@ -90,7 +90,7 @@ it.skipIf(!hasScript)(
       '--url',
       url,
       '--genesis',
-      node.genesisPath,
+      node.network.genesisPath,
       ...more,
     ]
     const first = node.path('admin.key.json')

@@ -8,7 +8,8 @@ import { storageOf } from '../../../src/ledger/level/storage.js'
 import { readConfig } from '../../../src/node/config/config.js'
 import { handWritten } from '../../support/built-code.js'
 import { decide, uploaded } from '../../support/deploy.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 import { inProcess, lastJson } from '../support.js'
 
 const fileOf = (name: string, major: number): string =>
@@ -25,7 +26,7 @@ async function verify(files: RealNode, ...flags: readonly string[]) {
 async function writeHistory(files: RealNode, prepare?: (runtime: Runtime) => void): Promise<void> {
   const node = await files.start()
   prepare?.(node.runtime)
-  const admin = files.client(node)
+  const admin = files.client()
   const deploy = async (name: string, major: number, ...more: readonly object[]): Promise<void> => {
     await decide(admin, await uploaded(admin, fileOf(name, major)), ...more)
     expect((await admin.submit<string, string>(name, 'call', {})).result).toBe(major)
@@ -39,10 +40,10 @@ async function writeHistory(files: RealNode, prepare?: (runtime: Runtime) => voi
 describe('a ledger with upgraded and retired contracts', () => {
   let files: RealNode
   beforeAll(async () => {
-    files = await RealNode.create()
+    files = await soleNode()
     await writeHistory(files)
   })
-  afterAll(() => files.close())
+  afterAll(() => files.network.close())
 
   it('passes verification with and without --replay', async () => {
     expect(await verify(files)).toMatchObject({ exit: 0, holds: true, replayed: false })
@@ -81,8 +82,8 @@ describe('a ledger with upgraded and retired contracts', () => {
 })
 
 it('ledger verification rejects a certified header whose contract set hash belongs to an earlier height', async () => {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   let forgedAt: number | undefined
   await writeHistory(files, (runtime) => {
     const execution = runtime.execution.bind(runtime)

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { newSigner, signedDcc, unsignedDcc } from '../../support/signed-dcc.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
@@ -10,12 +10,11 @@ const at = temporaryFolder()
 const up = at('up')
 const vector = (name: string): string => `test/vectors/dcc/${name}.xml`
 
-let cluster: NodeCluster
+let cluster: RealNetwork
 let key: string
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: up, replicas: 1 })
-  await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: up })
   key = cluster.adminKeyFile('nmi')
   for (const [category, subject] of [
     ['check', 'scale'],

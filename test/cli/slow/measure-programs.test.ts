@@ -9,8 +9,8 @@ import { attestationStatement } from '../../../src/metrology/rules/attestation.j
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
 import { NET } from '../../contracts/measuring-bench.js'
-import { NodeCluster } from '../../support/node-cluster.js'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 import { commandPrinting } from '../../support/wat.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
@@ -20,7 +20,7 @@ import { inProcess, lastJson, temporaryFolder } from '../support.js'
 const at = temporaryFolder()
 const up = at('up')
 const RANGE = ['--device-parameters', '{"tare":{"minimum":0,"maximum":500}}']
-let cluster: NodeCluster
+let cluster: RealNetwork
 
 const fileWith = (name: string, content: string | Uint8Array): string => {
   writeFileSync(at(name), content, { mode: 0o600 })
@@ -42,12 +42,11 @@ const offline = (receipt: string) =>
 
 function clientOf(fetch = globalThis.fetch): EtalonClient {
   const identity = readMemberKey(readFileSync(cluster.adminKeyFile('maker'), 'utf8'))
-  return new EtalonClient({ genesis: cluster.genesis, urls: cluster.running().map(({ url }) => url), identity, fetch })
+  return new EtalonClient({ genesis: cluster.genesis, urls: cluster.urls(), identity, fetch })
 }
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: up, replicas: 3, config: { attestation: { timeMsMax: 300_000 } } })
-  await cluster.start()
+  cluster = await RealNetwork.start(3, { folder: up, config: { attestation: { timeMsMax: 300_000 } } })
   fileWith('net.js', NET)
   fileWith('sum.wasm', wasiProgram())
 })

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { NET } from '../../contracts/measuring-bench.js'
 import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../../contracts/measuring-support.js'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** test/docs runs docs/explanation/contracts/measuring.md against four replicas. These tests cover errors. */
@@ -13,12 +13,11 @@ const PARAMETERS = JSON.stringify({ brake: BRAKE_PARAMETERS })
 const INPUTS = JSON.stringify({ brake: CAR })
 const PROPOSE = ['propose', 'brake', '1.0.0', PARAMETERS, '--algorithm', 'brake-2', '--certificate', 'X'] as const
 
-let cluster: NodeCluster
+let cluster: RealNetwork
 let key: string
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: up, replicas: 3 })
-  await cluster.start()
+  cluster = await RealNetwork.start(3, { folder: up })
   key = cluster.adminKeyFile('maker')
 })
 afterAll(() => cluster?.stop())

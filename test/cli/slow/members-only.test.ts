@@ -5,7 +5,8 @@ import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { tokenHash } from '../../../src/node/config/network-files.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 import { BUILT, inProcess, temporaryFolder } from '../support.js'
 
 const at = temporaryFolder()
@@ -14,20 +15,20 @@ let url: string
 let transaction: string
 let files = 0
 
-const network = () => ['--url', url, '--genesis', node.genesisPath]
+const network = () => ['--url', url, '--genesis', node.network.genesisPath]
 const key = () => ['--key', node.path('admin.key.json')]
 
 beforeAll(async () => {
-  node = await RealNode.create()
+  node = await soleNode()
   writeFileSync(at('token'), 'secret', { mode: 0o600 })
   const clients = [{ name: 'reader', tokenHash: tokenHash('secret') }]
   node.configure({ api: { ...node.config().api, reads: 'members' }, clients })
   const started = await node.start()
   url = started.url
-  ;({ transaction } = await node.append(started, 'hello'))
+  ;({ transaction } = await node.append('hello'))
 })
 afterEach(() => vi.unstubAllEnvs())
-afterAll(() => node.close())
+afterAll(() => node.network.close())
 
 it.each([
   'events',
@@ -55,7 +56,7 @@ it.each([
 })
 
 it('etalon diff and etalon keys show authenticate their reads with a key', async () => {
-  const diff = await inProcess('diff', url, url, '--genesis', node.genesisPath, ...key())
+  const diff = await inProcess('diff', url, url, '--genesis', node.network.genesisPath, ...key())
   expect(diff.stdout).toContain('equal up to height')
   const shown = await inProcess('keys', 'show', node.path(node.config().keys), ...network(), ...key())
   expect(shown.stdout).toContain('votes as replica 0')
@@ -69,14 +70,14 @@ it("the CLI uses the context's key for reads, and opens the key file only if a r
     expect([added.exit, (await inProcess('context', 'use', name)).exit]).toEqual([0, 0])
     return async () => [(await inProcess('events')).exit, (await inProcess('meter', 'list')).exit]
   }
-  expect(await (await use(node.genesisPath, url, node.path('admin.key.json')))()).toEqual([0, 0])
-  const open = await RealNode.create()
+  expect(await (await use(node.network.genesisPath, url, node.path('admin.key.json')))()).toEqual([0, 0])
+  const open = await soleNode()
   try {
-    const read = await use(open.genesisPath, (await open.start()).url, open.path('admin.key.json'))
+    const read = await use(open.network.genesisPath, (await open.start()).url, open.path('admin.key.json'))
     writeFileSync(open.path('admin.key.json'), 'damaged')
     expect(await read()).toEqual([0, 0])
   } finally {
-    await open.close()
+    await open.network.close()
   }
 })
 

@@ -10,17 +10,17 @@ import { possessionStatement } from '../../../src/metrology/rules/pki/statements
 import { BEGIN, END, key as stationKey, stationRecord } from '../../contracts/pki-station.js'
 import { ocmfOf, testKey } from '../../contracts/pki-support.js'
 import { edl40Sml, mennekesXml } from '../../support/meter-records.js'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** Runs `etalon meter` against a replica in a network of four organizations. */
 
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
-  const [replica] = await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: at('up'), organizations: 4 })
+  const [replica] = cluster.nodes
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
 })

@@ -1,23 +1,21 @@
-import { closeSync, cpSync, openSync, readFileSync, statSync } from 'node:fs'
+import { cpSync, statSync } from 'node:fs'
 import { afterAll, expect, it, vi } from 'vitest'
-import { NodeCluster } from '../../support/node-cluster.js'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 const at = temporaryFolder()
 const file = (name: string) => at('up', 'nmi', name)
-let cluster: NodeCluster
-let log: number
+let cluster: RealNetwork
 let url: string
 
 afterAll(async () => {
   vi.unstubAllEnvs()
   await cluster?.stop()
-  closeSync(log)
 })
 
 async function start(): Promise<void> {
-  url = (await cluster.startReplica(0)).url
+  url = (await cluster.node(0).start()).url
   vi.stubEnv('ETALON_URL', url)
   expect((await inProcess('status', '--wait', '2m')).exit).toBe(0)
 }
@@ -25,7 +23,7 @@ async function start(): Promise<void> {
 const org = async (...args: readonly string[]) =>
   (await inProcess('org', ...args, '--key', file('admin.key.json'))).exit
 const status = async () => (await fetch(`${url}/v1/status`)).json()
-const backupNotices = () => readFileSync(at('log'), 'utf8').split('needs a new backup').length - 1
+const backupNotices = () => cluster.node(0).log.split('needs a new backup').length - 1
 
 async function nextKeyFinding() {
   const { findings } = lastJson(await inProcess('doctor', file('config.json'), '--json'))
@@ -33,8 +31,7 @@ async function nextKeyFinding() {
 }
 
 it('V3: doctor and the log follow a key file that loses its announced key, and the replica votes in the next view', async () => {
-  log = openSync(at('log'), 'a')
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, logTo: log })
+  cluster = await RealNetwork.found(1, { folder: at('up') })
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
   await start()
   cpSync(file('keys.json'), at('backup.json'))
@@ -52,7 +49,7 @@ it('V3: doctor and the log follow a key file that loses its announced key, and t
   cpSync(at('backup.json'), file('keys.json'))
   const text = expect.stringContaining(`lacks the key ${lost}`)
   expect(await nextKeyFinding()).toMatchObject({ isGood: false, text })
-  await cluster.stopReplica(0)
+  await cluster.stop(0)
   expect(await nextKeyFinding()).toMatchObject({ isGood: true, isWarning: true, text })
 
   await start()

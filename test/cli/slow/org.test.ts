@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { RELEASE } from '../../../src/base/release.js'
 import { ConfirmingClient } from '../../../src/cli/connect/confirming-client.js'
 import { CODE_HASHES } from '../../../src/contracts/code-hashes.js'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.js'
 
 /**
@@ -13,11 +13,11 @@ import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.j
  */
 
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
-  const [replica] = await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: at('up'), organizations: 4 })
+  const [replica] = cluster.nodes
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
 })

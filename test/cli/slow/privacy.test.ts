@@ -5,7 +5,7 @@ import { recipientsOf } from '../../../src/apps/privacy/documents.js'
 import { toHex } from '../../../src/base/bytes.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { EtalonClient, sealDocument } from '../../../src/client/index.js'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** test/docs runs docs/explanation/contracts/privacy.md against four replicas. These tests cover errors. */
@@ -14,12 +14,11 @@ const at = temporaryFolder()
 const up = at('up')
 const secret = at('sum.key.json')
 
-let cluster: NodeCluster
+let cluster: RealNetwork
 let key: string
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({ folder: up, replicas: 1 })
-  await cluster.start()
+  cluster = await RealNetwork.start(1, { folder: up })
   key = cluster.adminKeyFile('nmi')
   // The keys of test/vectors/paillier, because creating one takes long.
   const vectors = JSON.parse(readFileSync('test/vectors/paillier/phe.json', 'utf8')) as {
@@ -127,7 +126,7 @@ describe('for confidential documents, etalon privacy', () => {
   })
 
   it('reports an envelope whose document was never published', async () => {
-    const urls = cluster.running().map(({ url }) => url)
+    const urls = cluster.urls()
     const client = new EtalonClient({ genesis: cluster.genesis, urls, suite: nativeSuite })
     const place = { networkId: toHex(client.light.networkId), document: 'unpublished' }
     const sealed = sealDocument(place, [{ name: 'a', value: '1' }], await recipientsOf(client, ['nmi/admin']))

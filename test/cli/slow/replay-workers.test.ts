@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { lastJson, spawned } from '../support.js'
 
 /** The smallest block whose tasks go to a worker. */
@@ -10,17 +10,17 @@ const SIZE = 4
 const CALLS = 16
 const MAKER = 2
 
-let nodes: Nodes
+let nodes: RealNetwork
 
 beforeAll(async () => {
   const config = { contracts: [resolve('test/support/tasks-contract.mjs')] }
-  nodes = await Nodes.start(1, { organizations: 4, config })
+  nodes = await RealNetwork.start(1, { organizations: 4, config })
 })
-afterAll(() => nodes.close(false))
+afterAll(() => nodes.close())
 
 /** Submits calls together until enough of them share a block, and stops the replica. @returns the first such height */
 async function fillBlock(contract: string, method: string, argsOf: (i: number) => object): Promise<number> {
-  if (nodes.cluster.running().length === 0) await nodes.cluster.start()
+  if (nodes.running().length === 0) await nodes.start()
   const client = nodes.client(0, MAKER)
   for (let first = 0; ; first += CALLS) {
     const calls = Array.from({ length: CALLS }, (_, i) => client.encode(contract, method, argsOf(first + i)))
@@ -29,14 +29,14 @@ async function fillBlock(contract: string, method: string, argsOf: (i: number) =
     const heights = receipts.map(({ height }) => height).sort((a, b) => a - b)
     const full = heights.find((height, i) => heights[i + SIZE - 1] === height)
     if (full === undefined) continue
-    await nodes.cluster.stop()
+    await nodes.stop()
     return full
   }
 }
 
 /** The command starts a worker for each core but one. */
 async function replayOn(cores: number): Promise<Record<string, unknown>> {
-  const config = join(nodes.cluster.folder, 'nmi', 'config.json')
+  const config = join(nodes.folder, 'nmi', 'config.json')
   const preload = pathToFileURL('test/support/patient-cores.mjs').href
   const env = { NODE_OPTIONS: `--import=${preload}`, TEST_CORES: String(cores) }
   const outcome = await spawned(['ledger', 'verify', '--replay', '--config', config, '--json'], { env })

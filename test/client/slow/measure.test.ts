@@ -5,8 +5,8 @@ import { type ClientOptions, EtalonClient, readMemberKey } from '../../../src/cl
 import { machineClock } from '../../../src/client/transport/environment.js'
 import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
 import { temporaryFolder } from '../../cli/support.js'
-import { NodeCluster } from '../../support/node-cluster.js'
-import { WAIT_MS_MAX } from '../../support/processes.js'
+import { WAIT_MS_MAX } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 
 /** `client.measure` on the replicas of nmi, notified, maker and utility. The tests build on each other. */
@@ -16,7 +16,7 @@ const FLAT = { system: 'flat', version: '1.0.0' }
 const rawData = Buffer.from('123')
 const hashOf = (file: Uint8Array) => createHash('sha256').update(file).digest('hex')
 
-let cluster: NodeCluster
+let cluster: RealNetwork
 let urls: readonly string[]
 let minHeight = 0
 /** Proven answers from before the system's registration, by path. */
@@ -54,12 +54,12 @@ function operatorOf(replicas: readonly number[], attest = (_: number, send: () =
 }
 
 beforeAll(async () => {
-  cluster = await NodeCluster.prepare({
+  cluster = await RealNetwork.start(4, {
     folder: at('up'),
-    replicas: 4,
+
     config: { attestation: { timeMsMax: 300_000 } },
   })
-  urls = (await cluster.start()).map(({ url }) => url)
+  urls = cluster.urls()
   const code = wasiProgram()
   for (const file of [code, rawData]) {
     for (const part of uploadFileCalls(file, hashOf(file))) await submit('maker', 'uploadFile', part)

@@ -6,11 +6,13 @@ import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { DemoWorld } from '../../../dist/src/apps/demo/world.js'
 import { surveyScene } from '../../../dist/src/apps/surveys/demo.js'
+import type { LocalCluster } from '../../../dist/src/node/local-cluster.js'
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { checksumOf } from '../../support/wasi-program.js'
 import { overflowing, PHONE } from '../page-width.js'
 import { recordPrograms } from '../programs.js'
@@ -24,14 +26,14 @@ const BUNDLE_BYTES_MAX = 200 * 1024
 const WAIT_MS = 120_000
 const NO_MATCH = 'Nothing matches this search.'
 
-let processes: Processes
+let processes: RealNetwork
 let demo: DemoWorld
 let browser: Browser
 const demoProblems: string[] = []
 
 beforeAll(async () => {
   if (!isInstalled) return
-  processes = await Processes.start(1, { organizations: 4 })
+  processes = await RealNetwork.start(1, { organizations: 4, processes: true })
   // Without the survey, which would come before the refuels and could be what gets interrupted.
   demo = startDemo([])
   const launched = launchBrowser()
@@ -43,7 +45,8 @@ beforeAll(async () => {
 })
 
 function startDemo(added = [surveyScene]): DemoWorld {
-  const started = new DemoWorld(processes.cluster, (problem) => demoProblems.push(problem), added)
+  // The demo needs only the files, the tokens and the running nodes, which both classes provide alike.
+  const started = new DemoWorld(processes as unknown as LocalCluster, (problem) => demoProblems.push(problem), added)
   started.start()
   return started
 }
@@ -51,7 +54,7 @@ function startDemo(added = [surveyScene]): DemoWorld {
 afterAll(async () => {
   await browser?.close()
   await demo?.stop()
-  await processes?.close(false)
+  await processes?.close()
 })
 
 /** Opens a page, and fails the test on any error or request to another host. */
@@ -62,10 +65,11 @@ async function open(address: string): Promise<Page> {
   page.on('pageerror', (error) => faults.push(error.message))
   page.on('console', (message) => message.type() === 'error' && faults.push(message.text()))
   page.on('request', (request) => {
-    if (!request.url().startsWith(processes.url(0)) && !request.url().startsWith('data:')) faults.push(request.url())
+    if (!request.url().startsWith(processes.node(0).url) && !request.url().startsWith('data:'))
+      faults.push(request.url())
   })
   page.on('close', () => expect(faults).toEqual([]))
-  await page.goto(`${processes.url(0)}/#/${address}`)
+  await page.goto(`${processes.node(0).url}/#/${address}`)
   return page
 }
 
@@ -88,7 +92,7 @@ async function chooseResult(link: Locator): Promise<void> {
 }
 
 async function keys(prefix: string): Promise<readonly string[]> {
-  const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
+  const { entries } = await (await fetch(`${processes.node(0).url}/v1/entries?prefix=${prefix}`)).json()
   return entries.map(({ key }: { readonly key: string }) => key.slice(prefix.length))
 }
 
@@ -97,7 +101,7 @@ const lastScene = (): Promise<void> =>
 
 /** Returns where this test keeps a file that the tour names. Leaves other words as they are. */
 const inDemo = (word: string): string =>
-  word.endsWith('.json') ? join(processes.cluster.folder, word.replace('.etalon/up/', '')) : word
+  word.endsWith('.json') ? join(processes.folder, word.replace('.etalon/up/', '')) : word
 
 test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo tour', async () => {
   expect(BROWSER_STEPS.map((names) => names.length)).toEqual([3, 3, 6])
@@ -142,7 +146,7 @@ test.skipIf(!isInstalled)(
   "a newcomer can run the tour's commands, and verification fails once the receipt is tampered with",
   async () => {
     expect([COMMANDS.length, VERDICTS.length]).toEqual([2, 2])
-    const [append = [], verify = []] = COMMANDS.map((words) => [...words.map(inDemo), '--up', processes.cluster.folder])
+    const [append = [], verify = []] = COMMANDS.map((words) => [...words.map(inDemo), '--up', processes.folder])
     const appended = await inProcess(...append)
     expect(appended.exit, appended.stderr).toBe(0)
     expect((await inProcess(...verify)).stdout.split('\n')[0]).toBe(VERDICTS[0])
@@ -158,7 +162,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)('a reader can page through the list of blocks back to the first block', async () => {
-  await expect.poll(async () => (await processes.status(0)).finalized, { timeout: WAIT_MS }).toBeGreaterThan(2)
+  await expect.poll(async () => (await processes.node(0).status()).finalized, { timeout: WAIT_MS }).toBeGreaterThan(2)
   const page = await open('blocks/103')
   await page.getByRole('link', { name: 'Older blocks' }).click()
   await page.getByRole('link', { name: '2', exact: true }).waitFor()
@@ -168,10 +172,10 @@ test.skipIf(!isInstalled)('a reader can page through the list of blocks back to 
 })
 
 test.skipIf(!isInstalled)('the list of blocks uses short pages on a phone, and paging skips no block', async () => {
-  await expect.poll(async () => (await processes.status(0)).finalized, { timeout: WAIT_MS }).toBeGreaterThan(12)
+  await expect.poll(async () => (await processes.node(0).status()).finalized, { timeout: WAIT_MS }).toBeGreaterThan(12)
   const page = await open('overview')
   await page.setViewportSize(PHONE)
-  await page.goto(`${processes.url(0)}/#/blocks/13`)
+  await page.goto(`${processes.node(0).url}/#/blocks/13`)
   const heights = async () => (await page.locator('[data-label=Height]').allTextContents()).join(' ')
   await expect.poll(heights, { timeout: WAIT_MS }).toBe('12 11 10 9 8 7 6 5 4 3')
   expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(6 * PHONE.height)
@@ -257,7 +261,7 @@ test.skipIf(!isInstalled)('fuel page links from earlier releases still show the 
   await page.getByLabel('Verdict').selectOption('')
   await expect.poll(() => dispensers.count(), { timeout: WAIT_MS }).toBe(5)
 
-  await page.goto(`${processes.url(0)}/#/fuel?region=south&station=exampleton/1007`)
+  await page.goto(`${processes.node(0).url}/#/fuel?region=south&station=exampleton/1007`)
   await page.getByRole('heading', { name: 'Station exampleton/1007' }).waitFor()
   await page.getByRole('link', { name: 'Declared refuels' }).click()
   expect(await page.getByRole('region', { name: 'Regions' }).locator('[aria-current]').textContent()).toBe('south')
@@ -288,21 +292,21 @@ test.skipIf(!isInstalled)('the measuring page recomputes an old result from its 
   await page.getByLabel('Or paste JSON').fill('{"brake":{}}')
   await compute.click()
   await page.getByText('This raw data does not belong to the result').waitFor()
-  await page.getByLabel('Raw data file').setInputFiles(join(processes.cluster.folder, 'brake-test.json'))
+  await page.getByLabel('Raw data file').setInputFiles(join(processes.folder, 'brake-test.json'))
   await compute.click()
   await page.getByText('Your browser computed the same result.').waitFor()
   await close(page)
 })
 
 test.skipIf(!isInstalled)('the measuring page runs deployed code in the sandbox', async () => {
-  const { folder } = processes.cluster
+  const { folder } = processes
   const file = join(folder, 'taximeter.js')
   const measure = async (organization: string, ...args: readonly string[]): Promise<void> => {
     const { exit, stderr } = await inProcess(
       'measure',
       ...args,
       '--key',
-      processes.cluster.adminKeyFile(organization),
+      processes.adminKeyFile(organization),
       '--up',
       folder,
     )
@@ -386,7 +390,7 @@ test.skipIf(!isInstalled)(
       'The result was attested by replica 0 of nmi; the other replicas checked only their signatures. An independent voter signed.'
     await row.getByRole('link', { name: 'Proof' }).click()
     await page.getByText(attested).waitFor()
-    await page.goto(`${processes.url(0)}/verify.html`)
+    await page.goto(`${processes.node(0).url}/verify.html`)
     await page.getByLabel('Choose files').setInputFiles([genesis, wasi.receipt])
     await page.getByText(attested).waitFor()
     await page.getByText('without running the program').waitFor()
@@ -528,12 +532,14 @@ test.skipIf(!isInstalled)(
     await page.getByText(NO_MATCH).nth(1).waitFor()
     expect(await page.getByText('Nothing is registered yet.').count()).toBe(0)
 
-    await page.goto(`${processes.url(0)}/#/logbook?name=scale-1`)
+    await page.goto(`${processes.node(0).url}/#/logbook?name=scale-1`)
     const repair = page.getByRole('row').filter({ hasText: 'repair' })
     await repair.getByText('How to read it').click()
     const command = (await repair.getByText('etalon tx content').textContent()) ?? ''
     const [, transaction = ''] = /^etalon tx content (\w{64}) --key FILE$/.exec(command) ?? []
-    expect((await processes.client(0).content(transaction)).args).toMatchObject({ payload: 'load cell replaced' })
+    expect((await processes.client(0).content(transaction)).args).toMatchObject({
+      payload: 'load cell replaced',
+    })
     await repair.getByRole('link', { name: 'Proof' }).click()
     await page.getByText('Your browser checked this receipt').waitFor()
     expect(await page.getByText(command).isVisible()).toBe(true)
@@ -599,7 +605,7 @@ test.skipIf(!isInstalled)(
 test.skipIf(!isInstalled)("the demo's meters are approved, sealed and verified, and one type is recalled", async () => {
   await lastScene()
   const valuesOf = async <T>(prefix: string): Promise<readonly T[]> => {
-    const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
+    const { entries } = await (await fetch(`${processes.node(0).url}/v1/entries?prefix=${prefix}`)).json()
     return entries.map(({ value }: { readonly value: T }) => value)
   }
   const meters = await valuesOf<InstrumentRecord>('pki/instruments/')
@@ -644,7 +650,8 @@ test.skipIf(!isInstalled)(
   "the block explorer shows each transaction's instrument and submitter, and can filter by both",
   async () => {
     // A later scene proposes the heat meters, at a height that depends on the speed of the machine.
-    const receipts = async (height: number) => (await fetch(`${processes.url(0)}/v1/blocks/${height}/receipts`)).text()
+    const receipts = async (height: number) =>
+      (await fetch(`${processes.node(0).url}/v1/blocks/${height}/receipts`)).text()
     let below = 1
     while (below < 60 && !(await receipts(below)).includes('heat-meter-')) below++
     const page = await open(`blocks/${below}`)
@@ -762,7 +769,7 @@ test.skipIf(!isInstalled)(
     ] as const) {
       const page = await open('blocks')
       await pretendMembers(page, count)
-      await page.goto(`${processes.url(0)}/#/overview`)
+      await page.goto(`${processes.node(0).url}/#/overview`)
       const matrix = page.getByRole('region', { name: 'Round trips between replicas' })
       const last = matrix.getByRole('row', { name: `${count - 1} laboratory-${count - 1}` })
       await last.waitFor()
@@ -793,7 +800,7 @@ test.skipIf(!isInstalled)(
       const pending = { pendingSwitches: [fuel], missingVersions: [{ ...fuel, lacking }], takeovers }
       await route.fulfill({ response, json: { ...(await response.json()), ...network, ...pending } })
     })
-    await page.goto(`${processes.url(0)}/#/overview`)
+    await page.goto(`${processes.node(0).url}/#/overview`)
     await page.getByText('Proposal 7 switches to fuel 9.0.0 at height 100,000, in 99,000 blocks.').waitFor()
     const alert = page
       .getByRole('alert')
@@ -813,7 +820,7 @@ test.skipIf(!isInstalled)("the network page shows its replica's statistics, and 
     const json = { ...(await response.json()), clockAheadMs: -3, latencyMs: { p50: 120, p99: 400 }, leaderChanges }
     await route.fulfill({ response, json: { ...json, waiting: 700, queued: 1_500 } })
   })
-  await page.goto(`${processes.url(0)}/#/overview`)
+  await page.goto(`${processes.node(0).url}/#/overview`)
   const figure = (term: string) => page.locator('.figures > div').filter({ has: page.getByText(term, { exact: true }) })
   await figure('Time to receipt').getByText('99 % within 400 ms').waitFor()
   await figure('Round trip').getByText('clock 3 ms behind').waitFor()
@@ -831,7 +838,7 @@ test.skipIf(!isInstalled)("the network page shows its replica's statistics, and 
 /** Moves to another page, and waits until all its parts have loaded. */
 async function show(page: Page, address: string): Promise<void> {
   const previous = await page.locator('main').elementHandle()
-  await page.goto(`${processes.url(0)}/#/${address}`)
+  await page.goto(`${processes.node(0).url}/#/${address}`)
   await previous?.waitForElementState('hidden')
   await page.locator('.card').first().waitFor()
   await page.locator('main').getByText(/ …$/).first().waitFor({ state: 'detached' })
@@ -869,7 +876,7 @@ test.skipIf(!isInstalled)(
     await page.setViewportSize(PHONE)
     expect(await overflowing(page)).toEqual([])
 
-    await page.goto(`${processes.url(0)}/#/transaction/${/result=(\w+)/.exec(page.url())?.[1]}`)
+    await page.goto(`${processes.node(0).url}/#/transaction/${/result=(\w+)/.exec(page.url())?.[1]}`)
     await page.getByText(/^NOT VALID: the key was not entitled/).waitFor()
     await page.getByRole('definition').filter({ hasText: expired }).waitFor()
     await close(page)
@@ -894,7 +901,7 @@ test.skipIf(!isInstalled)(
       if (address === 'contracts/pki') await page.getByText('correctEndorsement', { exact: true }).waitFor()
       expect.soft(await overflowing(page), address).toEqual([])
     }
-    await page.goto(`${processes.url(0)}/verify.html`)
+    await page.goto(`${processes.node(0).url}/verify.html`)
     await page.locator('.card').first().waitFor()
     expect(await overflowing(page), 'verify.html').toEqual([])
     await close(page)
@@ -906,7 +913,7 @@ test.skipIf(!isInstalled)(
   async () => {
     const page = await open('')
     for (const address of PAGES) {
-      await page.goto(`${processes.url(0)}/#/${address}`)
+      await page.goto(`${processes.node(0).url}/#/${address}`)
       await page.locator('.card').first().waitFor()
       expect(await violations(page), address).toEqual([])
     }

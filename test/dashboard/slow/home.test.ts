@@ -2,13 +2,13 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 
 const [NMI, NOTIFIED, MAKER] = [0, 1, 2]
 
 describe.skipIf(!isInstalled)("the dashboard's first page", () => {
-  let network: Nodes
+  let network: RealNetwork
   let browser: Browser
   let page: Page
 
@@ -16,11 +16,11 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
   const itemsOf = (name: string) => topic(name).getByRole('listitem').getByRole('link')
   const open = async (address = '') => {
     await page.goto('about:blank')
-    await page.goto(`${network.url(0)}/#/${address}`)
+    await page.goto(`${network.node(0).url}/#/${address}`)
   }
 
   beforeAll(async () => {
-    ;[network, browser] = await Promise.all([Nodes.start(1, { organizations: 4 }), launchBrowser()])
+    ;[network, browser] = await Promise.all([RealNetwork.start(1, { organizations: 4 }), launchBrowser()])
     const submit = async (organization: number, method: string, args: object) => {
       const client = network.client(0, organization)
       const { code, height } = await client.submit('pki', method, args as never)
@@ -43,7 +43,7 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
 
   afterAll(async () => {
     await browser?.close()
-    await network?.close(false)
+    await network?.close()
   })
 
   test('lists only what needs attention, and links each item to its page', async () => {
@@ -94,6 +94,6 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     await page.getByRole('button', { name: 'Menu' }).click()
     await page.getByRole('link', { name: 'Check a bill' }).click()
     await page.locator('input[type=file]').first().waitFor({ state: 'attached' })
-    expect(page.url()).toBe(`${network.url(0)}/verify.html`)
+    expect(page.url()).toBe(`${network.node(0).url}/verify.html`)
   })
 })

@@ -6,13 +6,13 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
 const DAY_MS = 86_400_000
 
 describe.skipIf(!isInstalled)('the dashboard', () => {
-  let network: Nodes
+  let network: RealNetwork
   let browser: Browser
   let page: Page
 
@@ -20,7 +20,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     expect(await network.client(0, organization).submit('pki', method, args as never)).toMatchObject({ code: '' })
 
   beforeAll(async () => {
-    ;[network, browser] = await Promise.all([Nodes.start(1, { organizations: 4 }), launchBrowser()])
+    ;[network, browser] = await Promise.all([RealNetwork.start(1, { organizations: 4 }), launchBrowser()])
     const ago = (days: number) => Date.now() - days * DAY_MS
     for (const instrument of ['old', 'new']) {
       await submit(MAKER, 'propose', { ...proposal('maker', makeMeter(instrument)), operator: 'utility', serial: '42' })
@@ -39,11 +39,11 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
 
   afterAll(async () => {
     await browser?.close()
-    await network?.close(false)
+    await network?.close()
   })
 
   test('finds an instrument by its serial number, and shows its corrections, transfer and verification period', async () => {
-    await page.goto(`${network.url(0)}/#/instruments`)
+    await page.goto(`${network.node(0).url}/#/instruments`)
     await page.getByRole('link', { name: 'old', exact: true }).waitFor()
     await page.getByLabel('Serial number').fill('S/<b>7')
     await page.getByRole('button', { name: 'Find' }).click()
@@ -60,7 +60,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
 
   test('finds an instrument by serial number even if it is missing from the serial number index', async () => {
     await page.route('**/v1/query/pki/bySerial', (route) => route.fulfill({ json: { height: 1, value: [] } }))
-    await page.goto(`${network.url(0)}/#/instrument/42`)
+    await page.goto(`${network.node(0).url}/#/instrument/42`)
     await page.getByRole('heading', { name: 'Instruments with this serial number' }).waitFor()
     await page.getByRole('link', { name: 'old', exact: true }).waitFor()
     expect(await page.getByRole('link', { name: 'new', exact: true }).count()).toBe(0)
@@ -79,9 +79,9 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     const { height } = await client.submit('pki', 'withdrawType', { approval, reason })
     await client.state(`pki/approvals/${approval}`, { minHeight: height })
 
-    await page.goto(`${network.url(0)}/#/instruments`)
+    await page.goto(`${network.node(0).url}/#/instruments`)
     await page.getByRole('region', { name: 'Type approvals' }).getByRole('row').nth(1).getByText(reason).waitFor()
-    await page.goto(`${network.url(0)}/#/instrument/h-1`)
+    await page.goto(`${network.node(0).url}/#/instrument/h-1`)
     await page.getByRole('status').getByText('h-1 may sign readings').waitFor()
     await page
       .getByRole('status')
@@ -100,18 +100,18 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
       { instrument: 'h-1', serial: "'=h-1", operator: 'maker', status: 'active' },
       { instrument: 'h-2', status: 'proposed' },
     ])
-    const key = join(network.cluster.folder, 'notified/admin.key.json')
-    const target = ['--url', network.url(0), '--genesis', join(network.cluster.folder, 'genesis.json'), '--key', key]
+    const key = join(network.folder, 'notified/admin.key.json')
+    const target = ['--url', network.node(0).url, '--genesis', network.genesisPath, '--key', key]
     const recall = ['meter', 'suspend', '--list', await file.path(), '--reserved', '--reason', 'recall', ...target]
     expect(await inProcess(...recall)).toMatchObject({ exit: 0 })
     await page.reload()
     await page.getByRole('row', { name: /^h-1 .* suspended/ }).waitFor()
-    await page.goto(`${network.url(0)}/#/approval/none`)
+    await page.goto(`${network.node(0).url}/#/approval/none`)
     await page.getByText('There is no type approval none').waitFor()
   })
 
   test('lists the archives, and warns about an archive that has had no recent closing', async () => {
-    await page.goto(`${network.url(0)}/#/overview`)
+    await page.goto(`${network.node(0).url}/#/overview`)
     await page.getByRole('cell', { name: 'current' }).waitFor()
     await page.getByRole('cell', { name: 'ended' }).waitFor()
     expect(await page.getByText('has had no closing').count()).toBe(0)

@@ -1,14 +1,14 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { RealObserver } from '../../support/real-observer.js'
+import { admittedObserver, caughtUp } from '../../support/forwarding-observer.js'
 
 // Needs Chromium, which CI installs.
 test.skipIf(!isInstalled)(
   "an observer is labelled as such on its own dashboard, is not counted as a voter, and appears on a voter's dashboard",
   async () => {
-    const [observer, browser] = await Promise.all([RealObserver.create(), launchBrowser()])
-    onTestFinished(() => browser.close().then(() => observer.close()))
-    await observer.start(observer.voters)
+    const [observer, browser] = await Promise.all([admittedObserver(), launchBrowser()])
+    onTestFinished(() => browser.close().then(() => observer.network.close()))
+    await caughtUp(observer, observer.network.urls())
     const page = await browser.newPage()
     page.setDefaultTimeout(120_000)
     await page.goto(`${observer.url}/#/overview`)
@@ -28,9 +28,9 @@ test.skipIf(!isInstalled)(
     await page.getByText('add an observer of nmi', { exact: true }).first().waitFor()
     await page.getByText('it receives the whole ledger').waitFor()
 
-    await page.goto(`${observer.voters[1]}/#/overview`)
+    await page.goto(`${observer.network.node(1).url}/#/overview`)
     await page
-      .getByRole('row', { name: `National Metrology Institute ${observer.node.context.self} connected` })
+      .getByRole('row', { name: `National Metrology Institute ${observer.parts.context.self} connected` })
       .waitFor()
     expect(await page.getByText('This is an observer').count()).toBe(0)
   },

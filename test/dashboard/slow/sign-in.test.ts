@@ -5,12 +5,12 @@ import type { AddressInfo } from 'node:net'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { overflowing, PHONE } from '../page-width.js'
 
 const PREFIX = '/some/prefix'
 
-let processes: Processes
+let processes: RealNetwork
 let browser: Browser
 let proxy: Server
 /** Everything that the browser has sent. */
@@ -59,15 +59,18 @@ async function expectToRead(page: Page): Promise<void> {
 
 describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () => {
   beforeAll(async () => {
-    ;[processes, browser] = await Promise.all([Processes.start(1, {}, { reads: 'members' }), launchBrowser()])
-    proxy = prefixProxy(processes.url(0)).listen(0, '127.0.0.1')
+    ;[processes, browser] = await Promise.all([
+      RealNetwork.start(1, { api: { reads: 'members' }, processes: true }),
+      launchBrowser(),
+    ])
+    proxy = prefixProxy(processes.node(0).url).listen(0, '127.0.0.1')
     await once(proxy, 'listening')
   })
 
   afterAll(async () => {
     await browser?.close()
     proxy?.close()
-    await processes?.close(false)
+    await processes?.close()
   })
 
   test('a reader signs in with a token, keeps following blocks after a lost connection, and signs out', async () => {
@@ -84,7 +87,7 @@ describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () 
     expect(await overflowing(page)).toEqual([])
     await page.setViewportSize({ width: 1_280, height: 720 })
     const following = page.waitForResponse(/v1\/events/)
-    await signIn(processes.cluster.token('nmi'))
+    await signIn(processes.token('nmi'))
     await following
     proxy.closeAllConnections()
     await expectToRead(page)
@@ -104,7 +107,7 @@ describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () 
       page.getByLabel('key file').setInputFiles({ name: 'key.json', mimeType: 'application/json', buffer })
     await choose(Buffer.from('{}'))
     await page.getByText('this is not an unencrypted member key file').waitFor()
-    const file = readFileSync(processes.cluster.adminKeyFile('nmi'))
+    const file = readFileSync(processes.adminKeyFile('nmi'))
     await choose(file)
     await expectToRead(page)
     const { seed, publicKey } = JSON.parse(file.toString()) as { seed: string; publicKey: string }

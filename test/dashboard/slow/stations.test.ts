@@ -1,31 +1,30 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { Nodes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { ODD_NAME, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 
 const POLL = { timeout: 120_000 }
 
 describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
-  let network: Nodes
+  let network: RealNetwork
   let browser: Browser
 
   beforeAll(async () => {
-    ;[network, browser] = await Promise.all([Nodes.start(1, { organizations: 4 }), launchBrowser()])
+    ;[network, browser] = await Promise.all([RealNetwork.start(1, { organizations: 4 }), launchBrowser()])
     await Promise.all([surveyStations(network), surveyPumps(network)])
   })
 
   afterAll(async () => {
     await browser?.close()
-    await network?.close(false)
+    await network?.close()
   })
 
   async function open(path: string, locale = 'en', width = 1_280): Promise<Page> {
     const page = await browser.newPage({ locale, viewport: { width, height: 800 } })
     page.setDefaultTimeout(POLL.timeout)
-    await page.goto(`${network.url(0)}/${path}`)
+    await page.goto(`${network.node(0).url}/${path}`)
     return page
   }
 
@@ -127,7 +126,7 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     const page = await open('#/fuel', locale, 360)
     expect(await cardOf(page, title).textContent()).toContain(verdict)
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
-    await page.goto(`${network.url(0)}/#/fuel?station=mg/sealed`)
+    await page.goto(`${network.node(0).url}/#/fuel?station=mg/sealed`)
     expect(await cardOf(page, title.replace('sp/short', 'mg/sealed')).textContent()).toMatch(/(Säule|Bomba) 2: /)
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360)
   })
@@ -136,7 +135,7 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     const page = await open('verify.html')
     await page.clock.setFixedTime(Date.now() + 1_000 * 86_400_000)
     const files = [
-      readFileSync(join(network.cluster.folder, 'genesis.json')),
+      readFileSync(network.genesisPath),
       Buffer.from(await network.client(0).stateFile('fuel/station-evidence/sp/short')),
     ].map((buffer, i) => ({ name: `${i}.json`, mimeType: 'application/json', buffer }))
     await page.locator('input[type=file]').first().setInputFiles(files)

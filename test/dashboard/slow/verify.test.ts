@@ -6,13 +6,11 @@ import { parse } from 'csv-parse/sync'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { makeMeter, proposal, signText } from '../../../dist/src/apps/demo/meter.js'
-import { adminIdentity } from '../../../dist/src/apps/demo/world.js'
 import { toBase64 } from '../../../dist/src/base/bytes.js'
 import { nativeSuite } from '../../../dist/src/base/crypto/native.js'
 import { verificationPage } from '../../../dist/src/cli/files/verification-page.js'
 import {
   batchOf,
-  EtalonClient,
   fleetBatchOf,
   fleetLeaf,
   fleetRecordFile,
@@ -25,7 +23,7 @@ import { batchStatement } from '../../../dist/src/metrology/rules/pki/statements
 import { recoveryFiles } from '../../apps/verify/proofs/make-recovery.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, launchFullBrowser, violations } from '../../support/browser.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /** What readers of a receipt see in the browser, with a server and without one. */
 
@@ -38,7 +36,7 @@ const ALONE = new URL('../../../dist/dashboard/verify.html', import.meta.url).hr
 const NOTE = { category: 'note', subject: '</script><script>alert(1)</script>', payload: 'text' }
 
 const folder = mkdtempSync(join(tmpdir(), 'etalon-page-'))
-let processes: Processes
+let processes: RealNetwork
 let browser: Browser
 let page: Page
 /** Files of a reading whose key was revoked later, as of an earlier time. */
@@ -52,17 +50,11 @@ const path = (name: string) => join(folder, `${name}.json`)
 
 beforeAll(async () => {
   if (!isInstalled) return
-  processes = await Processes.start(1, { organizations: 4 })
+  processes = await RealNetwork.start(1, { organizations: 4, processes: true })
   browser = await launchBrowser()
   page = await browser.newPage()
   page.setDefaultTimeout(WAIT_MS)
-  const { cluster } = processes
-  const by = (organization: string) =>
-    new EtalonClient({
-      genesis: cluster.genesis,
-      urls: [processes.url(0)],
-      identity: adminIdentity(cluster, organization),
-    })
+  const by = (organization: string) => processes.client(0, organization)
   const maker = by('maker')
   const meter = makeMeter(METER)
   await maker.submit('pki', 'propose', proposal('maker', meter))
@@ -114,13 +106,13 @@ beforeAll(async () => {
   const entry = (i: number) => ({ category: 'check', subject: 'probe', payload: `${i}`, quantities })
   const appended = await Promise.all(Array.from({ length: 23 }, (_, i) => maker.submit('logbook', 'record', entry(i))))
   entries = appended.map(({ transaction }) => transaction)
-  files.genesis = JSON.stringify(cluster.genesis)
+  files.genesis = JSON.stringify(processes.genesis)
   for (const [name, text] of Object.entries(files)) writeFileSync(path(name), text)
 })
 
 afterAll(async () => {
   await browser?.close()
-  await processes?.close(false)
+  await processes?.close()
   rmSync(folder, { recursive: true })
 })
 
@@ -164,7 +156,7 @@ test.skipIf(!isInstalled)(
 test.skipIf(!isInstalled)(
   'the verification page tells genesis files, receipts and instrument proofs apart, and rejects an unrelated file',
   async () => {
-    await page.goto(`${processes.url(0)}/verify.html`)
+    await page.goto(`${processes.node(0).url}/verify.html`)
     const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
     await choose('newer')
     await says(/^The genesis document is missing/)
@@ -183,7 +175,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)('the verification page verifies a single record from a batch', async () => {
-  await page.goto(`${processes.url(0)}/verify.html`)
+  await page.goto(`${processes.node(0).url}/verify.html`)
   const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
   await choose('genesis', 'record')
   await says(/^Valid: this is record 2 of 2 in a batch of meter-7/)
@@ -227,7 +219,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked later', async () => {
-  await page.goto(`${processes.url(0)}/#/transaction/${reading}`)
+  await page.goto(`${processes.node(0).url}/#/transaction/${reading}`)
   await says(/^NOT VALID: .*revoked/)
   await page.getByRole('link', { name: METER }).click()
   const rows = page.getByRole('region', { name: 'Readings' }).getByRole('row')
@@ -239,7 +231,7 @@ const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose fil
 test.skipIf(!isInstalled)(
   'the verification page shows the network and the signers for receipts, batch records and state proofs',
   async () => {
-    const { network, replicas } = processes.cluster.genesis
+    const { network, replicas } = processes.genesis
     const id = JSON.parse(files.reading).network
     const field = (name: string) => page.locator(`dt:text-is("${name}") + dd`).textContent()
     for (const name of ['reading', 'record', 'fleet', 'old']) {
@@ -326,7 +318,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)("a screenshot of a receipt's print view is enough to verify it", async () => {
-  await page.goto(`${processes.url(0)}/#/transaction/${reading}`)
+  await page.goto(`${processes.node(0).url}/#/transaction/${reading}`)
   await page.emulateMedia({ media: 'print' })
   for (const name of ['Proof', page.url()]) await page.getByRole('img', { name }).waitFor()
   const [printed, address] = ['printed', 'address'].map((name) => join(folder, `${name}.png`)) as [string, string]
@@ -363,7 +355,7 @@ test.skipIf(!isInstalled)('a printed receipt shows a notice if its proof is too 
 
 /** Runs a test in a browser whose camera sees one of the codes that a receipt is printed with. */
 async function withCamera(code: RegExp, run: (browser: Browser) => Promise<void>): Promise<void> {
-  await page.goto(`${processes.url(0)}/#/transaction/${reading}`)
+  await page.goto(`${processes.node(0).url}/#/transaction/${reading}`)
   const image = await page.getByRole('img', { name: code, includeHidden: true }).getAttribute('src')
   const paper = await browser.newPage()
   await paper.setContent(`<img src="${image}" style="height: 95vh">`)
@@ -404,7 +396,7 @@ const isOff = (opened: Page) =>
 
 test.skipIf(!isInstalled)('the scanner reads a printed receipt, and then turns the camera off', async () => {
   await withCamera(/^Proof$/, async (seeing) => {
-    const opened = await openCamera(seeing, `${processes.url(0)}/verify.html`)
+    const opened = await openCamera(seeing, `${processes.node(0).url}/verify.html`)
     await opened.getByRole('heading', { name: /^Valid: .* key was entitled/ }).waitFor()
     await isOff(opened)
   })
@@ -448,7 +440,7 @@ async function verdictsOfCommands(): Promise<readonly string[]> {
 
 async function show(address: string): Promise<void> {
   await page.goto('about:blank')
-  await page.goto(`${processes.url(0)}/#/${address}`)
+  await page.goto(`${processes.node(0).url}/#/${address}`)
 }
 
 test.skipIf(!isInstalled)(

@@ -7,7 +7,7 @@ import { RELEASE } from '../../../src/base/release.js'
 import { readConfig } from '../../../src/node/config/config.js'
 import { startNode } from '../../../src/node/create-node.js'
 import { silent } from '../../support/in-process.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 
 const CHART = 'deploy/helm/etalon'
 const hasHelm = spawnSync('helm', ['version']).status === 0
@@ -36,12 +36,12 @@ interface Resource {
   }
 }
 
-const files = await RealNode.create()
-afterAll(() => files.close())
+const files = await soleNode()
+afterAll(() => files.network.close())
 files.configure({ diskFreeBytesMin: 10_000_000 })
 
 const REQUIRED = {
-  genesis: `--set-file=genesis=${files.genesisPath}`,
+  genesis: `--set-file=genesis=${files.network.genesisPath}`,
   config: `--set-file=config=${files.path('config.json')}`,
   'keys.secret': '--set=keys.secret=keys',
   firstStartBefore: `--set=firstStartBefore=${new Date(Date.now() + 3_600_000).toISOString()}`,

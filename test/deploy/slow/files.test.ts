@@ -7,7 +7,7 @@ import { parse } from 'yaml'
 import { readConfig } from '../../../src/node/config/config.js'
 import { readSecretText } from '../../../src/node/keys/keystore.js'
 import { BUILT, temporaryFolder } from '../../cli/support.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 
 const at = temporaryFolder()
 
@@ -67,8 +67,8 @@ it("the services in compose.yaml create one shared network and the gateways' sec
 })
 
 it("the image's health check reflects the replica's health", async () => {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   const check = async (probe: string) =>
     (await once(execFile(process.execPath, ['deploy/healthcheck.mjs', files.path('config.json'), probe]), 'exit'))[0]
   expect(await check('live')).toBe(1)

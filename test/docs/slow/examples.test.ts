@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, it, onTestFailed, onTestFinished } from 'vitest'
 import { hasClang } from '../../support/clang.js'
 import { followPage } from '../../support/pages.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { Terminal } from '../../support/terminal.js'
 
 /** The worked examples of the contract pages, command by command, against a network of four replica processes. */
@@ -23,22 +23,21 @@ const pages = readdirSync(PAGES)
   .sort((a, b) => Number(a === LAST) - Number(b === LAST) || (a < b ? -1 : 1))
 
 describe('worked examples', () => {
-  let processes: Processes
+  let processes: RealNetwork
   let folder: string
   let failed = false
   let keys: string
   let environment: Record<string, string>
 
   beforeAll(async () => {
-    processes = await Processes.start(4)
+    processes = await RealNetwork.start(4, { processes: true })
     folder = mkdtempSync(join(tmpdir(), 'etalon-examples-'))
-    const { cluster } = processes
     const genesis = join(folder, 'genesis.json')
-    writeFileSync(genesis, JSON.stringify(cluster.genesis))
-    const [first] = cluster.genesis.organizations
-    keys = dirname(dirname(cluster.adminKeyFile(first?.id ?? '')))
+    writeFileSync(genesis, JSON.stringify(processes.genesis))
+    const [first] = processes.genesis.organizations
+    keys = dirname(dirname(processes.adminKeyFile(first?.id ?? '')))
     environment = {
-      ETALON_URL: [0, 1, 2, 3].map((id) => processes.url(id)).join(' '),
+      ETALON_URL: [0, 1, 2, 3].map((id) => processes.node(id).url).join(' '),
       ETALON_GENESIS: genesis,
     }
   })

@@ -7,7 +7,7 @@ import { resultOf } from '../../../src/apps/surveys/listings.js'
 import { Random } from '../../../src/base/random.js'
 import { temporaryFolder } from '../../cli/support.js'
 import { followPage } from '../../support/pages.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { Terminal } from '../../support/terminal.js'
 
 /** The pages on fuel, command by command, in a network with the demo's survey. Each page continues the one before. */
@@ -37,13 +37,13 @@ const VARYING = [
 ]
 
 const at = temporaryFolder()
-let network: Processes
+let network: RealNetwork
 let shell: Terminal
 
 beforeAll(async () => {
-  network = await Processes.start(4)
-  const { folder, genesis } = network.cluster
-  const clientOf = (id: string) => network.client(genesis.organizations.findIndex((it) => it.id === id))
+  network = await RealNetwork.start(4, { processes: true })
+  const { folder, genesis } = network
+  const clientOf = (id: string) => network.node(genesis.organizations.findIndex((it) => it.id === id)).client()
   const submit: Submit = async (id, contract, method, args) =>
     resultOf(await clientOf(id).submit(contract, method, args))
   for (const scene of [governanceScene, surveyScene]) {
@@ -52,13 +52,13 @@ beforeAll(async () => {
   }
   mkdirSync(at('.etalon'))
   symlinkSync(folder, at('.etalon', 'up'))
-  const urls = [0, 1, 2, 3].map((id) => network.url(id)).join(' ')
+  const urls = [0, 1, 2, 3].map((id) => network.node(id).url).join(' ')
   shell = new Terminal(at('.'), { ETALON_URL: urls, ETALON_GENESIS: at('.etalon', 'up', 'genesis.json') })
 })
 
 afterAll(async () => {
   shell?.close()
-  await network?.close(false)
+  await network?.close()
 })
 
 it.each(PAGES)('the commands in %s run as shown', (page) => followPage(`docs/${page}`, shell, { varying: VARYING }))

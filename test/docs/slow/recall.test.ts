@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { readCsv } from '../../../src/apps/export/tables/csv.js'
 import { BUILT_IN_CONTRACTS } from '../../../src/contracts/index.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from '../../cli/support.js'
-import { NodeCluster } from '../../support/node-cluster.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { shortOrLong } from '../../support/search.js'
 
 const PAGE = 'docs/how-to/recall-a-type.md'
@@ -15,7 +15,7 @@ const TIMEOUT_MS = shortOrLong(120_000, 900_000)
 const TYPES = { 'T-1': 'energy meter', 'T-10': 'energy meter', 'DE/W-3': 'water meter' }
 
 const at = temporaryFolder()
-let cluster: NodeCluster
+let cluster: RealNetwork
 
 const meters = Array.from({ length: COUNT }, (_, i) => {
   const [approval = '', type = ''] = Object.entries(TYPES)[i % 3] ?? []
@@ -88,9 +88,9 @@ const rowsOf = (some: readonly Meter[]) => idsOf(some).map((instrument) => ({ in
 
 beforeAll(async () => {
   const contracts = BUILT_IN_CONTRACTS.filter(({ name, version }) => name !== 'pki' || version <= '2.2.0')
-  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4, contracts })
+  cluster = await RealNetwork.start(1, { folder: at('up'), organizations: 4, contracts })
   expect(cluster.genesis.contracts?.pki).toBe('2.2.0')
-  const [replica] = await cluster.start()
+  const [replica] = cluster.nodes
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
   for (const [approval, type] of Object.entries(TYPES))

@@ -7,20 +7,20 @@ import { EtalonClient } from '../../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, codeHashOf, TestNetwork } from '../../../src/contracts/index.js'
 import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
 import { until } from '../../support/in-process.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.js'
 
 const contracts = [...BUILT_IN_CONTRACTS, weightRegistry]
 
 let network: RealNetwork
 
 beforeEach(async () => {
-  network = await RealNetwork.create(4)
+  network = await RealNetwork.found(4, LONG_VALIDITY)
 })
 
 afterEach(() => network.close())
 
 function clientOf(id: number): EtalonClient {
-  const { url, context } = network.get(id)
+  const { url, context } = network.node(id).parts
   const { genesis } = context
   return new EtalonClient({
     genesis,
@@ -33,7 +33,7 @@ function clientOf(id: number): EtalonClient {
 
 describe('a custom contract', () => {
   it('runs in a network if all replicas have it installed', async () => {
-    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
+    await Promise.all([0, 1, 2, 3].map((id) => network.node(id).start({ contracts })))
     const weight = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
     const result = { id: 'kg-7', errorMicrogram: -2_100, uncertaintyMicrogram: 1_500 }
     const manufacturer = clientOf(2)
@@ -54,7 +54,7 @@ describe('a custom contract', () => {
   })
 
   it('gives the same outcomes in an in-memory test network as in a real network', async () => {
-    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
+    await Promise.all([0, 1, 2, 3].map((id) => network.node(id).start({ contracts })))
     const inMemory = new TestNetwork([weightRegistry])
     const outcomeOf = async (call: () => unknown) => {
       try {
@@ -82,22 +82,29 @@ describe('a custom contract', () => {
   })
 
   it('causes a replica that lacks it to halt, while the other replicas continue', async () => {
-    await Promise.all([0, 1, 2].map((id) => network.start(id, {}, { contracts })))
-    const { replica } = await network.start(3)
+    await Promise.all([0, 1, 2].map((id) => network.node(id).start({ contracts })))
+    const { replica } = await network.node(3).start()
     await clientOf(2).submit('weights', 'register', { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' })
     await until(() => replica.status().health === 'halted', 'replica 3 halts')
     expect(replica.status().problem).toMatch(/^replica\/other-contracts: /)
     expect(replica.status().finalized).toBe(0)
-    await network.append(0, 'after')
-    expect([0, 1, 2].map((id) => network.get(id).replica.status().health)).toEqual(['running', 'running', 'running'])
+    await network.node(0).appendDirectly('after')
+    expect([0, 1, 2].map((id) => network.node(id).parts.replica.status().health)).toEqual([
+      'running',
+      'running',
+      'running',
+    ])
   })
 
   it('prevents blocks from becoming final if half of the replicas lack it', async () => {
-    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, id < 2 ? { contracts } : {})))
-    network.append(0, 'never final').catch(() => undefined)
-    const advice = (id: number) => network.get(id).replica.network().advice ?? ''
+    await Promise.all([0, 1, 2, 3].map((id) => network.node(id).start(id < 2 ? { contracts } : {})))
+    network
+      .node(0)
+      .appendDirectly('never final')
+      .catch(() => undefined)
+    const advice = (id: number) => network.node(id).parts.replica.network().advice ?? ''
     await until(() => [0, 1, 2, 3].every((id) => advice(id).startsWith('replica/headers-differ: ')), 'all notice')
-    expect([0, 1, 2, 3].map((id) => network.get(id).replica.status().finalized)).toEqual([0, 0, 0, 0])
+    expect([0, 1, 2, 3].map((id) => network.node(id).parts.replica.status().finalized)).toEqual([0, 0, 0, 0])
   })
 })
 

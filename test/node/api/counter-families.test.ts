@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { COUNTER_FAMILIES, familyOf, metricOf } from '../../../src/node/api/counter-families.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 
 it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(familyOf('rejected.bad-signature')).toEqual(['rejected', 'bad-signature'])
@@ -13,8 +13,8 @@ it('familyOf maps a counter to its metric name and `kind` label', () => {
 })
 
 it("a node exports the transport's counters as dedicated metrics, and also under their deprecated names", async () => {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   const { url } = await files.start()
   const lines = (await (await fetch(`${url}/metrics`)).text()).split('\n')
   for (const sample of [

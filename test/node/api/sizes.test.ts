@@ -4,19 +4,20 @@ import type { EtalonClient } from '../../../src/client/index.js'
 import { TestNetwork } from '../../../src/contracts/index.js'
 import type { NodeParts } from '../../../src/node/create-node.js'
 import { expectProblem, post } from '../../support/http.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 
 let files: RealNode
 let node: NodeParts
 let client: EtalonClient
 
 beforeAll(async () => {
-  files = await RealNode.create()
+  files = await soleNode()
   node = await files.start()
-  client = files.client(node)
+  client = files.client()
 })
 
-afterAll(() => files.close())
+afterAll(() => files.network.close())
 
 const entry = (length: number) => ({ category: 'c', subject: 's', payload: 'x'.repeat(length) })
 const call = (body: string): Promise<Response> => {

@@ -11,7 +11,8 @@ import { inProcess, lastJson, type Outcome } from '../../cli/support.js'
 import { handWritten } from '../../support/built-code.js'
 import { decide } from '../../support/deploy.js'
 import { InProcessNetwork, silent, until } from '../../support/in-process.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 
 const CAUSE = 'the sandbox engine is missing'
 
@@ -77,7 +78,7 @@ describe('a replica that cannot run the sandbox', () => {
 
   const get = async (path: string): Promise<Response> => await fetch(node.url + path)
   const etalon = (...args: readonly string[]): Promise<Outcome> =>
-    inProcess(...args, '--url', node.url, '--genesis', files.genesisPath)
+    inProcess(...args, '--url', node.url, '--genesis', files.network.genesisPath)
   const asAdmin = (...args: readonly string[]): Promise<Outcome> =>
     etalon(...args, '--key', files.path('admin.key.json'))
   const failTest = () => vi.spyOn(sandboxTest, 'sandboxProblem').mockReturnValue(CAUSE)
@@ -89,19 +90,19 @@ describe('a replica that cannot run the sandbox', () => {
   }
 
   beforeAll(async () => {
-    files = await RealNode.create()
+    files = await soleNode()
     const failing = failTest()
     node = await files.start({ logger: { ...silent, warn: (_, message) => warnings.push(message) } })
     failing.mockRestore()
   })
   afterAll(async () => {
     vi.restoreAllMocks()
-    await files.close()
+    await files.network.close()
   })
 
   it('reports the problem in its log, health, status and metrics, and keeps working', async () => {
     expect(warnings).toContainEqual(expect.stringMatching(`cannot run the sandbox.*${CAUSE}`))
-    expect((await files.append(node, 'entry')).status).toBe('done')
+    expect((await files.append('entry')).status).toBe('done')
     expect(await (await get('/v1/health')).json()).toMatchObject({ healthy: true, sandboxProblem: CAUSE })
     expect(await (await get('/v1/status')).json()).toMatchObject({ sandboxProblem: CAUSE, missingVersions: [] })
     expect(await (await get('/metrics')).text()).toContain('\netalon_sandbox_available 0\n')
@@ -120,7 +121,7 @@ describe('a replica that cannot run the sandbox', () => {
   })
 
   it('is named in a warning when an algorithm is proposed or approved', async () => {
-    await decide(files.client(node), { kind: 'roles', organization: 'nmi', roles: ['manufacturer', 'nmi'] })
+    await decide(files.client(), { kind: 'roles', organization: 'nmi', roles: ['manufacturer', 'nmi'] })
     const script = `var etalon = () => '["done",{"values":[],"checks":[],"amounts":[]}]'\n`
     writeFileSync(
       files.path('scale.js'),

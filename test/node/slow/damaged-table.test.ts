@@ -7,20 +7,21 @@ import { tablesOf } from '../../../src/ledger/tables/table-list.js'
 import { readConfig } from '../../../src/node/config/config.js'
 import { RestartingNode } from '../../../src/node/restarting-node.js'
 import { silent, until } from '../../support/in-process.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 
 it.each(['the scrub', 'a compaction'])(
   'a replica restarts automatically to replace a LevelDB table that %s has found to be damaged',
   async (by) => {
-    const files = await RealNode.create()
-    await files.append(await files.start(), 'old')
+    const files = await soleNode()
+    await files.start()
+    await files.append('old')
     await files.stop()
     const [halts, warnings] = [[], []]
     const restarting = await RestartingNode.start(readConfig(files.path('config.json')), {
       logger: { ...silent, warn: (_, message) => warnings.push(message) },
       onHalt: (error) => halts.push(error),
     })
-    onTestFinished(() => restarting.stop().finally(() => files.close()))
+    onTestFinished(() => restarting.stop().finally(() => files.network.close()))
     const first = restarting.node
     const ledger = files.path('data', 'ledger')
     const table = join(ledger, tablesOf(ledger, 'contents')[0].name)
@@ -35,12 +36,12 @@ it.each(['the scrub', 'a compaction'])(
       vi.spyOn(Level.prototype, 'batch').mockImplementationOnce(function () {
         return Object.assign(batch.call(this), { write: () => Promise.reject(new Error('Corruption: bad block type')) })
       })
-      await files.append(first, 'not written')
+      await files.append('not written')
     }
     await until(() => ![first, undefined].includes(restarting.node), 'the restart')
     expect([restarting.node.url, halts]).toEqual([first.url, []])
     expect(warnings).toContain('damaged table replaced')
-    expect((await files.append(restarting.node, 'new')).status).toBe('done')
+    expect((await files.append('new')).status).toBe('done')
     expect(restarting.node.ledger.receipts(1)).toHaveLength(1)
   },
 )

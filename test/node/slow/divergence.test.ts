@@ -12,7 +12,7 @@ import { decide, uploaded } from '../../support/deploy.js'
 import { silent } from '../../support/in-process.js'
 import { installPackage } from '../../support/install-package.js'
 import { otherRelease } from '../../support/other-release.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
 
 const WAIT = { timeout: 60_000 }
 
@@ -25,29 +25,29 @@ it.each([
 ])(
   'an observer saves proof of a wrong result from %s, and stays halted until the proof file is moved away',
   async (_, isDeployed) => {
-    const files = await RealNode.create()
+    const files = await soleNode()
     let observer: NodeParts
     onTestFinished(async () => {
       await observer?.stop()
-      await files.close()
+      await files.network.close()
     })
     const voter = await files.start()
-    const folder = join(files.folder, 'observer')
+    const folder = join(files.network.folder, 'observer')
     const api = { host: '127.0.0.1', port: 0 }
     const { config, peerId } = await createObserver(folder, {
       organization: 'nmi',
       api,
       observer: { forwardTo: [voter.url] },
     })
-    copyFileSync(files.genesisPath, join(folder, 'genesis.json'))
-    const client = files.client(voter)
+    copyFileSync(files.network.genesisPath, join(folder, 'genesis.json'))
+    const client = files.client()
     await decide(client, observerProposal({ addObserver: { organization: 'nmi', peerId } }))
     if (isDeployed) await decide(client, await uploaded(client, handWritten(`return '["done",7]'`)))
     // While a proposal was open, the voter may have begun to announce its next key, which would add a block.
     const decided = voter.replica.status().finalized
     await expect.poll(() => voter.ledger.tip().header.height, WAIT).toBeGreaterThanOrEqual(decided)
     await expect.poll(() => voter.replica.status().waiting, WAIT).toBe(0)
-    const call = () => (isDeployed ? client.submit('probe', 'call', {}) : files.append(voter, 'entry'))
+    const call = () => (isDeployed ? client.submit('probe', 'call', {}) : files.append('entry'))
     const { height: good, status: outcome } = await call()
     expect(outcome).toBe('done')
     const logged = []
@@ -77,7 +77,7 @@ it.each([
     expect((await fetch(`${observer.url}/v1/blocks/${good}/receipts`)).status).toBe(200)
     expect(readFileSync(path, 'utf8')).toBe(evidence)
 
-    const args = [path, '--genesis', files.genesisPath]
+    const args = [path, '--genesis', files.network.genesisPath]
     const printed = await spawned(['verify', ...args])
     expect(printed).toMatchObject({ exit: 1, stdout: expect.stringContaining('a quorum certified a wrong result') })
     expect(lastJson(await spawned(['verify', ...args, '--json']))).toMatchObject({

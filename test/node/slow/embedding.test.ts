@@ -11,7 +11,8 @@ import { readConfig } from '../../../src/node/config/config.js'
 import { startNode } from '../../../src/node/create-node.js'
 import { createNode } from '../../../src/node/embed.js'
 import { createLogger } from '../../../src/node/monitoring/logger.js'
-import { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 import { writeCertificate } from '../../support/tls-files.js'
 
 const PROGRAM = resolve('test/support/embedding-program.mjs')
@@ -24,8 +25,8 @@ function temporaryFolder(): string {
 }
 
 async function networkFiles(): Promise<RealNode> {
-  const files = await RealNode.create()
-  onTestFinished(() => files.close())
+  const files = await soleNode()
+  onTestFinished(() => files.network.close())
   return files
 }
 
@@ -92,7 +93,7 @@ it('stopping a node closes the ledger even if another component fails to stop', 
 it('stopping a node closes a connection that has not begun its TLS handshake', async () => {
   const files = await networkFiles()
   const { api } = files.config()
-  files.configure({ api: { ...api, tls: writeCertificate(files.folder, 'localhost') } })
+  files.configure({ api: { ...api, tls: writeCertificate(files.network.folder, 'localhost') } })
   const node = await files.start()
   const socket = connect(api.port, '127.0.0.1').on('error', () => undefined)
   const closed = new Promise((done) => socket.on('close', done))

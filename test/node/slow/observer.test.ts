@@ -12,18 +12,19 @@ import { FORWARDED_REQUESTS_MAX } from '../../../src/node/voter-link.js'
 import { checkVoter } from '../../../src/node/voter-reach.js'
 import { decodeChannelRequest, encodeChannelAnswer } from '../../../src/protocol/codec/channel.js'
 import { inProcess, lastJson } from '../../cli/support.js'
+import { admittedObserver, caughtUp, launch } from '../../support/forwarding-observer.js'
 import { silent, until } from '../../support/in-process.js'
-import { RealObserver } from '../../support/real-observer.js'
+import type { RealNode } from '../../support/real-node.js'
 
 const entry = { category: 'c', subject: 's', payload: 'p' }
-let observer: RealObserver
+let observer: RealNode
 let dead = ''
 
 beforeAll(async () => {
-  observer = await RealObserver.create()
+  observer = await admittedObserver()
   dead = `http://127.0.0.1:${(await freePorts(1))[0]}`
 })
-afterAll(() => observer.close())
+afterAll(() => observer.network.close())
 
 /** Starts a stand-in for a voter that refuses everything with a code, or never answers. */
 async function faultyVoter(given?, onTransaction?) {
@@ -55,7 +56,7 @@ async function httpProxy(intercept = (_question, _answer) => false) {
     paths.push(question.url)
     if (intercept(question, answer)) return
     const { upgrade, connection, ...headers } = question.headers
-    const passed = request(observer.voters[0] + question.url, { method: question.method, headers })
+    const passed = request(observer.network.node(0).url + question.url, { method: question.method, headers })
     question.pipe(passed.on('response', (it) => it.pipe(answer.writeHead(it.statusCode, it.headers))))
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -68,9 +69,9 @@ const readOnly = ({ method }, answer) => method === 'POST' && Boolean(answer.wri
 /** Returns a forwarder outside a replica, and a function that forwards a new transaction with it. */
 function forwarderTo(urls) {
   const modules = { clock: manualClock(), logger: silent, counters: { add: () => undefined } }
-  const forwarder = new VoterForwarder(urls, observer.network.get(0).context, modules)
+  const forwarder = new VoterForwarder(urls, observer.network.node(0).parts.context, modules)
   onTestFinished(() => forwarder.close())
-  const client = observer.client(observer.voters)
+  const client = observer.network.client(observer.network.urls())
   const forward = async () => forwarder.forward(await client.encode('logbook', 'append', entry), false, () => true)
   return { forwarder, forward, clock: modules.clock }
 }
@@ -106,11 +107,11 @@ const signed = () => observer.client().encode('logbook', 'append', entry)
 function ofStranger() {
   const identity = { ...observer.network.identity(1), organization: 'nmi' }
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() + 60_000 }
-  return encodeCall(observer.node.context, identity, call)
+  return encodeCall(observer.parts.context, identity, call)
 }
 
 it('an observer forwards single, batch, channel and embedded submissions, and has finalized the block itself by the time a client has the receipt', async () => {
-  const node = await observer.start(observer.voters)
+  const node = await caughtUp(observer, observer.network.urls())
   const client = observer.client()
   const { height } = await client.submit('logbook', 'append', entry)
   expect(node.replica.status().finalized).toBeGreaterThanOrEqual(height)
@@ -137,7 +138,7 @@ it('an observer forwards single, batch, channel and embedded submissions, and ha
 })
 
 it('a client can get proof through an observer that a transaction has expired, even if the network is idle', async () => {
-  const { context, ledger } = await observer.start(observer.voters)
+  const { context, ledger } = await caughtUp(observer, observer.network.urls())
   const validUntilMs = ledger.tip().header.timeMs + 1
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs }
   const transaction = await encodeCall(context, observer.network.identity(0), call)
@@ -147,7 +148,7 @@ it('a client can get proof through an observer that a transaction has expired, e
 it('an observer skips voters that are down, busy, stopping, lying or hung', async () => {
   const codes = ['replica/busy', 'replica/stopping', 'identity/revoked', undefined]
   const faulty = await Promise.all(codes.map((code) => faultyVoter(code)))
-  await observer.start([dead, observer.url, ...faulty.map(({ url }) => url), observer.voters[0]])
+  await caughtUp(observer, [dead, observer.url, ...faulty.map(({ url }) => url), observer.network.node(0).url])
   const transaction = await signed()
   expect(await post(transaction)).toMatchObject({ status: 200 })
   expect(faulty.map((it) => it.received(transaction))).toEqual([true, true, true, true])
@@ -159,12 +160,12 @@ it('an observer avoids a faulty voter for a minute, unless the voter was only bu
     ...['replica/busy', 'replica/stopping', 'identity/revoked'].map((code) => faultyVoter(code)),
     faultyVoter(undefined, () => clock.advance(FORWARD_WAIT_MS_MAX)),
   ])
-  const urls = [...faulty.map(({ url }) => url), observer.voters[0]]
+  const urls = [...faulty.map(({ url }) => url), observer.network.node(0).url]
   const modules = { clock, logger: silent, counters: { add: () => undefined } }
-  const forwarder = new VoterForwarder(urls, observer.network.get(0).context, modules)
+  const forwarder = new VoterForwarder(urls, observer.network.node(0).parts.context, modules)
   onTestFinished(() => forwarder.close())
   async function faultyVotersAsked() {
-    const transaction = await observer.client(observer.voters).encode('logbook', 'append', entry)
+    const transaction = await observer.network.client(observer.network.urls()).encode('logbook', 'append', entry)
     expect(await forwarder.forward(transaction, false, () => true)).toBeUndefined()
     return faulty.map((it) => it.received(transaction))
   }
@@ -195,7 +196,8 @@ it.each([
   ],
   ['f + 1 voters refuse temporarily', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
 ])('an observer reports a definite outcome only when it is certain: %s', async (_, voters, status, code) => {
-  await observer.launch(
+  await launch(
+    observer,
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
   )
   expect(await post(await signed())).toMatchObject({ status, code })
@@ -206,12 +208,12 @@ it.each([
   ['forwards to itself', () => [observer.url], 'does not forward for observers', 1],
   ['reaches no voter', () => [dead], 'does not answer', 1],
 ])('an observer explains why it cannot forward if it %s', async (_, forwardTo, why, warnings) => {
-  await observer.launch([])
-  observer.warnings.length = 0
-  observer.reload(forwardTo())
+  await launch(observer, [])
+  observer.log = ''
+  observer.configure({ observer: { forwardTo: forwardTo() } }).reload()
   for (const transaction of [await signed(), await signed()])
     expect(await post(transaction)).toMatchObject({ code: 'replica/following', detail: expect.stringContaining(why) })
-  expect(observer.warnings.filter((text) => text.startsWith('cannot forward'))).toHaveLength(warnings)
+  expect(observer.log.split('\n').filter((text) => text.startsWith('cannot forward'))).toHaveLength(warnings)
   const health = await (await fetch(`${observer.url}/v1/health`)).json()
   expect('forwardingProblem' in health.observer).toBe(warnings > 0)
 })
@@ -256,18 +258,18 @@ it('an observer limits the number of pending requests to an unresponsive voter',
 })
 
 it('an observer detects if it would forward to another network, another observer or a read-only proxy', async () => {
-  await observer.launch([])
-  const { network } = observer.network.get(0).context.genesis
+  await launch(observer, [])
+  const { network } = observer.network.node(0).parts.context.genesis
   const problem = async (url, name = network) => (await checkVoter(url, name)).problem
-  expect(await problem(`${observer.voters[0]}/`)).toBeUndefined()
-  expect(await problem(observer.voters[0], 'other')).toContain('another network')
+  expect(await problem(`${observer.network.node(0).url}/`)).toBeUndefined()
+  expect(await problem(observer.network.node(0).url, 'other')).toContain('another network')
   expect(await problem(observer.url)).toContain('is an observer')
   expect(await problem((await httpProxy(readOnly)).url)).toContain('HTTP status 403')
 })
 
 it('an observer reports unreachable voters before any transaction is submitted, and uses new addresses after a config reload', async () => {
-  const [voter] = observer.voters
-  const node = await observer.start([dead, voter])
+  const [voter] = observer.network.urls()
+  const node = await caughtUp(observer, [dead, voter])
   await until(() => node.replica.status().observer.forwardTo[0].problem !== undefined, 'the first check')
   const reports = async () => {
     const status = await inProcess('status', '--url', observer.url)
@@ -282,18 +284,18 @@ it('an observer reports unreachable voters before any transaction is submitted, 
     `voter_reachable{url="${dead}"} 0\netalon_observer_voter_reachable{url="${voter}"} 1\n`,
   )
 
-  observer.warnings.length = 0
-  observer.reload([dead])
+  observer.log = ''
+  observer.configure({ observer: { forwardTo: [dead] } }).reload()
   expect(await reports()).toMatchObject({ status: { exit: 1 }, finding: { isGood: false } })
   expect(await post(await signed())).toMatchObject({ code: 'replica/following' })
-  observer.reload([voter])
+  observer.configure({ observer: { forwardTo: [voter] } }).reload()
   expect(await post(await signed())).toMatchObject({ status: 200 })
   expect(node.replica.status().observer).not.toHaveProperty('forwardingProblem')
-  expect(observer.warnings).not.toContain('these changed options need a restart')
+  expect(observer.log).not.toContain('these changed options need a restart')
 })
 
 it('an observer serves proofs, blocks, an export and a backup', async () => {
-  const node = await observer.start(observer.voters)
+  const node = await caughtUp(observer, observer.network.urls())
   const client = observer.client()
   const { height, transaction } = await client.submit('logbook', 'append', entry)
   expect(await client.state('identity/organizations/nmi', { minHeight: height })).toMatchObject({
@@ -304,7 +306,7 @@ it('an observer serves proofs, blocks, an export and a backup', async () => {
     expect(block).toMatchObject({ height, calls: [{ method: 'append', args: entry }] })
     break
   }
-  const genesis = ['--genesis', observer.path('genesis.json')]
+  const genesis = ['--genesis', observer.network.genesisPath]
   await inProcess('export', '--url', observer.url, ...genesis, '--to', String(height), '--out', observer.path('export'))
   expect(readFileSync(observer.path('export'), 'utf8')).toContain(transaction)
   expect(await inProcess('export', 'verify', observer.path('export'), ...genesis)).toMatchObject({ exit: 0 })
@@ -320,10 +322,10 @@ it('an observer serves proofs, blocks, an export and a backup', async () => {
 })
 
 it('a client does not count an observer towards the quorum that confirms a query result, a state value or a refusal', async () => {
-  await observer.start(observer.voters.slice(0, 1))
-  const [first, second] = observer.voters
-  const mixed = observer.client([observer.url, first])
-  const enough = observer.client([observer.url, first, second])
+  await caughtUp(observer, observer.network.urls().slice(0, 1))
+  const [first, second] = observer.network.urls()
+  const mixed = observer.network.client([observer.url, first])
+  const enough = observer.network.client([observer.url, first, second])
   const query = (client, id) => client.confirmedQuery('identity', 'organization', { id })
   for (const id of ['nmi', 'nobody'])
     await expect(query(mixed, id)).rejects.toMatchObject({
@@ -335,12 +337,12 @@ it('a client does not count an observer towards the quorum that confirms a query
 
   // The observer gives this refusal itself.
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() + 86_400_000 }
-  const tooLong = await encodeCall(observer.node.context, observer.network.identity(0), call)
+  const tooLong = await encodeCall(observer.parts.context, observer.network.identity(0), call)
   await expect(mixed.submitEncoded(tooLong)).rejects.toMatchObject({ code: 'transaction/outcome-unknown' })
 })
 
 it('a client does not count an observer towards confirming that a transaction was not executed', async () => {
-  const { context } = await observer.start(observer.voters)
+  const { context } = await caughtUp(observer, observer.network.urls())
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() - 2_000 }
   const expired = await encodeCall(context, observer.network.identity(0), call)
   await observer.client().submit('logbook', 'append', entry)
@@ -353,8 +355,8 @@ it('a client does not count an observer towards confirming that a transaction wa
     expect(await new EtalonClient({ genesis: context.genesis, urls, fetch: spy }).outcome(expired)).toBeUndefined()
     return paths.size
   }
-  expect(await blocksRead([observer.url, observer.voters[0]])).toBeGreaterThan(
-    (await blocksRead(observer.voters.slice(0, 2))) + 1,
+  expect(await blocksRead([observer.url, observer.network.node(0).url])).toBeGreaterThan(
+    (await blocksRead(observer.network.urls().slice(0, 2))) + 1,
   )
 })
 
@@ -375,7 +377,7 @@ it.each([
 
 it('an observer returns `outcome-unknown` to the 0.5.0 Python client instead of a refusal, unless f + 1 voters confirm the refusal', async () => {
   const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
-  await observer.launch(observer.voters.slice(0, 1))
+  await launch(observer, observer.network.urls().slice(0, 1))
   const transaction = await ofStranger()
   const { code } = await post(transaction, { ...old, 'etalon-client': 'python' })
   expect(code).toMatch(/^identity\//)
@@ -383,6 +385,6 @@ it('an observer returns `outcome-unknown` to the 0.5.0 Python client instead of 
     code: 'transaction/outcome-unknown',
     detail: expect.stringContaining(code),
   })
-  await observer.launch(observer.voters)
+  await launch(observer, observer.network.urls())
   expect(await post(transaction, old)).toMatchObject({ code })
 })

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Downlink } from '../../support/downlink.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /** A replica behind a slow line downloads the same values as blocks, as a snapshot, and by backfill. */
 
@@ -18,11 +19,11 @@ const DEDUP_WINDOW_MS = 20_000
 const [PRUNING, FULL, SLOW] = [[0, 1], 2, 3]
 
 const line = new Downlink()
-let processes: Processes
+let processes: RealNetwork
 let height: number
 
 const pathOf = (id: number, name: string): string =>
-  join(processes.cluster.folder, processes.cluster.genesis.organizations[id]?.id ?? '', name)
+  join(processes.folder, processes.genesis.organizations[id]?.id ?? '', name)
 const configOf = (id: number): { readonly peers: Record<number, [string]> } =>
   JSON.parse(readFileSync(pathOf(id, 'config.json'), 'utf8'))
 
@@ -31,9 +32,9 @@ function configure(id: number, changes: object): void {
 }
 
 async function restart(id: number, changes: object): Promise<void> {
-  await processes.cluster.stopReplica(id)
+  await processes.stop(id)
   configure(id, changes)
-  await processes.cluster.startReplica(id)
+  await processes.start(id)
 }
 
 async function put(count: number, bytes: number): Promise<void> {
@@ -43,9 +44,9 @@ async function put(count: number, bytes: number): Promise<void> {
 }
 
 async function startEmpty(): Promise<void> {
-  await processes.cluster.stopReplica(SLOW)
+  await processes.stop(SLOW)
   rmSync(pathOf(SLOW, 'data'), { recursive: true })
-  await processes.cluster.startReplica(SLOW)
+  await processes.start(SLOW)
 }
 
 async function expectLittleOverhead(name: string, mbit: number, download: () => Promise<void>): Promise<void> {
@@ -63,11 +64,12 @@ async function expectLittleOverhead(name: string, mbit: number, download: () => 
 }
 
 beforeAll(async () => {
-  processes = await Processes.start(4, {
+  processes = await RealNetwork.start(4, {
     modules: ['test/support/storage-contract.mjs'],
     parameters: { dedupWindowMs: DEDUP_WINDOW_MS },
+    processes: true,
   })
-  await processes.cluster.stopReplica(SLOW)
+  await processes.stop(SLOW)
   const { peers } = configOf(SLOW)
   const inward = await line.proxy(peers[SLOW]?.[0] ?? expect.fail(), 'listener')
   const outward = { ...peers }
@@ -81,7 +83,7 @@ beforeAll(async () => {
 })
 
 afterAll(async () => {
-  await processes?.close(false)
+  await processes?.close()
   line.close()
 })
 
@@ -90,37 +92,37 @@ test.each(SPEEDS_MBIT)(
   async (mbit) => {
     await expectLittleOverhead('catch-up', mbit, async () => {
       await startEmpty()
-      await processes.reaches(SLOW, height)
+      await processes.node(SLOW).reaches(height)
     })
   },
 )
 
 describe('after two voters have pruned their blocks', () => {
   beforeAll(async () => {
-    await processes.cluster.stopReplica(SLOW)
+    await processes.stop(SLOW)
     // A snapshot comes with the blocks of the deduplication window and two consensus windows, so these must be small.
     for (let i = 0; i < 20; i++) await put(1, 2)
     await sleep(DEDUP_WINDOW_MS)
     await put(1, 2)
     const tip = await processes.height()
     for (const id of PRUNING) {
-      await processes.reaches(id, tip)
+      await processes.node(id).reaches(tip)
       await restart(id, { retainBlocks: 1, pruneWaitMs: 0 })
-      await eventually(async () => (await processes.status(id)).oldest > height, `replica ${id} has pruned`)
+      await eventually(async () => (await processes.node(id).status()).oldest > height, `replica ${id} has pruned`)
     }
   })
 
   test.each(SPEEDS_MBIT)(
     'T6: a snapshot and a backfill at %i Mbit/s each download at most 30 per cent more than the payload',
     async (mbit) => {
-      await processes.cluster.stopReplica(FULL)
+      await processes.stop(FULL)
       await expectLittleOverhead('snapshot', mbit, async () => {
         await startEmpty()
-        await processes.reaches(SLOW, height)
+        await processes.node(SLOW).reaches(height)
       })
       await expectLittleOverhead('backfill', mbit, async () => {
-        await processes.cluster.startReplica(FULL)
-        await eventually(async () => (await processes.status(SLOW)).oldest === 1, 'the gap is filled')
+        await processes.start(FULL)
+        await eventually(async () => (await processes.node(SLOW).status()).oldest === 1, 'the gap is filled')
       })
     },
   )

@@ -2,19 +2,18 @@ import { randomBytes } from 'node:crypto'
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, truncateSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { inProcess } from '../../cli/support.js'
-import { RealNode } from '../../support/real-node.js'
-import { ReplicaProcess } from '../../support/replica-process.js'
+import { soleNode } from '../../support/real-network.js'
 
 it('after a SIGBUS crash, a replica starts if a LevelDB table that holds blocks is damaged, but exits with status 4 if a table that holds state is damaged', async () => {
-  const node = await RealNode.create()
-  onTestFinished(() => node.close())
-  const first = await node.start()
-  await node.append(first, randomBytes(2_000).toString('hex'))
+  const node = await soleNode()
+  onTestFinished(() => node.network.close())
+  await node.start()
+  await node.append(randomBytes(2_000).toString('hex'))
   await node.stop()
   expect(existsSync(node.path('data', 'running.json'))).toBe(false)
 
   // The start writes the block into a table, and maps it. A page that the file lacks fails like one on a bad sector.
-  const replica = await new ReplicaProcess(node).started()
+  const replica = await node.spawn()
   const tableIn = (...folder) =>
     node.path(
       'data',
@@ -29,10 +28,11 @@ it('after a SIGBUS crash, a replica starts if a LevelDB table that holds blocks 
   const table = tableIn()
   copyFileSync(table, node.path('whole'))
   truncateSync(table)
-  const next = new ReplicaProcess(node)
-  expect(await next.closed).toEqual([4, null])
-  expect(next.log).toMatch(/error ledger\/unreadable: .*SIGBUS.*\n +what to do: .*replace the disk/)
-  expect(next.log).toContain(table)
+  node.log = ''
+  await node.spawn().catch(() => undefined)
+  expect(await node.closed).toEqual([4, null])
+  expect(node.log).toMatch(/error ledger\/unreadable: .*SIGBUS.*\n +what to do: .*replace the disk/)
+  expect(node.log).toContain(table)
   await expect(node.start()).rejects.toMatchObject({ code: 'ledger/unreadable' })
   const config = node.path('config.json')
   expect((await inProcess('doctor', config)).stdout).toMatch(/PROBLEM +ledger +ledger\/unreadable/)

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process'
 import { openSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -15,7 +14,8 @@ import { freePorts } from '../../../src/node/local-ports.js'
 import type { ProvenBlockDocument } from '../../../src/protocol/codec/proven-block.js'
 import { ODD_TEXT, openExport, populate, questions } from '../../apps/export/support.js'
 import { temporaryFolder } from '../../cli/support.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { isLong } from '../../support/search.js'
 
 if (!hasPostgres) console.warn('PostgreSQL is not installed, so the tests of the feed are skipped')
@@ -29,11 +29,10 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
   afterAll(() => postgres?.remove())
 
   it('produces the same tables as a fresh export, even after the feed, the database and the replicas are killed under load', async () => {
-    const network = await Processes.start(4)
+    const network = await RealNetwork.start(4, { processes: true })
     onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
-    const { cluster } = network
-    const urls = cluster.running().flatMap(({ url }) => ['--url', url])
-    const source = [...urls, '--genesis', join(cluster.folder, 'genesis.json')]
+    const urls = network.running().flatMap(({ url }) => ['--url', url])
+    const source = [...urls, '--genesis', network.genesisPath]
     const start = () => startFeed([postgres.url(), ...source], openSync(at('feed.log'), 'a'))
     let feed = await start()
     onTestFinished(() => end(feed.child, 'SIGKILL'))
@@ -76,9 +75,9 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
       await postgres.run()
       await fed('the crash of the database')
 
-      await Promise.all([0, 1, 2, 3].map((id) => cluster.stopReplica(id, 'SIGKILL')))
+      await Promise.all([0, 1, 2, 3].map((id) => network.kill(id)))
       await waits('network')
-      await Promise.all([0, 1, 2, 3].map((id) => cluster.startReplica(id)))
+      await Promise.all([0, 1, 2, 3].map((id) => network.start(id)))
       await fed('the kill of all replicas')
     } finally {
       isLoaded = false

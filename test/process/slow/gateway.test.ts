@@ -8,7 +8,7 @@ import { GatewayProcess } from '../../../bench/gateway/processes.js'
 import { benchGateway } from '../../../bench/gateway.js'
 import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
 import { reading, World } from '../../apps/gateway/support.js'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
 import { shortOrLong } from '../../support/search.js'
 import { writeCertificate } from '../../support/tls-files.js'
 
@@ -71,16 +71,15 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
     const tls = [`certfile ${server.certificate}`, `keyfile ${server.key}`, `cafile ${own.certificate}`]
     const broker = await startBroker([...tls, 'require_certificate true', `password_file ${users}`])
     const url = `mqtts://localhost:${broker.port}`
-    const { cluster } = world.nodes
     const start = async (...more: readonly string[]): Promise<GatewayProcess> => {
       const args = [
         ...[
           '--url',
-          world.nodes.url(0),
+          world.nodes.node(0).url,
           '--genesis',
-          join(cluster.folder, 'genesis.json'),
+          world.nodes.genesisPath,
           '--key',
-          cluster.adminKeyFile('utility'),
+          world.nodes.adminKeyFile('utility'),
         ],
         ...['--data', world.newFolder(), '--wait', '0s', '--mqtt', url, '--topic', 'meters/{instrument}'],
         ...['--mqtt-user', 'gateway', '--mqtt-password-file', password],

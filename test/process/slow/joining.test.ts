@@ -4,13 +4,13 @@ import type { AddressInfo } from 'node:net'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { VIEWS_ANSWER_BYTES_MAX } from '../../../src/p2p/view-stream.js'
 import type { ViewLinkDocument } from '../../../src/protocol/codec/view-links.js'
-import { ChangingNetwork, type Site } from '../../support/changing-network.js'
-import { eventually } from '../../support/processes.js'
+import { type ChangingNetwork, foundChanging, loseDisk, move, remove, via } from '../../support/changing-network.js'
+import { eventually } from '../../support/eventually.js'
+import { publicPartOf } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 
-const via = ({ id, address }: Site) => ({ peers: { [id]: [address] } })
-
-const says = (site: Site, text: string) =>
-  site.until(async () => (await site.health()).advice?.includes(text) === true, `says "${text}"`)
+const says = (node: RealNode, text: string) =>
+  node.until(async () => (await node.health()).advice?.includes(text) === true, `says "${text}"`)
 
 /** An API that gives the same answer to every request. */
 async function serve(answer: string): Promise<string> {
@@ -22,30 +22,30 @@ async function serve(answer: string): Promise<string> {
 
 describe('V5: after the founders have left and a recovery has changed a transport key,', () => {
   let network: ChangingNetwork
-  let first: Site
-  let moved: Site
-  let observer: Site
+  let first: RealNode
+  let moved: RealNode
+  let observer: RealNode
   let hasFailed = false
 
   beforeAll(async () => {
     hasFailed = true
-    network = await ChangingNetwork.found({ voters: 2 })
-    const [one, other] = network.voters as [Site, Site]
+    network = await foundChanging(2)
+    const [one, other] = network.voters as [RealNode, RealNode]
     await Promise.all([one.start(), other.start()])
-    observer = await network.newObserver()
+    observer = await network.addObserver()
     await network.admit(observer)
     first = await network.replace(one, {})
     // It knows only the founders, and the one that still runs tells it the rest.
     moved = await network.replace(other, {})
     await network.recover([moved])
-    await moved.move()
+    await move(moved)
     await Promise.all([first.start(), moved.configure(via(first)).start()])
     await network.settle()
     hasFailed = false
   })
   afterEach(async ({ task }) => {
     hasFailed ||= task.result?.state === 'fail'
-    await observer.loseDisk()
+    await loseDisk(observer)
     observer.configure({ peers: undefined, observer: {} })
   })
   afterAll(() => network.close(hasFailed))
@@ -56,27 +56,27 @@ describe('V5: after the founders have left and a recovery has changed a transpor
 
     // Its ledger is lost too, so it starts halfway, and only its own notes say where the voters are.
     await observer.stop()
-    observer.remove('data/ledger', 'data/wal')
+    remove(observer, 'data/ledger', 'data/wal')
     await observer.configure({ observer: {} }).start()
     await network.settle([observer])
   })
 
   it('observers explain why they cannot join, and an admitted observer joins once its `peers` option is corrected and reloaded', async () => {
-    const stranger = await network.newObserver()
+    const stranger = await network.addObserver()
     await Promise.all([observer.start(), stranger.configure(via(first)).start()])
     await says(observer, 'It reaches no voter of view 0: nmi (replica 0), notified (replica 1).')
-    expect(observer.log.filter((line) => line.startsWith('cannot join the network'))).toHaveLength(1)
+    expect(observer.log.split('\n').filter((line) => line.startsWith('cannot join the network'))).toHaveLength(1)
     await says(stranger, `${first.address}: it closed the connection, probably because no vote has admitted`)
     await stranger.stop()
 
-    observer.configure(via(moved))
+    observer.configure(via(moved)).reload()
     await network.settle([observer])
-    expect(observer.log.join()).not.toContain('need a restart')
+    expect(observer.log).not.toContain('need a restart')
   })
 
   it('an observer reports forged, stale and malformed view links, and joins once it has an honest source', async () => {
     const { links } = await first.get<{ links: ViewLinkDocument[] }>('/v1/views')
-    const { peerId } = await (await network.newObserver()).publicPart()
+    const { peerId } = await publicPartOf(await network.addObserver())
     const forged = links.map((link) => ({ ...link, replicas: link.replicas.map((it) => ({ ...it, peerId })) }))
     const liar = await serve(JSON.stringify({ links: [links[0], ...forged.slice(1)] }))
     const stale = await serve(JSON.stringify({ links: links.slice(0, 1), addresses: ['/unix/x', 7] }))
@@ -89,15 +89,15 @@ describe('V5: after the founders have left and a recovery has changed a transpor
     await says(observer, `${endless}: its answer is too long`)
     await says(observer, 'the network has reached view 1.')
 
-    observer.configure({ observer: { forwardTo: [...forwardTo, moved.url] } })
+    observer.configure({ observer: { forwardTo: [...forwardTo, moved.url] } }).reload()
     await network.settle([observer])
   })
 
   it('a discovered address is used when the address in the `peers` option fails', async () => {
-    const unused = network.sites[0]?.address ?? ''
+    const unused = network.nodes[0]?.address ?? ''
     await observer.configure({ peers: { ...via(first).peers, [moved.id]: [unused] } }).start()
     const isFound = (line: string) => line.startsWith('found a peer') && line.includes(moved.address)
-    await eventually(() => observer.log.some(isFound), 'the address is found')
+    await eventually(() => observer.log.split('\n').some(isFound), 'the address is found')
     const { height } = await network.append()
     await observer.until(({ finalized }) => finalized >= height, 'catches up')
     await observer.until(({ connected }) => connected.includes(moved.id), 'connects to the voter that moved')
@@ -106,11 +106,11 @@ describe('V5: after the founders have left and a recovery has changed a transpor
 
 it('V5: a replica that was offline while all voters were replaced installs a snapshot from voters that it has never seen', async () => {
   const config = { retainBlocks: 1, snapshotEveryBlocks: 2, pruneWaitMs: 0 }
-  const network = await ChangingNetwork.found({ voters: 1, config, parameters: { dedupWindowMs: 3_000 } })
+  const network = await foundChanging(1, { config, parameters: { dedupWindowMs: 3_000 } })
   onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
-  const [founder] = network.voters as [Site]
+  const [founder] = network.voters as [RealNode]
   await founder.start()
-  const sleeper = (await network.newObserver()).configure({ observer: { allowSnapshots: true } })
+  const sleeper = (await network.addObserver()).configure({ observer: { allowSnapshots: true } })
   await network.admit(sleeper)
   await sleeper.start()
   await network.settle([sleeper])
@@ -122,5 +122,5 @@ it('V5: a replica that was offline while all voters were replaced installs a sna
   await sleeper.configure(via(successor)).start()
   await network.settle([sleeper])
   // The status shows the snapshot's height before the new view's log is synced.
-  await expect.poll(() => sleeper.log.join(), { timeout: 200_000 }).toContain('snapshot installed')
+  await expect.poll(() => sleeper.log, { timeout: 200_000 }).toContain('snapshot installed')
 })

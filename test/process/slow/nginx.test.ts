@@ -10,8 +10,9 @@ import { RAW_DATA_BYTES_MAX, SALT_BYTES } from '../../../src/metrology/rules/att
 import { REQUEST_BYTES_MAX } from '../../../src/node/api/server.js'
 import { freePorts } from '../../../src/node/local-ports.js'
 import { temporaryFolder } from '../../cli/support.js'
+import { eventually } from '../../support/eventually.js'
 import { signedRead } from '../../support/http.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 import { newSigner } from '../../support/signed-dcc.js'
 
 /** nginx as Debian installs it, or any other that the variable names. */
@@ -26,7 +27,7 @@ const REQUESTS_PER_SECOND = 20
 const shown = (language: string): string => PAGE.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? ''
 
 const at = temporaryFolder()
-let processes: Processes
+let processes: RealNetwork
 let nginx: ChildProcess
 let port: number
 let tls: { readonly ca: string; readonly checkServerIdentity: () => undefined }
@@ -43,12 +44,12 @@ const textOf = async (response: IncomingMessage) => Buffer.concat(await response
 
 function signed(path: string) {
   const { signer } = processes.identity(0) as { readonly signer: ClientSigner }
-  return signedRead(processes.cluster.genesis, signer, path)
+  return signedRead(processes.genesis, signer, path)
 }
 
 function startNginx(): ChildProcess {
   const site = shown('nginx')
-    .replace('127.0.0.1:8001', new URL(processes.url(0)).host)
+    .replace('127.0.0.1:8001', new URL(processes.node(0).url).host)
     .replace('listen 443', `listen 127.0.0.1:${port}`)
     .replace('listen [::]:443 ssl;', '')
     .replaceAll('/etc/ssl/etalon', at(''))
@@ -61,7 +62,7 @@ function startNginx(): ChildProcess {
 describe.skipIf(!isInstalled)('behind nginx with the documented configuration,', () => {
   beforeAll(async () => {
     const { port: _, ...api } = JSON.parse(shown('json')).api
-    processes = await Processes.start(1, {}, { ...api, requestsPerSecond: REQUESTS_PER_SECOND })
+    processes = await RealNetwork.start(1, { api: { ...api, requestsPerSecond: REQUESTS_PER_SECOND }, processes: true })
     const { certificate, privateKey } = await newSigner('replica.example.org')
     tls = { ca: certificate.toString('pem'), checkServerIdentity: () => undefined }
     writeFileSync(at('fullchain.pem'), tls.ca)
@@ -74,7 +75,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration,',
 
   afterAll(async () => {
     if (nginx?.kill()) await once(nginx, 'exit')
-    await processes?.close(false)
+    await processes?.close()
   })
 
   it('a server-sent event reaches the client without being buffered', async () => {
@@ -92,7 +93,7 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration,',
 
   it('transactions can be submitted over the WebSocket channel', async () => {
     const client = new EtalonClient({
-      genesis: processes.cluster.genesis,
+      genesis: processes.genesis,
       urls: [`https://127.0.0.1:${port}/etalon`],
       timeoutMs: 200_000,
       webSocket: (url, headers) => new WebSocket(url, { headers, ...(tls as object) }) as unknown as WebSocketLike,

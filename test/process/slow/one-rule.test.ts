@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -17,7 +16,8 @@ import type { BareRecord } from '../../../src/metrology/rules/pki/signed-record.
 import { type Database, openExport, questions } from '../../apps/export/support.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from '../../cli/support.js'
 import { isInstalled, launchBrowser } from '../../support/browser.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /** Every program that lists readings gives the same verdicts and times for one history, and says what it leaves out. */
 
@@ -36,16 +36,16 @@ interface Reading extends Verdict {
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
 const at = temporaryFolder()
 const readings: Reading[] = []
-let network: Processes
+let network: RealNetwork
 let genesis: string
 let source: readonly string[]
 
 const fleetOf = (entry: FleetEntry) => fleetBatchOf(nativeSuite.sha256, [fleetLeaf(nativeSuite.sha256, entry)])
 
 beforeAll(async () => {
-  network = await Processes.start(1, { organizations: 4 })
-  genesis = join(network.cluster.folder, 'genesis.json')
-  source = ['--url', network.url(0), '--genesis', genesis]
+  network = await RealNetwork.start(1, { organizations: 4, processes: true })
+  genesis = network.genesisPath
+  source = ['--url', network.node(0).url, '--genesis', genesis]
   const clients = new Map(ORGANIZATIONS.map((name, index) => [name, network.client(0, index)]))
   let [lastMs, markMs] = [0, 0]
   const submit = async (by: string, method: string, args: object) => {
@@ -69,7 +69,7 @@ beforeAll(async () => {
     readings.push({ verdict, reason, transaction, entry, inFleet })
   }
 })
-afterAll(() => network?.close(false))
+afterAll(() => network?.close())
 
 const instruments = () => [...new Set(readings.map(({ entry }) => entry.instrument))]
 const expected = () => readings.map(({ verdict, reason }) => ({ verdict, reason }))
@@ -211,7 +211,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
   const table = () => page.getByRole('region', { name: 'Readings' })
   async function show(address: string): Promise<void> {
     await page.goto('about:blank')
-    await page.goto(`${network.url(0)}/#/${address}`)
+    await page.goto(`${network.node(0).url}/#/${address}`)
   }
   async function csvOf(address: string) {
     await show(`instrument/${address}`)

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { inProcess, lastJson } from '../../cli/support.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
-let processes: Processes
+let processes: RealNetwork
 let folder: string
 
 afterEach(async ({ task }) => {
@@ -16,16 +16,15 @@ afterEach(async ({ task }) => {
 
 test('repeating a command that reported an unknown outcome executes its transaction only once', async () => {
   folder = mkdtempSync(join(tmpdir(), 'etalon-unknown-'))
-  processes = await Processes.start(4)
-  const { cluster } = processes
-  const [first] = cluster.genesis.organizations
+  processes = await RealNetwork.start(4, { processes: true })
+  const [first] = processes.genesis.organizations
   vi.stubEnv('XDG_STATE_HOME', folder)
-  const network = ['--url', processes.url(0), '--genesis', join(cluster.folder, 'genesis.json'), '--json']
+  const network = ['--url', processes.node(0).url, '--genesis', processes.genesisPath, '--json']
   const entry = '{"category":"calibration","subject":"scale-1","payload":"10 kg"}'
   const submit = () =>
-    inProcess('tx', 'submit', 'logbook', 'append', entry, ...network, '--key', cluster.adminKeyFile(first?.id ?? ''))
+    inProcess('tx', 'submit', 'logbook', 'append', entry, ...network, '--key', processes.adminKeyFile(first?.id ?? ''))
 
-  for (const id of [2, 3]) cluster.signal(id, 'SIGSTOP')
+  for (const id of [2, 3]) processes.node(id).child?.kill('SIGSTOP')
   const unknown = await submit()
   expect(unknown.exit, unknown.stderr).toBe(3)
   const { error } = lastJson(unknown) as { readonly error: Readonly<Record<string, string>> }
@@ -36,7 +35,7 @@ test('repeating a command that reported an unknown outcome executes its transact
   expect(Date.parse(error.validUntil ?? '')).toBeGreaterThan(Date.now())
 
   const repeated = submit()
-  for (const id of [2, 3]) cluster.signal(id, 'SIGCONT')
+  for (const id of [2, 3]) processes.node(id).child?.kill('SIGCONT')
   let found = await repeated
   // On a slow machine, the outcome may need more than one repetition.
   while (found.exit === 3) found = await submit()

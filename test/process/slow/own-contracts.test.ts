@@ -3,7 +3,7 @@ import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createDevelopmentNetwork } from '../../../src/node/config/network-files.js'
 import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../../cli/support.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /** The example runs from a folder without `node_modules`, as it does beside a global installation. */
 
@@ -12,7 +12,7 @@ const MODULE = at('modules', 'contract.js')
 const CONFIG = at('network', 'nmi', 'config.json')
 const GENESIS = at('network', 'genesis.json')
 const WEIGHT = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
-let processes: Processes
+let processes: RealNetwork
 
 const etalon = (...args: string[]) => (args[0] === 'start' ? spawned(args) : inProcess(...args))
 
@@ -43,11 +43,15 @@ function expectMissing({ exit, stdout, stderr }: Outcome, what = 'weights 1.0.0'
 
 beforeAll(async () => {
   compileExample()
-  processes = await Processes.start(1, { folder: at('network'), config: { contracts: ['../../modules/contract.js'] } })
+  processes = await RealNetwork.start(1, {
+    folder: at('network'),
+    config: { contracts: ['../../modules/contract.js'] },
+    processes: true,
+  })
   expect(await processes.client(0).submit('weights', 'register', WEIGHT)).toMatchObject({ status: 'done' })
 })
 
-afterAll(() => processes.close(false))
+afterAll(() => processes.close())
 
 describe('`etalon contracts` with a trusted module', () => {
   it('gives the same contract description from the config, the module file and a replica', async () => {
@@ -73,7 +77,7 @@ describe('a stopped replica that uses a trusted module', () => {
   const verify = (...args: string[]) => etalon('ledger', 'verify', '--replay', ...args, '--json')
 
   beforeAll(async () => {
-    await processes.cluster.stop()
+    await processes.stop()
     without = configWith('without', { contracts: undefined })
   })
 

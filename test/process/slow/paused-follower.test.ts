@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { Load } from '../../../bench/chaos/clients.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /**
  * Longer than the allowed clock drift of a proposal, so that messages waiting in the sockets are outdated when they are
@@ -19,7 +20,7 @@ const WARM_MS = Number(process.env.ETALON_WARM_MS ?? 0)
  */
 const GROWTH_MIB_MAX = 40
 
-let processes: Processes
+let processes: RealNetwork
 let load: Load
 
 afterEach(async ({ task }) => {
@@ -29,7 +30,7 @@ afterEach(async ({ task }) => {
 
 /** Resident memory of the process of a replica, in MiB. */
 function rssMiB(id: number): number {
-  const { pid } = processes.cluster.running().find((replica) => replica.id === id) ?? expect.fail()
+  const { pid } = processes.node(id).child ?? expect.fail()
   return Number(/^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024
 }
 
@@ -43,40 +44,39 @@ async function growth(ids: readonly number[]): Promise<readonly number[]> {
 test(
   'a paused follower catches up under load, without halts, false accusations or unbounded queues',
   async () => {
-    processes = await Processes.start(4)
-    const { cluster } = processes
-    const { leader } = await processes.status(0)
+    processes = await RealNetwork.start(4, { processes: true })
+    const { leader } = await processes.node(0).status()
     const paused = (leader + 2) % 4
     const others = [0, 1, 2, 3].filter((id) => id !== paused)
     // Clients of the paused replica would block with it.
-    const targets = others.map((id) => ({ url: processes.url(id), identity: processes.identity(id) }))
-    load = new Load(cluster.genesis, targets, 10)
+    const targets = others.map((id) => ({ url: processes.node(id).url, identity: processes.identity(id) }))
+    load = new Load(processes.genesis, targets, 10)
     await eventually(() => load.times.length >= 100, 'load under way')
 
     await new Promise((resolve) => setTimeout(resolve, WARM_MS))
     // A new process grows for a while in any case. An equal period before the pause measures that growth.
     const usual = Math.max(...(await growth(others)))
     const stopped = performance.now()
-    cluster.signal(paused, 'SIGSTOP')
+    processes.node(paused).child?.kill('SIGSTOP')
     const grown = await growth(others)
     const during = load.since(stopped)
     await eventually(() => load.since(stopped) >= 100, 'transactions without the paused replica')
     expect(Math.max(...grown)).toBeLessThan(usual + GROWTH_MIB_MAX)
-    const height = (await processes.status(others[0] ?? 0)).finalized
+    const height = (await processes.node(others[0] ?? 0).status()).finalized
     const continued = performance.now()
-    cluster.signal(paused, 'SIGCONT')
-    await processes.reaches(paused, height)
+    processes.node(paused).child?.kill('SIGCONT')
+    await processes.node(paused).reaches(height)
     const levelMs = performance.now() - continued
     await eventually(() => load.since(continued) >= 200, 'load after the pause')
     const gap = load.longestGap(stopped)
     for (const id of [0, 1, 2, 3]) {
-      expect(await processes.evidence(id), `evidence held by replica ${id}`).toEqual([])
-      expect(await processes.status(id)).toMatchObject({ health: 'running' })
+      expect(await processes.node(id).evidence(), `evidence held by replica ${id}`).toEqual([])
+      expect(await processes.node(id).status()).toMatchObject({ health: 'running' })
     }
 
     // The replica votes: with another one stopped, every quorum needs it.
     const [gone = expect.fail()] = others.filter((id) => id !== leader)
-    await cluster.stopReplica(gone, 'SIGKILL')
+    await processes.kill(gone)
     const alone = performance.now()
     await eventually(() => load.since(alone + 1_000) >= 100, 'transactions that need the replica that was paused')
     expect(load.contradictions).toEqual([])

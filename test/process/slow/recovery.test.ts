@@ -4,8 +4,9 @@ import { afterEach, expect, test, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { LightClient } from '../../../src/client/index.js'
 import { inProcess, lastJson, type Outcome } from '../../cli/support.js'
+import { eventually } from '../../support/eventually.js'
 import { changeView, inView } from '../../support/govern.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /**
  * Rule T3 as operators apply it: two of four disks are lost, and the organizations start a new view with a signed
@@ -13,16 +14,16 @@ import { eventually, Processes } from '../../support/processes.js'
  */
 
 const MEMBERS = [0, 1, 2, 3] as const
-let processes: Processes
+let processes: RealNetwork
 
 afterEach(async ({ task }) => {
   vi.unstubAllEnvs()
   await processes?.close(task.result?.state === 'fail')
 })
 
-const organization = (id: number): string => processes.cluster.genesis.organizations[id]?.id ?? ''
-const folder = (id: number): string => join(processes.cluster.folder, organization(id))
-const file = (name: string): string => join(processes.cluster.folder, name)
+const organization = (id: number): string => processes.genesis.organizations[id]?.id ?? ''
+const folder = (id: number): string => join(processes.folder, organization(id))
+const file = (name: string): string => join(processes.folder, name)
 
 async function etalon(...args: readonly string[]): Promise<Outcome> {
   vi.stubEnv('ETALON_GENESIS', file('genesis.json'))
@@ -53,7 +54,7 @@ async function ceremony(): Promise<string> {
   const drafted = await done('recovery', 'draft', ...candidates, '--reason', reason, '--out', file('statement.json'))
   expect(drafted).toMatchObject({ oldView: 0, view: 1, reason, signed: [], needed: 3 })
   for (const id of [0, 1, 3]) {
-    const key = processes.cluster.adminKeyFile(organization(id))
+    const key = processes.adminKeyFile(organization(id))
     await done('recovery', 'sign', file('statement.json'), '--key', key, '--out', file(`signed-${id}.json`))
   }
   const signed = [0, 1, 3].map((id) => file(`signed-${id}.json`))
@@ -98,7 +99,7 @@ async function refusals(recovery: string, early: string): Promise<void> {
   await done('recovery', 'draft', ...candidates, ...without, '--out', file('low-0.json'))
   await refused('recovery/too-few', ...apply(file('low-0.json'), config(1)))
   for (const [i, id] of [0, 1, 2].entries()) {
-    const key = processes.cluster.adminKeyFile(organization(id))
+    const key = processes.adminKeyFile(organization(id))
     await done('recovery', 'sign', file(`low-${i}.json`), '--key', key, '--out', file(`low-${i + 1}.json`))
   }
   await refused('replica/left-behind', ...apply(file('low-3.json'), config(1)))
@@ -114,26 +115,25 @@ async function refusals(recovery: string, early: string): Promise<void> {
 }
 
 test('a network continues in a new view after two of four replicas lose their disks, and receipts from before and after the recovery verify', async () => {
-  processes = await Processes.start(4, { organizations: 5 })
-  const { cluster } = processes
+  processes = await RealNetwork.start(4, { organizations: 5, processes: true })
   const old = await submit(0)
-  await cluster.stopReplica(0)
+  await processes.stop(0)
   const early = configOf(0, 'early')
   cpSync(join(folder(0), 'data'), join(folder(0), 'early'), { recursive: true })
-  await cluster.startReplica(0)
+  await processes.start(0)
   await submit(1)
   const height = await processes.height()
-  for (const id of MEMBERS) await processes.reaches(id, height)
+  for (const id of MEMBERS) await processes.node(id).reaches(height)
   for (const id of [2, 3]) {
-    await cluster.stopReplica(id, 'SIGKILL')
+    await processes.kill(id)
     rmSync(join(folder(id), 'data'), { recursive: true })
   }
-  for (const id of [2, 3]) await cluster.startReplica(id)
+  for (const id of [2, 3]) await processes.start(id)
   await eventually(
-    async () => lastJson(await etalon('status', '--url', processes.url(0))).healthy === false,
+    async () => lastJson(await etalon('status', '--url', processes.node(0).url)).healthy === false,
     'unhealthy',
   )
-  const advice = async () => JSON.stringify(lastJson(await etalon('status', '--url', processes.url(0))))
+  const advice = async () => JSON.stringify(lastJson(await etalon('status', '--url', processes.node(0).url)))
   await eventually(
     async () => /"quorum":"lost".*etalon recovery|etalon recovery.*"quorum":"lost"/.test(await advice()),
     'the loss to be detected',
@@ -141,7 +141,7 @@ test('a network continues in a new view after two of four replicas lose their di
 
   const locked = await etalon('recovery', 'key', '--config', join(folder(0), 'config.json'))
   expect(locked.stderr).toContain('ledger/locked')
-  await cluster.stop()
+  await processes.stop()
   // The blocks that the replicas received since then are lost as well: one of them starts with an empty folder.
   rmSync(join(folder(3), 'data'), { recursive: true })
   const recovery = await ceremony()
@@ -154,33 +154,33 @@ test('a network continues in a new view after two of four replicas lose their di
   // Running the command a second time changes nothing.
   expect(await done('recovery', 'apply', recovery, '--config', config(0), '--yes')).toMatchObject({ known: true })
 
-  await cluster.start()
+  await processes.start()
   await inView(processes, MEMBERS, 1)
   const recent = await submit(2)
-  await cluster.stopReplica(1)
+  await processes.stop(1)
   await submit(3)
-  await cluster.startReplica(1)
+  await processes.start(1)
 
   writeFileSync(file('old.json'), old)
   writeFileSync(file('recent.json'), recent)
   expect(await done('verify', file('old.json'))).toMatchObject({ valid: true, recoveries: [] })
   const organizations = [0, 1, 3].map(organization).sort()
   expect(await done('verify', file('recent.json'))).toMatchObject({ recoveries: [{ view: 1, height, organizations }] })
-  const light = new LightClient(cluster.genesis)
+  const light = new LightClient(processes.genesis)
   expect(light.readReceipt(recent)).toHaveProperty('proven')
   expect(light.recoveries).toMatchObject([{ view: 1, height, organizations }])
   flipBits(recent)
 
   // A replica that joins later follows the views from the genesis across the recovery.
-  await cluster.startReplica(4)
-  await changeView(processes, [{ kind: 'add', ...(await cluster.publicInfo(4)) }], [0, 1, 2], MEMBERS)
+  await processes.start(4)
+  await changeView(processes, [{ kind: 'add', ...(await processes.publicInfo(4)) }], [0, 1, 2], MEMBERS)
   await inView(processes, [...MEMBERS, 4], 2)
   await submit(4)
   const top = await processes.height()
-  for (const id of [...MEMBERS, 4]) await processes.reaches(id, top)
-  const hashes = await Promise.all([...MEMBERS, 4].map(async (id) => (await processes.block(id, top)).hash))
+  for (const id of [...MEMBERS, 4]) await processes.node(id).reaches(top)
+  const hashes = await Promise.all([...MEMBERS, 4].map(async (id) => (await processes.node(id).block(top)).hash))
   expect(new Set(hashes).size).toBe(1)
-  await cluster.stop()
+  await processes.stop()
   for (const id of [0, 3, 4]) {
     const report = await done('ledger', 'verify', '--config', config(id), '--replay')
     expect(report).toMatchObject({ holds: true, replayed: true, problems: [] })

@@ -1,27 +1,32 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient, parseGenesis, readMemberKey } from '../../../src/client/index.js'
-import { LimitedReplica } from '../../support/limited-replica.js'
-import { eventually } from '../../support/processes.js'
+import type { EtalonClient } from '../../../src/client/index.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
+import { etalonStart, type RealNode } from '../../support/real-node.js'
 
 /** Clients without a name must not be able to use up the descriptors or the memory of a replica. */
 
 const MIB = 1024 * 1024
 const OPEN_FILES = 1_024
-let replica: LimitedReplica
+let replica: RealNode
 let client: EtalonClient
 const sockets = new Set<Socket>()
 
 beforeAll(async () => {
-  replica = await LimitedReplica.start(OPEN_FILES)
-  const genesis = parseGenesis(readFileSync(replica.network.genesis, 'utf8'))
-  const identity =
-    readMemberKey(readFileSync(replica.network.replicas[0]?.adminKey ?? '', 'utf8')) ?? expect.fail('no key')
-  client = new EtalonClient({ genesis, urls: [replica.url], identity, suite: nativeSuite, timeoutMs: 200_000 })
+  const network = await RealNetwork.found(1, { processes: true })
+  // The bounds must also hold without the allocator's setting that deployments have.
+  const limited = ['sh', '-c', `unset MALLOC_ARENA_MAX; ulimit -n ${OPEN_FILES} && exec "$0" "$@"`]
+  replica = await network.node(0).spawn([...limited, ...etalonStart()])
+  client = replica.client()
 })
-afterAll(() => replica.stop())
+afterAll(() => replica.network.close())
+
+const openFiles = () => readdirSync(`/proc/${replica.child?.pid}/fd`).length
+/** Resident memory, bytes. */
+const memory = () =>
+  Number(/^VmRSS:\s*(\d+) kB$/m.exec(readFileSync(`/proc/${replica.child?.pid}/status`, 'utf8'))?.[1]) * 1024
 
 /** Opens connections from another address than that of the client, and sends the same bytes on each. */
 async function open(count: number, bytes: Buffer | string): Promise<void> {
@@ -52,24 +57,24 @@ describe('a replica', () => {
     await open(1_500, '')
     expect((await append('with idle connections')).status).toBe('done')
     await eventually(() => sockets.size < OPEN_FILES / 2, 'the others to be closed')
-    expect(replica.openFiles()).toBeLessThan(OPEN_FILES - 200)
+    expect(openFiles()).toBeLessThan(OPEN_FILES - 200)
     await closeAll()
   })
 
   it('buffers a bounded number of bytes for requests that never end', async () => {
-    const before = replica.memory()
+    const before = memory()
     const body = Buffer.alloc(4 * MIB - 1, ' ')
     const head = `POST /v1/transactions/batch HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${4 * MIB}\r\n\r\n`
     for (let i = 0; i < 8; i++) await open(10, Buffer.concat([Buffer.from(head), body]))
     expect((await append('with stalled uploads')).status).toBe('done')
-    await eventually(() => replica.memory() - before < 200 * MIB, 'little memory in use')
+    await eventually(() => memory() - before < 200 * MIB, 'little memory in use')
     await closeAll()
   })
 
   it('buffers a bounded number of bytes for event stream clients that never read', async () => {
     await open(230, 'GET /v1/events?from=1 HTTP/1.1\r\nhost: x\r\n\r\n')
     for (const socket of sockets) socket.pause()
-    const before = replica.memory()
+    const before = memory()
     const channel = await client.channel()
     const references = Array.from({ length: 16 }, (_, i) => `${i}`.padEnd(120, 'r'))
     const args = { category: 'test', subject: 'resources', payload: 'long', references }
@@ -79,7 +84,7 @@ describe('a replica', () => {
       await Promise.all(encoded.map((transaction) => channel.submit(transaction)))
     }
     channel.close()
-    await eventually(() => replica.memory() - before < 150 * MIB, 'little memory in use')
+    await eventually(() => memory() - before < 150 * MIB, 'little memory in use')
     await closeAll()
   })
 })

@@ -6,10 +6,10 @@ import { CURVES } from '../../../src/base/crypto/curves.js'
 import { EtalonClient, possessionStatement } from '../../../src/client/index.js'
 import { createDevelopmentNetwork } from '../../../src/node/config/network-files.js'
 import { spawned, temporaryFolder } from '../../cli/support.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 const at = temporaryFolder()
-let processes: Processes | undefined
+let processes: RealNetwork | undefined
 
 function onMachine(behaviour: string): void {
   vi.stubEnv('NODE_OPTIONS', `--import ${resolve('test/support/other-openssl.mjs')}`)
@@ -30,12 +30,12 @@ describe('a replica with a nonstandard runtime or OpenSSL', () => {
     'falls back to the noble library for curves that OpenSSL cannot verify: %s',
     async (behaviour, curve, lacking) => {
       onMachine(behaviour)
-      processes = await Processes.start(1, { organizations: 3 })
-      expect(processes.logTail()).toContain(`OpenSSL lacks ${lacking};`)
-      const { genesis } = processes.cluster
+      processes = await RealNetwork.start(1, { organizations: 3, processes: true })
+      expect(processes.node(0).log).toContain(`OpenSSL lacks ${lacking};`)
+      const { genesis } = processes
       const maker = new EtalonClient({
         genesis,
-        urls: [processes.url(0)],
+        urls: [processes.node(0).url],
         identity: processes.identity(2),
         timeoutMs: 200_000,
       })

@@ -4,23 +4,23 @@ import { expect, it, onTestFinished } from 'vitest'
 import WebSocket from 'ws'
 import { tokenHash } from '../../../src/node/config/network-files.js'
 import { encodeChannelRequest } from '../../../src/protocol/codec/channel.js'
-import { eventually } from '../../support/processes.js'
-import { RealNode } from '../../support/real-node.js'
-import { ReplicaProcess } from '../../support/replica-process.js'
+import { eventually } from '../../support/eventually.js'
+import { soleNode } from '../../support/real-network.js'
+import { etalonStart, MAIN } from '../../support/real-node.js'
 
 it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and shuts down gracefully', async () => {
-  const node = await RealNode.create()
-  onTestFinished(() => node.close())
+  const node = await soleNode()
+  onTestFinished(() => node.network.close())
   const withToken = (token: string) => ({ clients: [{ name: 'billing', tokenHash: tokenHash(token) }] })
   node.configure({ ...withToken('old'), logLevel: 'error', api: { ...node.config().api, reads: 'members' } })
-  const replica = await new ReplicaProcess(node, ['--inspect-port=127.0.0.1:0']).started()
+  const replica = await node.spawn(etalonStart(MAIN, '--inspect-port=127.0.0.1:0'))
   const read = async (token: string) =>
     (await fetch(`${replica.url}/v1/evidence`, { headers: { authorization: `Bearer ${token}` } })).status
   const reload = async (line: RegExp) => {
-    replica.child.kill('SIGHUP')
+    replica.child?.kill('SIGHUP')
     await eventually(() => line.test(replica.log), `the line ${line}`)
   }
-  replica.child.kill('SIGUSR1')
+  replica.child?.kill('SIGUSR1')
   expect([await read('old'), await read('new')]).toEqual([200, 401])
   const channel = new WebSocket(`${replica.url}/v1/channel`, { headers: { authorization: 'Bearer old' } })
   await once(channel, 'open')
@@ -35,7 +35,7 @@ it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and sh
   await reload(/not JSON.*the old options stay in force/)
   expect(await read('new')).toBe(200)
 
-  replica.child.kill('SIGTERM')
+  replica.child?.kill('SIGTERM')
   expect(await replica.closed).toEqual([0, null])
   expect(replica.log).not.toContain('Debugger')
 })

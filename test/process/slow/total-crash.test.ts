@@ -2,14 +2,15 @@ import { afterEach, expect, test } from 'vitest'
 import { Load, type Seen } from '../../../bench/chaos/clients.js'
 import { toHex } from '../../../src/base/bytes.js'
 import { Random } from '../../../src/base/random.js'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 const ROUNDS = 4
 const REPLICAS = [0, 1, 2, 3] as const
 /** Receipts per round that are read back individually from every replica. */
 const SAMPLE = 4
 
-let processes: Processes
+let processes: RealNetwork
 let load: Load | undefined
 
 afterEach(async ({ task }) => {
@@ -19,29 +20,28 @@ afterEach(async ({ task }) => {
 
 test('every transaction that clients saw as final survives on all four replicas after they are repeatedly killed together', async () => {
   const random = new Random(20)
-  processes = await Processes.start(4, { config: { logLevel: 'warn' } })
-  const { cluster } = processes
+  processes = await RealNetwork.start(4, { config: { logLevel: 'warn' }, processes: true })
   const seen = new Map<string, Seen>()
   const heights: number[] = []
   let restartMs = 0
   for (let round = 1; round <= ROUNDS; round++) {
     const before = Math.max(0, ...heights)
-    load = new Load(cluster.genesis, targets(), 6)
+    load = new Load(processes.genesis, targets(), 6)
     const { times } = load
     await eventually(() => times.length >= 1, `round ${round}: the first transaction`)
     const runMs = 100 + random.below(400)
     const began = performance.now()
     await eventually(() => performance.now() - began >= runMs && times.length >= 20, `round ${round}: transactions`)
-    await cluster.stop('SIGKILL')
+    await processes.kill()
     load.stop()
     expect(load.refused).toEqual([])
     expect(load.contradictions).toEqual([])
     for (const receipt of load.seen.values()) seen.set(receipt.id, receipt)
 
     const started = performance.now()
-    await cluster.start()
+    await processes.start()
     const height = Math.max(...[...load.seen.values()].map((receipt) => receipt.height))
-    await Promise.all(REPLICAS.map((id) => processes.reaches(id, height)))
+    await Promise.all(REPLICAS.map((id) => processes.node(id).reaches(height)))
     restartMs = Math.max(restartMs, performance.now() - started)
     expect(height).toBeGreaterThan(before)
     heights.push(height)
@@ -49,8 +49,8 @@ test('every transaction that clients saw as final survives on all four replicas 
   }
   await checkChain(Math.max(...heights), [...seen.values()])
   for (const id of REPLICAS) {
-    expect(await processes.status(id)).toMatchObject({ health: 'running' })
-    expect(await processes.evidence(id)).toEqual([])
+    expect(await processes.node(id).status()).toMatchObject({ health: 'running' })
+    expect(await processes.node(id).evidence()).toEqual([])
   }
   process.stderr.write(
     `total crash: ${ROUNDS} rounds, ${seen.size} transactions seen final, height ${Math.max(...heights)}, ` +
@@ -59,7 +59,7 @@ test('every transaction that clients saw as final survives on all four replicas 
 })
 
 function targets() {
-  return processes.cluster.running().map(({ id, url }) => ({ url, identity: processes.identity(id) }))
+  return processes.running().map(({ id, url }) => ({ url, identity: processes.identity(id) }))
 }
 
 /** Asserts that the blocks of these receipts are equal on every replica, and reads some receipts back individually. */
@@ -67,7 +67,8 @@ async function checkEverywhere(receipts: readonly Seen[], random: Random): Promi
   const blocks = new Map(receipts.map(({ height, block }) => [height, block]))
   await Promise.all(
     REPLICAS.map(async (id) => {
-      for (const [height, hash] of blocks) expect(await processes.block(id, height)).toMatchObject({ height, hash })
+      for (const [height, hash] of blocks)
+        expect(await processes.node(id).block(height)).toMatchObject({ height, hash })
       const client = processes.client(id)
       for (let i = 0; i < SAMPLE; i++) {
         const wanted = random.pick(receipts)
@@ -86,11 +87,11 @@ async function checkEverywhere(receipts: readonly Seen[], random: Random): Promi
  */
 async function checkChain(height: number, receipts: readonly Seen[]): Promise<void> {
   const places = new Map(receipts.map((receipt) => [receipt.id, receipt]))
-  const tips = await Promise.all(REPLICAS.map((id) => processes.block(id, height)))
+  const tips = await Promise.all(REPLICAS.map((id) => processes.node(id).block(height)))
   expect(new Set(tips.map(({ hash }) => hash)).size).toBe(1)
   let previous: string | undefined
   for (let at = 1; at <= height; at++) {
-    const block = await processes.block(at % 4, at)
+    const block = await processes.node(at % 4).block(at)
     if (previous !== undefined) expect(block.previous).toBe(previous)
     previous = block.hash
     block.receipts.forEach(({ transaction }, index) => {

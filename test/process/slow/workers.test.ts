@@ -2,14 +2,14 @@ import { resolve } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { encodeCall } from '../../../src/client/index.js'
-import { Processes } from '../../support/processes.js'
+import { RealNetwork } from '../../support/real-network.js'
 
-let network: Processes
+let network: RealNetwork
 let failed = true
 
 beforeAll(async () => {
   const contracts = [resolve('test/support/tasks-contract.mjs')]
-  network = await Processes.start(1, { config: { verifyWorkers: 1, contracts } })
+  network = await RealNetwork.start(1, { config: { verifyWorkers: 1, contracts }, processes: true })
 })
 afterAll(() => network?.close(failed))
 
@@ -35,6 +35,6 @@ it("a replica runs a trusted module's tasks in a worker thread, and reports a ta
   }
   channel.close()
   expect(inWorker).toBe(true)
-  expect(await (await fetch(`${network.url(0)}/metrics`)).text()).toMatch(/^etalon_tasks_ahead_total [1-9]/m)
+  expect(await (await fetch(`${network.node(0).url}/metrics`)).text()).toMatch(/^etalon_tasks_ahead_total [1-9]/m)
   failed = false
 })

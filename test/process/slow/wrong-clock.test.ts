@@ -1,23 +1,26 @@
+import { resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { eventually, Processes } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
+import { RealNetwork } from '../../support/real-network.js'
 
 /** One replica of four has a clock that is ten minutes ahead. */
 
 const WRONG = 3
 const AHEAD_MS = 600_000
-let processes: Processes
+let processes: RealNetwork
 let failed = true
 
 beforeAll(async () => {
-  const path = new URL('../../support/shifted-clock.mjs', import.meta.url)
-  const program = (id: number) => (id === WRONG ? { path, args: [`${AHEAD_MS}`, 'start'] } : undefined)
-  processes = await Processes.start(4, { program })
+  const shifted = resolve('test/support/shifted-clock.mjs')
+  processes = await RealNetwork.found(4, { processes: true })
+  processes.node(WRONG).program = [process.execPath, shifted, `${AHEAD_MS}`, 'start']
+  await processes.start()
 })
 afterAll(() => processes.close(failed))
 
 const entry = { category: 'test', subject: 'clock', payload: 'p' }
 const clockOf = async (id: number) =>
-  (await processes.status(id)) as unknown as { clockAheadMs: number; problem?: string }
+  (await processes.node(id).status()) as unknown as { clockAheadMs: number; problem?: string }
 
 describe("if one replica's clock is ten minutes ahead,", () => {
   it('that replica detects the skew, warns its operator, and fails its health check', async () => {
@@ -26,7 +29,7 @@ describe("if one replica's clock is ten minutes ahead,", () => {
       const isTold = /^replica\/clock-wrong: .* ahead of the other replicas' clocks/.test(problem)
       return isTold && Math.abs(clockAheadMs - AHEAD_MS) < 5_000
     }, 'the difference')
-    expect((await fetch(`${processes.url(WRONG)}/v1/health`)).status).toBe(503)
+    expect((await fetch(`${processes.node(WRONG).url}/v1/health`)).status).toBe(503)
     await eventually(async () => {
       const { clockAheadMs, problem } = await clockOf(0)
       return problem === undefined && Math.abs(clockAheadMs) < 5_000

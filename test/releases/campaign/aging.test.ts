@@ -1,6 +1,9 @@
+import { join } from 'node:path'
 import { it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
-import { ageAndJoin, agingSeeds, type Release } from '../../support/aging.js'
+import type * as Node from '../../../src/index.js'
+import { ageAndJoin, agingSeeds } from '../../support/aging.js'
+import { etalonStart } from '../../support/real-node.js'
 import { importReleased, releaseFolder } from '../builds.js'
 
 // Earlier releases have no observers.
@@ -9,10 +12,10 @@ const RUNS = releasesSince('5a07349').flatMap((release) => agingSeeds(6).map((se
 it.each(RUNS)(
   'a new replica fetches the whole history of a network that was founded with release %s, seed %i',
   async (release, seed) => {
-    const path = 'src/node/config/network-files.js'
-    const files = await importReleased<{ readonly createDevelopmentNetwork: Release['found'] }>(release, path)
+    const { LocalCluster: founder } = await importReleased<typeof Node>(release, 'src/index.js')
+    const program = etalonStart(join(releaseFolder(release), 'dist/bundle/cli/main.js'))
     const hasPruneWait = releasesSince('7b6623d').includes(release)
-    await ageAndJoin(seed, { build: releaseFolder(release), found: files.createDevelopmentNetwork, hasPruneWait })
+    await ageAndJoin(seed, { program, founder, hasPruneWait })
   },
   1_200_000,
 )

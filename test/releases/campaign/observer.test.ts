@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { RealObserver } from '../../support/real-observer.js'
+import { admittedObserver, caughtUp } from '../../support/forwarding-observer.js'
 import { importReleased } from '../builds.js'
 
 it("the 0.5.0 client does not count a refusal forwarded by an observer as a second voter's confirmation", async () => {
@@ -7,10 +7,10 @@ it("the 0.5.0 client does not count a refusal forwarded by an observer as a seco
     '7129efe',
     'src/client/index.js',
   )
-  const observer = await RealObserver.create()
-  onTestFinished(() => observer.close())
-  const [first, second] = observer.voters
-  const { genesis } = (await observer.start([first])).context
+  const observer = await admittedObserver()
+  onTestFinished(() => observer.network.close())
+  const [first, second] = observer.network.urls()
+  const { genesis } = (await caughtUp(observer, [first])).context
   const member = observer.network.identity(0)
   const stranger = { ...observer.network.identity(1), organization: 'nmi' }
   const append = (identity, ...urls) =>

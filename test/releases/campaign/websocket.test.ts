@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../src/node/local-ports.js'
 import { BUILT, inProcess, temporaryFolder } from '../../cli/support.js'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
 import { importReleased, releaseFolder } from '../builds.js'
 
 const inFolder = temporaryFolder()

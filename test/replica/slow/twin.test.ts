@@ -1,8 +1,11 @@
+import { cpSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { freePorts } from '../../../src/node/local-ports.js'
 import { CounterMap } from '../../../src/node/monitoring/counters.js'
 import { TwinWatch } from '../../../src/replica/peering/twin-watch.js'
 import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { addressAt, LONG_VALIDITY, RealNetwork } from '../../support/real-network.js'
+import type { RealNode } from '../../support/real-node.js'
 
 /** Two processes with one key (rule T5). */
 
@@ -92,24 +95,35 @@ describe('T5: after a view change, a process that was reported as a duplicate', 
   })
 })
 
+/** Returns a second node with the key of a replica, on a copy of its data folder. */
+async function twinOf(node: RealNode): Promise<RealNode> {
+  const [p2p, port] = await freePorts(2)
+  cpSync(node.path('data'), node.path('twin'), { recursive: true })
+  cpSync(node.configPath, node.path('twin.json'))
+  const listen = [addressAt(p2p)]
+  // With the address that the others know, it would find the first process and refuse to start.
+  const changes = { data: 'twin', listen, peers: { [node.id]: listen }, api: { host: '127.0.0.1', port } }
+  return node.network.add(node.path('twin.json'), node.organization).configure(changes)
+}
+
 describe('two processes with the same replica key', () => {
   let network: RealNetwork
 
   beforeEach(async () => {
-    network = await RealNetwork.create(4)
-    await Promise.all([0, 1, 2, 3].map((id) => network.start(id)))
+    network = await RealNetwork.start(4, LONG_VALIDITY)
   })
 
   afterEach(async () => {
     await network.close()
   })
 
-  const status = (id: number) => network.get(id).replica.status()
-  const health = async (id: number) => await fetch(`${network.get(id).url}/v1/health`)
+  const status = (id: number) => network.node(id).parts.replica.status()
+  const health = async (id: number) => await fetch(`${network.node(id).parts.url}/v1/health`)
 
   it('both abstain and are reported by their peers, and the replica votes again once it is restarted as a single process', async () => {
-    const before = await network.append(0, 'before')
-    const twin = await network.startTwin(3)
+    const before = await network.node(0).appendDirectly('before')
+    const second = await twinOf(network.node(3))
+    const twin = await second.start()
     await until(() => status(3).silent === 'twin', 'the first one is silent')
     expect(twin.replica.status().silent).toBeDefined()
     // The others dial the address in the view, so the second process hears nothing from them.
@@ -121,9 +135,9 @@ describe('two processes with the same replica key', () => {
     expect((await health(3)).status).toBe(503)
     expect(await (await health(3)).text()).toMatch(/start that one alone/)
     // The other three continue.
-    const height = await network.append(0, 'meanwhile')
+    const height = await network.node(0).appendDirectly('meanwhile')
     expect(height).toBeGreaterThan(before)
-    await network.stopTwin(3)
+    await second.stop()
     await network.stop(3)
     await network.start(3)
     await until(() => status(3).silent === undefined, 'it votes again')

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
-import { eventually } from '../../support/processes.js'
+import { eventually } from '../../support/eventually.js'
 import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.js'

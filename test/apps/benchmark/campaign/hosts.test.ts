@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from '../support.js'
 
 /** `etalon bench run --hosts`, over real ssh to machines that are network namespaces. */

@@ -5,24 +5,23 @@ import { Load } from '../../../../src/apps/benchmark/load.js'
 import { textWorkload } from '../../../../src/apps/benchmark/workloads.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { EtalonClient } from '../../../../src/client/index.js'
-import { Processes } from '../../../support/processes.js'
+import { RealNetwork } from '../../../support/real-network.js'
 
 const RATE = 50
 
-let processes: Processes
+let processes: RealNetwork
 beforeAll(async () => {
-  processes = await Processes.start(4)
+  processes = await RealNetwork.start(4, { processes: true })
 })
-afterAll(() => processes?.close(false))
+afterAll(() => processes?.close())
 
 async function connect(payload: string): Promise<Load> {
-  const { cluster } = processes
-  const running = cluster.running()
+  const running = processes.running()
   const clients = running.map(({ url, organization }) => {
     return new EtalonClient({
-      genesis: cluster.genesis,
+      genesis: processes.genesis,
       urls: [url],
-      token: cluster.token(organization),
+      token: processes.token(organization),
       suite: nativeSuite,
     })
   })
@@ -37,7 +36,7 @@ async function connect(payload: string): Promise<Load> {
 }
 
 function signalAll(signal: 'SIGSTOP' | 'SIGCONT'): void {
-  for (const { id } of processes.cluster.running()) processes.cluster.signal(id, signal)
+  for (const { id } of processes.running()) processes.node(id).child?.kill(signal)
 }
 
 it('the latency percentiles of an open-loop run reflect a two-second pause of all replicas', async () => {

@@ -5,7 +5,7 @@ import { TABLE_NAMES, tablesAfter } from '../../../../src/apps/export/tables/sch
 import { flaggedPumps } from '../../../../src/apps/verify/fuel/figures.js'
 import type { JudgedStation } from '../../../../src/contracts/index.js'
 import { inProcess, temporaryFolder } from '../../../cli/support.js'
-import { Nodes } from '../../../support/processes.js'
+import { RealNetwork } from '../../../support/real-network.js'
 import { ODD_NAME } from '../../../support/surveyed-stations.js'
 import { type Database, hashOf, ODD_CELL, openExport, populate, questions } from '../support.js'
 
@@ -27,7 +27,7 @@ const FIGURES = [
   'refuels',
 ] as const
 
-let network: Nodes
+let network: RealNetwork
 let parquet: Database
 let csv: Database
 /** The ranking of the contract, a number of days from now. */
@@ -48,14 +48,14 @@ async function rowsIn(region: string, database: Database, sql: string, days: num
 }
 
 beforeAll(async () => {
-  network = await Nodes.start(1, { organizations: 4 })
+  network = await RealNetwork.start(1, { organizations: 4 })
   await populate(network)
-  const { folder } = network.cluster
+  const { folder } = network
   parquet = await exported(
     'live',
     '--format=parquet',
     '--url',
-    network.url(0),
+    network.node(0).url,
     '--genesis',
     join(folder, 'genesis.json'),
   )
@@ -65,7 +65,7 @@ beforeAll(async () => {
     const withPumps = await network.client(0).query('fuel', 'stationRanking', { ...args, region: 'mg' })
     pumpRankings.set(days, withPumps.stations)
   }
-  await network.cluster.stop()
+  await network.stop()
   const last = String((await parquet.query('SELECT max(height) FROM blocks'))[0]?.[0])
   csv = await exported('stopped', '--format=csv', '--to', last, '--config', join(folder, 'nmi/config.json'))
 })
@@ -73,7 +73,7 @@ beforeAll(async () => {
 afterAll(async () => {
   parquet?.close()
   csv?.close()
-  await network.close(false)
+  await network.close()
 })
 
 describe('the tables exported from a network', () => {
@@ -319,7 +319,7 @@ describe('the tables exported from a network', () => {
         delete manifest.tables[name]
       }
       writeFileSync(at(older, 'tables.json'), JSON.stringify({ ...manifest, schemaVersion }))
-      const config = join(network.cluster.folder, 'nmi/config.json')
+      const config = join(network.folder, 'nmi/config.json')
       const continued = await exported(older, '--format=csv', '--to', `${manifest.to}`, '--config', config)
       expect(await continued.tables().finally(continued.close)).toEqual(await csv.tables())
     },
@@ -364,7 +364,7 @@ describe('the tables exported from a network', () => {
 })
 
 it('a ledger replay reports the attested results that it could not recompute', async () => {
-  const config = join(network.cluster.folder, 'nmi/config.json')
+  const config = join(network.folder, 'nmi/config.json')
   const { exit, stdout } = await inProcess('ledger', 'verify', '--replay', '--config', config)
   expect([exit, stdout]).toEqual([0, expect.stringMatching(/attested results +1; .* the programs were not run/)])
 })

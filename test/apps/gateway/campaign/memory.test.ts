@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { BUILT } from '../../../cli/support.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { COSTLY_MESSAGES } from '../costly-messages.js'
 import { at, Caller, reading, World } from '../support.js'
 
@@ -23,11 +22,10 @@ it.each([0, 2])(
   { timeout: 900_000 },
   async (workers) => {
     const meter = await world.enrol()
-    const { cluster } = world.nodes
     const port = await freePort()
-    const network = ['--url', world.urls[0] ?? '', '--genesis', join(cluster.folder, 'genesis.json')]
+    const network = ['--url', world.urls[0] ?? '', '--genesis', world.nodes.genesisPath]
     const own = ['--data', world.newFolder(), '--port', `${port}`, '--workers', `${workers}`, '--wait', '1s']
-    const args = ['gateway', ...network, ...own, '--key', cluster.adminKeyFile('utility')]
+    const args = ['gateway', ...network, ...own, '--key', world.nodes.adminKeyFile('utility')]
     const child = spawn(process.execPath, ['--max-old-space-size=256', BUILT, ...args], { stdio: 'ignore' })
     const exited = once(child, 'exit')
     const stop = async (): Promise<void> => {

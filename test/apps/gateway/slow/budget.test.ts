@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { eventually } from '../../../support/eventually.js'
 import { avoidMidnight } from '../../../support/midnight.js'
-import { eventually } from '../../../support/processes.js'
 import { at, MODES, outcomes, reading, World } from '../support.js'
 
 const world = new World()

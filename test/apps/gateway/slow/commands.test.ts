@@ -24,7 +24,7 @@ describe('etalon gateway export', () => {
     await world.call('suspend', { instrument: revoked.instrument, reason: 'test', sinceMs: START_MS + 2.5 * HOUR_MS })
 
     const out = world.newFolder()
-    const network = ['--url', world.urls[0] ?? '', '--genesis', join(world.nodes.cluster.folder, 'genesis.json')]
+    const network = ['--url', world.urls[0] ?? '', '--genesis', world.nodes.genesisPath]
     expect(await etalon('export', '--format', 'parquet', '--out', out, ...network)).toMatchObject({ exit: 0 })
     expect(await etalon('gateway', 'export', '--data', data, '--out', out)).toMatchObject({ exit: 0, rows: 11 })
     const database = await openExport(out)

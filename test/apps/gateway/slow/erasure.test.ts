@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { isBinary } from '../../../../src/apps/gateway/store/keys.js'
 import { TABLES } from '../../../../src/apps/gateway/store/postgres/schema.js'
 import { ocmfOf, testKey } from '../../../contracts/pki-support.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { at, type Caller, codesOf, during, HOUR_MS, hourly, newMeter, reading, World } from '../support.js'
 
 const world = new World()

@@ -6,7 +6,7 @@ import { FILE_BYTES_MAX, fileDeliveries } from '../../../../src/apps/gateway/inp
 import type { Delivery } from '../../../../src/apps/gateway/store/rows.js'
 import { unpack } from '../../../../src/apps/gateway/unpack.js'
 import { isProblem } from '../../../../src/metrology/formats/frozen/problem.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { at, newMeter, reading, World } from '../support.js'
 
 const world = new World()

@@ -8,8 +8,8 @@ import { DELIVERY_BYTES_MAX, Inbox } from '../../../../src/apps/gateway/inbox.js
 import { openStore } from '../../../../src/apps/gateway/store/open-store.js'
 import { recordStatement, rotationStatement } from '../../../../src/metrology/rules/pki/statements.js'
 import { jwsOf, newKey, testKey } from '../../../contracts/pki-support.js'
+import { eventually } from '../../../support/eventually.js'
 import { alfenRecord } from '../../../support/meter-records.js'
-import { eventually } from '../../../support/processes.js'
 import { at, MODES, newMeter, outcomes, reading, World } from '../support.js'
 
 const world = new World()

@@ -14,7 +14,7 @@ import { checkOwner, lockOfWriters, MIGRATIONS, namesIn } from '../../../../src/
 import { Statements } from '../../../../src/apps/gateway/store/postgres/statements.js'
 import { Store } from '../../../../src/apps/gateway/store/store.js'
 import { queryWithoutTimeouts } from '../../../../src/apps/postgres/timeouts.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 
 const OWNER = { network: 'aa' }
 /** The rows that a gateway writes again and again, beside the counts. */

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { GROUP_SIZE } from '../../../../src/apps/gateway/inbox.js'
 import { KEYS } from '../../../../src/apps/gateway/store/keys.js'
 import { Change } from '../../../../src/apps/gateway/store/store.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { at, type Caller, type Meter, MODES, newMeter, outcomes, reading, World } from '../support.js'
 
 const world = new World()

@@ -4,7 +4,7 @@ import { generate } from 'mqtt-packet'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DELIVERY_BYTES_MAX, Inbox } from '../../../../src/apps/gateway/inbox.js'
 import { Topics } from '../../../../src/apps/gateway/inputs/topics.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { Broker } from '../broker.js'
 import { type Caller, World } from '../support.js'
 

@@ -15,7 +15,7 @@ import { RowArchive } from '../../../../src/apps/gateway/store/row-archive.js'
 import { Store } from '../../../../src/apps/gateway/store/store.js'
 import { EtalonError } from '../../../../src/base/errors.js'
 import { inProcess } from '../../../cli/support.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { Broker } from '../broker.js'
 import { at, type Caller, during, HOUR_MS, hourly, MODES, newMeter, outcomes, World } from '../support.js'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 import { World } from '../support.js'
 
 const world = new World()

@@ -32,7 +32,7 @@ async function wholeWay(meter: Meter, records: readonly string[]) {
       gateway,
       `/v1/instruments/${meter.instrument}/series?from=${fromMs}&to=${toMs}${query}`,
     )
-    return readSeries(new LightClient(world.nodes.cluster.genesis, nativeSuite), nativeSuite, text, options)
+    return readSeries(new LightClient(world.nodes.genesis, nativeSuite), nativeSuite, text, options)
   }
 }
 
@@ -224,7 +224,7 @@ describe('a billing run', () => {
     ...more: string[]
   ) {
     writeFileSync(`${out}.csv`, table)
-    const network = ['--genesis', join(world.nodes.cluster.folder, 'genesis.json'), '--gateway', gateway.url]
+    const network = ['--genesis', world.nodes.genesisPath, '--gateway', gateway.url]
     const outcome = await inProcess(
       'meter',
       'bills',
@@ -285,7 +285,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     const [first, , exchanged] = rows('results.csv').map((it) => it[4].split(' '))
     expect([first, exchanged?.length]).toEqual([['2_..-R-1.json'], 2])
     const files = exchanged.map((name) => join(out, name))
-    const genesis = join(world.nodes.cluster.folder, 'genesis.json')
+    const genesis = world.nodes.genesisPath
     expect((await inProcess('verify', ...files, '--genesis', genesis, '--billed', '24 kWh')).exit).toBe(0)
   })
 

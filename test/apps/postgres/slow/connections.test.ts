@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import { hasPostgres, Postgres, PSQL } from '../../../../bench/feed/postgres.js'
 import { isPermanent, Pool } from '../../../../src/apps/postgres/pool.js'
 import { temporaryFolder } from '../../../cli/support.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
 
 const OPENSSL = process.env.OPENSSL ?? 'openssl'
 const hasOpenssl = /^OpenSSL [3-9]/.test(spawnSync(OPENSSL, ['version'], { encoding: 'utf8' }).stdout ?? '')

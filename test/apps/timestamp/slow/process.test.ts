@@ -1,31 +1,30 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { openSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { gunzipSync } from 'node:zlib'
 import { expect, it, onTestFinished } from 'vitest'
 import { end } from '../../../../bench/gateway/processes.js'
 import { LocalAuthority } from '../../../../bench/timestamp/authority.js'
 import { BUILT, inProcess, lastJson, temporaryFolder } from '../../../cli/support.js'
-import { eventually, Nodes } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
+import { RealNetwork } from '../../../support/real-network.js'
 
 const at = temporaryFolder()
 
 it("etalon timestamp follows a network, can be restarted after being killed, reports its state, and keeps the authority's password out of its reports and files", async () => {
   const tsa = await LocalAuthority.start()
   onTestFinished(() => tsa.close())
-  const network = await Nodes.start(1)
+  const network = await RealNetwork.start(1)
   onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
-  const { cluster } = network
-  const genesis = ['--genesis', join(cluster.folder, 'genesis.json'), '--json']
-  const source = [...cluster.running().flatMap(({ url }) => ['--url', url]), ...genesis]
+  const genesis = ['--genesis', network.genesisPath, '--json']
+  const source = [...network.running().flatMap(({ url }) => ['--url', url]), ...genesis]
   const data = ['--data', at('stamps')]
   const address = `${tsa.url.replace('//', '//user:s3cret-word@')}?key=s3cret-word`
   const login = btoa('user:s3cret-word')
   const append = async (file: string): Promise<number> => {
     const entry = JSON.stringify({ category: 'test', subject: file, payload: 'x' })
-    const key = ['--key', cluster.adminKeyFile(cluster.running()[0]?.organization ?? '')]
+    const key = ['--key', network.adminKeyFile(network.running()[0]?.organization ?? '')]
     expect(
       await inProcess('tx', 'submit', 'logbook', 'append', entry, ...key, ...source, '--out', at(file)),
     ).toMatchObject({ exit: 0 })
@@ -73,8 +72,8 @@ it("etalon timestamp follows a network, can be restarted after being killed, rep
   tsa.intercept = () => new Promise(() => child.kill('SIGKILL'))
   const [second] = await Promise.all([append('second.json'), once(child, 'exit')])
   tsa.intercept = undefined
-  for (const { id } of cluster.running())
-    await eventually(async () => (await network.status(id)).finalized >= second, 'the block')
+  for (const { id } of network.running())
+    await eventually(async () => (await network.node(id).status()).finalized >= second, 'the block')
   const results = [await inProcess('timestamp', ...data, ...source, '--tsa', address, '--once'), await rehash()]
   expect(results.map((it) => [it.exit, lastJson(it).stamped])).toEqual([
     [0, 1],

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { TlsCertificate } from '../../../../src/node/api/tls-certificate.js'
 import { tokenHash } from '../../../../src/node/config/network-files.js'
 import { temporaryFolder } from '../../../cli/support.js'
+import { eventually } from '../../../support/eventually.js'
 import { expectProblem } from '../../../support/http.js'
 import { InProcessNetwork, TEST_TOKEN } from '../../../support/in-process.js'
-import { eventually } from '../../../support/processes.js'
-import { RealNode } from '../../../support/real-node.js'
+import { soleNode } from '../../../support/real-network.js'
 import { newSigner, type Signer } from '../../../support/signed-dcc.js'
 
 const at = temporaryFolder()
@@ -122,7 +122,7 @@ describe('a request', () => {
 })
 
 it("the API applies a client's own rate limit if one is configured", async () => {
-  const node = await RealNode.create()
+  const node = await soleNode()
   try {
     const token = 'secret'
     const client = { name: 'meter-head-end', tokenHash: tokenHash(token), requestsPerSecond: 3 }
@@ -135,7 +135,7 @@ it("the API applies a client's own rate limit if one is configured", async () =>
     }
     expect([(await refusals(token)) > 0, await refusals('other')]).toEqual([true, 0])
   } finally {
-    await node.close()
+    await node.network.close()
   }
 })
 

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { type Replica, STATUS_MS_MAX } from '../../../../src/replica/index.js'
+import { eventually } from '../../../support/eventually.js'
 import { InProcessNetwork } from '../../../support/in-process.js'
-import { eventually } from '../../../support/processes.js'
 
 let network: InProcessNetwork
 let replica: Replica

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { cpSync, existsSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { toBase64, utf8 } from '../../../../src/base/bytes.js'
@@ -9,8 +9,8 @@ import { readReplicaKeys } from '../../../../src/node/keys/keystore.js'
 import { createSigner } from '../../../../src/node/keys/signer.js'
 import { inProcess, lastJson, temporaryFolder } from '../../../cli/support.js'
 import { NET } from '../../../contracts/measuring-bench.js'
-import { NodeCluster } from '../../../support/node-cluster.js'
-import { eventually } from '../../../support/processes.js'
+import { eventually } from '../../../support/eventually.js'
+import { RealNetwork } from '../../../support/real-network.js'
 import { checksumOf, resultWith, wasiProgram } from '../../../support/wasi-program.js'
 
 /** Programs on a network of four, from the command line and the SDK. The tests build on each other. */
@@ -23,7 +23,8 @@ const SECRET = randomBytes(24).toString('hex')
 const RAW = utf8(`1 ${SECRET}`)
 const FLAT = { system: 'flat', version: '1.0.0', rawData: RAW }
 
-let cluster: NodeCluster
+let cluster: RealNetwork
+const logs = () => cluster.nodes.map(({ log }) => log).join('')
 
 const fileWith = (name: string, content: string | Uint8Array): string => {
   writeFileSync(at(name), content)
@@ -47,7 +48,7 @@ type Interceptor = (url: string, init: RequestInit) => Promise<Response>
 
 /** Returns a client, and the replicas that were sent raw data. @param faults replace the attestations of some replicas */
 function clientOf(organization = 'utility', faults: Readonly<Record<number, Interceptor>> = {}, count = 4) {
-  const urls = cluster.running().map(({ url }) => url)
+  const urls = cluster.urls()
   const saw: number[] = []
   const send: Interceptor = (url, init) => {
     if (!url.includes('/v1/attestations/')) return fetch(url, init)
@@ -84,13 +85,11 @@ async function approveChange(...change: readonly string[]): Promise<void> {
 
 beforeAll(async () => {
   const attestation = { timeMsMax: 300_000, memoryBytesMax: 300 * MIB }
-  cluster = await NodeCluster.prepare({
+  cluster = await RealNetwork.start(4, {
     folder: up,
-    replicas: 4,
+
     config: { attestation },
-    logTo: openSync(at('log'), 'a'),
   })
-  await cluster.start()
   fileWith('heat.wasm', wasiProgram({ padding: 600_000 }))
   fileWith('source.tar', 'sources')
   fileWith('raw', RAW)
@@ -210,7 +209,7 @@ describe('the SDK', () => {
       },
     }
     let refusals = 2
-    const urls = cluster.running().map(({ url }) => url)
+    const urls = cluster.urls()
     const send: Interceptor = async (url, init) => {
       if (!url.includes('/v1/attestations/')) return fetch(url, init)
       if (url.startsWith(`${urls[0]}/`)) {
@@ -259,7 +258,7 @@ describe('the attestation service', () => {
   })
 
   it('rejects a request that is unsigned, or signed for a different replica or different raw data', async () => {
-    const [first, second] = cluster.running().map(({ url }) => url)
+    const [first, second] = cluster.urls()
     const codes: string[] = []
     const replaying: Interceptor = async (url, init) => {
       const copies = [
@@ -281,20 +280,20 @@ describe('the attestation service', () => {
       clientOf('nmi', {}, 2).measure({ ...FLAT, system: 'hostile', rawData: utf8(text) })
     await expect(hostile('M')).rejects.toThrow('it used more than 300 MiB of memory')
     const loops = Promise.allSettled([hostile('L'), hostile('L')])
-    const [{ url }] = cluster.running()
+    const { url } = cluster.node(0)
     await eventually(async () => (await (await fetch(`${url}/v1/status`)).json()).attestation.waiting === 1, 'a queue')
     expect(attestersOf(await clientOf().measure())).toEqual([0, 1])
     expect(await (await fetch(`${url}/metrics`)).text()).toMatch(
       /etalon_attestations_total\{[^}]*kind="failed"[^}]*\} [1-9]/,
     )
-    expect(readFileSync(at('log'), 'utf8')).toMatch(/a measuring program failed.*"system":"hostile".*300 MiB/)
+    expect(logs()).toMatch(/a measuring program failed.*"system":"hostile".*300 MiB/)
 
     // A replica stops although a program runs. This one comes back with the service turned off.
-    for (const id of [0, 1]) await cluster.stopReplica(id)
+    for (const id of [0, 1]) await cluster.stop(id)
     await loops
     const path = join(up, 'nmi', 'config.json')
     writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), attestation: { enabled: false } }))
-    for (const id of [0, 1]) await cluster.startReplica(id)
+    for (const id of [0, 1]) await cluster.start(id)
   })
 
   it('can be turned off, and then receives no raw data', async () => {
@@ -439,7 +438,10 @@ describe('a measurement result', () => {
   })
 
   it("does not leave its raw data in any replica's folder or log", () => {
-    const paths = [at('log'), ...readdirSync(up, { recursive: true, encoding: 'utf8' }).map((name) => join(up, name))]
+    const paths = [
+      fileWith('log', logs()),
+      ...readdirSync(up, { recursive: true, encoding: 'utf8' }).map((name) => join(up, name)),
+    ]
     const contents = paths
       .filter((path) => existsSync(path) && statSync(path).isFile())
       .map((path) => readFileSync(path))
