@@ -4,9 +4,13 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { ERRORS } from '../dist/src/base/error-catalogue.js'
+import { recordPackages } from './bundled-packages.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { withoutLookups } from './without-lookups.mjs'
+
+// With any other value, Vite builds for development, and the files get other hashes.
+process.env.NODE_ENV = 'production'
 
 const root = fileURLToPath(new URL('../dashboard', import.meta.url))
 const out = fileURLToPath(new URL('../dist/dashboard', import.meta.url))
@@ -145,6 +149,7 @@ const settings = {
 // Relative addresses also work under the path prefix of a proxy.
 const dashboard = await build({ ...common, base: './', build: { ...settings, outDir: out } })
 writeFileSync(join(out, 'licenses.txt'), licensesOf(dashboard.output))
+recordPackages('dashboard', dashboard.output)
 
 const alone = join(out, 'alone')
 const input = join(root, 'verify.html')
@@ -175,3 +180,4 @@ const inlined = readFileSync(join(alone, 'verify.html'), 'utf8')
 if (/(src|href)="\//.test(inlined)) throw new Error('the verification page still loads other files')
 writeFileSync(join(out, 'verify.html'), inlined)
 rmSync(alone, { recursive: true })
+recordPackages('verify-page', page.output)

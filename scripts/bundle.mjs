@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { esmExternalRequirePlugin } from 'rolldown/plugins'
 import { portablePath } from '../dist/src/platform/files.js'
+import { recordPackages } from './bundled-packages.mjs'
 import { escapeBeyondLatin1 } from './latin-1.mjs'
 import { licensesOf } from './licenses.mjs'
 import { leaveOutUnreached } from './unreached.mjs'
@@ -70,6 +71,7 @@ async function writeBundle(name, input, { plugins = [], keepNames = false } = {}
   for (const file of output) {
     if (file.type === 'chunk') writeFileSync(join(folder, file.fileName), escapeBeyondLatin1(file.code))
   }
+  recordPackages(name, output)
   return licensesOf(output)
 }
 

@@ -1,13 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { packageFolders } from './bundled-packages.mjs'
 
 const APACHE = readFileSync(new URL('../LICENSE', import.meta.url), 'utf8')
 const MIT_TERMS = /Permission is hereby granted.*?DEALINGS\s+IN\s+THE\s+SOFTWARE\./s
 /** A license with all its terms is longer than this, and a reference to one is shorter. */
 const TERMS_LENGTH_MIN = 500
-
-/** Returns the folder of the package that contains a module, or undefined for the modules of this project. */
-const packageOf = (module) => /^(?:\/|\w:).*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(module.replaceAll('\\', '/'))?.[0]
 
 /** Returns the texts of the files in a folder whose names fit a pattern. */
 const textsIn = (folder, pattern) =>
@@ -28,8 +26,7 @@ function ownTerms(folder) {
  * @throws if a package has no text of its license, and that is neither Apache 2.0 nor MIT
  */
 export function licensesOf(output) {
-  const folders = new Set(output.flatMap(({ moduleIds = [] }) => moduleIds.map(packageOf)).filter(Boolean))
-  const packages = [...folders].sort().map((folder) => ({
+  const packages = packageFolders(output).map((folder) => ({
     ...JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')),
     terms: ownTerms(folder),
   }))

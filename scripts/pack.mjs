@@ -6,9 +6,13 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import ts from 'typescript'
+import { buildHashOf, filesIn, sumsOf, sumsText } from '../dist/src/node/files/program-files.js'
+import { cleanCommit, recordedCommit, recordIdentity } from './build-identity.mjs'
+import { installedPackage, packagesOf, recordedPackages } from './bundled-packages.mjs'
 import { leanCurves } from './lean-curves.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
+import { sbomText } from './sbom.mjs'
 import { withoutLookups } from './without-lookups.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -101,7 +105,7 @@ async function client() {
     await onlyErrorsOf(draft),
     onlyMessagesOf(draft),
   ]
-  await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
+  const browser = await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
   // Each module of a package repeats its notice.
   const path = join(out, 'browser.js')
   const code = readFileSync(path, 'utf8')
@@ -112,6 +116,11 @@ async function client() {
   cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))
   return {
     output,
+    parts: [
+      { path: 'index.js', description: 'The client', packages: packagesOf(output) },
+      { path: 'browser.js', description: 'The single file for web pages', packages: packagesOf(browser) },
+    ],
+    programFiles: ['browser.js', 'index.js', 'web-socket.js'],
     external: 'ws',
     readme: 'src/client/README.md',
     description: 'Client of etalon networks: submits transactions, and verifies receipts and state',
@@ -144,6 +153,15 @@ async function verify() {
   cpSync(join(root, 'dist/dashboard/verify.html'), join(out, 'dashboard/verify.html'))
   return {
     output,
+    parts: [
+      { path: 'bundle/cli', description: 'The command and the library', packages: packagesOf(output) },
+      {
+        path: 'dashboard/verify.html',
+        description: 'The verification page',
+        packages: recordedPackages('verify-page'),
+      },
+    ],
+    programFiles: filesIn(out, ['bundle', 'dashboard']),
     external,
     readme: 'src/apps/verify/README.md',
     description: 'Verifies receipts, proofs, signed meter records and calibration certificates offline',
@@ -160,11 +178,35 @@ function copyTypes(exports) {
     if (fileName.startsWith(compiled)) cpSync(fileName, join(out, 'types', relative(compiled, fileName)))
 }
 
-/** Each writes its code, and returns the bundle, the one package that stays outside it, and its fields of package.json. */
+/**
+ * Writes the list of program files, the identity of the build and the bill of materials.
+ * @param {import('./sbom.mjs').Package & { description: string, bundleDependencies: string[] }} manifest
+ * @param {readonly import('./sbom.mjs').Part[]} parts
+ * @param {readonly string[]} programFiles
+ */
+function describePackage(manifest, parts, programFiles) {
+  const sums = sumsOf(out, ['package.json', ...programFiles, ...filesIn(out, ['node_modules'])])
+  writeFileSync(join(out, 'SHA256SUMS'), sumsText(sums))
+  // The code comes from dist/, which may be older than the checkout.
+  const commit = cleanCommit(root)
+  recordIdentity(out, { version, commit: recordedCommit(join(root, 'dist')) === commit ? commit : undefined })
+  const dependencies = manifest.bundleDependencies.map((name) => ({
+    path: `node_modules/${name}`,
+    description: 'A bundled dependency',
+    packages: [installedPackage(name)],
+  }))
+  const hashed = [...parts, ...dependencies].map((it) => ({ ...it, sha256: sums.get(it.path) }))
+  writeFileSync(join(out, 'sbom.cdx.json'), sbomText(manifest, hashed, buildHashOf(sums)))
+}
+
+/**
+ * Each writes its code, and returns the bundle, what it consists of, the one package that stays outside it, and its
+ * fields of package.json.
+ */
 const write = { client, verify }[part]
 if (write === undefined) throw new Error(`the package must be client or verify, not ${part}`)
 rmSync(out, { recursive: true, force: true })
-const { output, external, readme, ...fields } = await write()
+const { output, parts, programFiles, external, readme, ...fields } = await write()
 const manifest = {
   name: `etalon-${part}`,
   version,
@@ -181,3 +223,4 @@ for (const path of [`node_modules/${external}`, 'LICENSE'])
 cpSync(join(root, readme), join(out, 'README.md'))
 writeFileSync(join(out, 'licenses.txt'), licensesOf(output))
 writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`)
+describePackage(manifest, parts, programFiles)

@@ -5,11 +5,13 @@ import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { cleanCommit, recordedCommit, recordIdentity } from './build-identity.mjs'
 import { buildIfChanged } from './build-stamp.mjs'
 import { transpileChanged } from './transpile.mjs'
 import unpackFixtures from './unpack-fixtures.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
+const dist = join(root, 'dist')
 
 const say = (text) => process.stderr.write(`${text}\n`)
 
@@ -146,23 +148,42 @@ function bundle() {
   const inputs = [
     ...COMPILED,
     'scripts/bundle.mjs',
+    'scripts/bundled-packages.mjs',
     'scripts/latin-1.mjs',
     'scripts/licenses.mjs',
     'scripts/unreached.mjs',
   ]
   // Not the whole folder, because npm changes the mode of the executable whenever it links it.
-  step('bundle', { inputs, outputs: ['dist/bundle/cli/licenses.txt'] }, () => {
+  const outputs = ['dist/bundle/cli/licenses.txt', 'dist/bundled/cli.json', 'dist/bundled/library.json']
+  step('bundle', { inputs, outputs }, () => {
     say('bundling the program')
     run('the bundler', process.execPath, [join(root, 'scripts/bundle.mjs')])
   })
 }
 
+/** @type {(...names: string[]) => string[]} */
+const scriptsNamed = (...names) => names.map((name) => `scripts/${name}.mjs`)
+
 function buildDashboard() {
-  const scripts = ['build-dashboard', 'lean-protobuf', 'licenses', 'without-lookups'].map((it) => `scripts/${it}.mjs`)
-  step('dashboard', { inputs: [...COMPILED, ...scripts, 'dashboard'], outputs: ['dist/dashboard'] }, () => {
+  const scripts = scriptsNamed('build-dashboard', 'bundled-packages', 'lean-protobuf', 'licenses', 'without-lookups')
+  const outputs = ['dist/dashboard', 'dist/bundled/dashboard.json', 'dist/bundled/verify-page.json']
+  step('dashboard', { inputs: [...COMPILED, ...scripts, 'dashboard'], outputs }, () => {
     say('building the dashboard')
     run('the build of the dashboard', process.execPath, [join(root, 'scripts/build-dashboard.mjs')])
   })
+}
+
+/** @param {string | undefined} commit */
+function describeBuild(commit) {
+  // The stamps of the other steps stand in for their files. Otherwise an edit in dist/ would get a matching hash.
+  const stamps = ['transpiled', 'sandbox', 'kernel', 'bundle', 'dashboard'].map((name) => `dist/.${name}`)
+  const scripts = scriptsNamed('describe-build', 'bundled-packages', 'sbom', 'unreached', 'wasm-contents')
+  const paths = { inputs: [...COMPILED, ...stamps, ...scripts], outputs: ['dist/SHA256SUMS', 'dist/sbom.cdx.json'] }
+  step('described', paths, () =>
+    run('the description of the build', process.execPath, [join(root, 'scripts/describe-build.mjs')]),
+  )
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  recordIdentity(dist, { version, commit })
 }
 
 /** @param {{ build?: boolean, checkTypes?: boolean, level?: import('./test-needs.mjs').BuildLevel }} options */
@@ -170,14 +191,22 @@ export function setup({ build = true, checkTypes = true, level = 'declarations' 
   checkNode()
   install()
   if (!build) return
+  const commit = cleanCommit(root)
+  // The build may fail halfway, and the files that it has replaced by then are not those of the recorded commit.
+  if (recordedCommit(dist) !== commit) rmSync(join(dist, 'build.json'), { force: true })
   updateModules(checkTypes)
   if (level === 'declarations') compileIfChanged(checkTypes)
   buildEngine()
   buildKernel()
   // A replica's API serves the dashboard, so some build of it must exist.
-  if (level === 'modules' && existsSync(join(root, 'dist/.dashboard'))) return
-  bundle()
-  buildDashboard()
+  const keepsBundles =
+    level === 'modules' && ['.bundle', '.dashboard', '.described'].every((it) => existsSync(join(dist, it)))
+  if (!keepsBundles) {
+    bundle()
+    buildDashboard()
+  }
+  // Kept bundles may be those of another commit, and a source may have been edited during the build.
+  describeBuild(!keepsBundles && cleanCommit(root) === commit ? commit : undefined)
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

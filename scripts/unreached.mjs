@@ -32,12 +32,10 @@ function reachedFrom(entries) {
 }
 
 /**
- * Lists the other files of dist/src in one .npmignore per folder. npm matches each file against every rule above it, so
- * a single list would make packing three times slower.
  * @param {string} root of the package
- * @returns {void}
+ * @returns {{ files: string[], reached: Set<string> }} the modules and declarations in dist/src, and those in use
  */
-export function leaveOutUnreached(root) {
+function compiledFiles(root) {
   const compiled = join(root, 'dist/src')
   const { exports, imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const targets = [...Object.values(exports), imports['#web-socket']].flatMap(Object.values)
@@ -49,7 +47,27 @@ export function leaveOutUnreached(root) {
   const loaded = files.filter(
     (file) => file.endsWith('.js') && LOADED_BY_THE_COMMAND.some((it) => nameOf(file).startsWith(it)),
   )
-  const reached = reachedFrom([...named, ...loaded])
+  return { files, reached: reachedFrom([...named, ...loaded]) }
+}
+
+/**
+ * Returns the modules of dist/src that the package contains.
+ * @param {string} root of the package
+ * @returns {string[]} relative to it
+ */
+export function shippedModules(root) {
+  const { files, reached } = compiledFiles(root)
+  return files.filter((file) => file.endsWith('.js') && reached.has(file)).map((file) => portablePath(root, file))
+}
+
+/**
+ * Lists the other files of dist/src in one .npmignore per folder. npm matches each file against every rule above it, so
+ * a single list would make packing three times slower.
+ * @param {string} root of the package
+ * @returns {void}
+ */
+export function leaveOutUnreached(root) {
+  const { files, reached } = compiledFiles(root)
   const ignored = new Map(files.map((file) => [dirname(file), []]))
   for (const file of files) if (!reached.has(file)) ignored.get(dirname(file)).push(`/${basename(file)}\n`)
   for (const [folder, lines] of ignored) writeFileSync(join(folder, '.npmignore'), lines.join(''))

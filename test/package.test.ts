@@ -70,6 +70,13 @@ describe('the npm package', () => {
     expect(imported.filter((path) => !files.has(path))).toEqual([])
   })
 
+  it('has a build hash that covers package.json and all of dist/, apart from declarations and its own description', () => {
+    const description = ['dist/SHA256SUMS', 'dist/build.json', 'dist/sbom.cdx.json']
+    const program = [...files].filter((path) => /^dist\/(?!.*\.d\.ts$)|^package\.json$/.test(path))
+    const covered = readFileSync('dist/SHA256SUMS', 'utf8').match(/(?<= {2}).+/g) ?? []
+    expect(program.sort()).toEqual([...covered, ...description].sort())
+  })
+
   it('has a CLI script whose executable bits are set after a build', () => {
     expect(statSync('dist/bundle/cli/main.js').mode & 0o111).toBe(0o111)
   })

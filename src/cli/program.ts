@@ -1,6 +1,7 @@
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings'
 import { RELEASE } from '../base/release.js'
 import { runCommand } from './run-command.js'
+import { versionText } from './version.js'
 
 const AFTER_HELP = `
 First steps:
@@ -185,11 +186,15 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
 
 export const COMMANDS: Readonly<Record<string, Entry>> = Object.assign({}, ...Object.values(GROUPS))
 
-/** Builds the command tree. @param names top-level commands to load; the others have only a name and a description */
-export async function createProgram(names = Object.keys(COMMANDS)): Promise<CommandUnknownOpts> {
+/**
+ * Builds the command tree.
+ * @param names top-level commands to load; the others have only a name and a description
+ * @param version what `--version` prints
+ */
+export async function createProgram(names = Object.keys(COMMANDS), version = RELEASE): Promise<CommandUnknownOpts> {
   const program = new Command('etalon')
     .description('BFT consensus node for legal metrology')
-    .version(RELEASE)
+    .version(version, '-V, --version', 'print the release; with --json, also the build')
     // Tie each option to the command that it follows, because `etalon init` and its subcommands have options with the
     // same names.
     .enablePositionalOptions()
@@ -215,6 +220,6 @@ export async function createProgram(names = Object.keys(COMMANDS)): Promise<Comm
  */
 export async function run(args: readonly string[]): Promise<number> {
   const called = args.find((arg) => arg !== 'help' && !arg.startsWith('-'))
-  const program = await createProgram(called === undefined ? [] : [called])
+  const program = await createProgram(called === undefined ? [] : [called], versionText(args))
   return await runCommand(program, args)
 }

@@ -1,7 +1,7 @@
-import { RELEASE } from '../base/release.js'
 import { verify } from './commands/verify/index.js'
 import { usage } from './output.js'
 import { runCommand } from './run-command.js'
+import { versionText } from './version.js'
 
 /**
  * The entry point of the `etalon-verify` package. scripts/pack.mjs substitutes this module for program.ts and
@@ -10,7 +10,7 @@ import { runCommand } from './run-command.js'
 
 export function run(args: readonly string[]): Promise<number> {
   return runCommand(
-    verify.name('etalon-verify').description('verify a receipt, proof or bill offline').version(RELEASE),
+    verify.name('etalon-verify').description('verify a receipt, proof or bill offline').version(versionText(args)),
     args,
   )
 }

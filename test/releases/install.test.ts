@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { RELEASES, releasesSince, unpackRelease } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
+import { auditedHash } from '../support/audit-recipe.js'
 import { eventually } from '../support/eventually.js'
 import { SHORT, statement } from '../support/statements.js'
 import { isCampaign, testedSince } from './builds.js'
@@ -109,6 +110,13 @@ describe.each(WAYS)('the package installed %s', (way) => {
     const page = await (await fetch(url)).text()
     const script = await fetch(`${url}${/src="\.(\/assets\/[^"]+)"/.exec(page)?.[1]}`)
     expect([script.status, script.headers.get('content-type')]).toEqual([200, expect.stringContaining('javascript')])
+  })
+
+  it("reports the checkout's build hash, which the manual's command recomputes", async () => {
+    const { hash } = JSON.parse(readFileSync('dist/build.json', 'utf8'))
+    expect(auditedHash(here.home)).toBe(hash)
+    expect(JSON.parse(await etalon('--version', '--json'))).toMatchObject({ release: version, build: { hash } })
+    expect(await etalon('status', '--wait', '5m')).toContain(`\nbuild: ${hash}`)
   })
 
   it('contains the sources of the measuring algorithms', async () => {

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.js'
 import { ERRORS } from '../../src/base/error-catalogue.js'
 import { p256Signer } from '../../src/client/index.js'
+import { contentsOf, packagesLicensedIn, readBom } from '../support/bill-of-materials.js'
 import { installPackage } from '../support/install-package.js'
 import { soleNode } from '../support/real-network.js'
 
@@ -46,6 +47,16 @@ describe('the package etalon-client', () => {
   const node = soleNode()
 
   beforeAll(() => installPackage('client', project))
+
+  it('has a bill of materials with every bundled package', () => {
+    const home = join(project, 'node_modules/etalon-client')
+    const bom = readBom(join(home, 'sbom.cdx.json'))
+    const bundled = packagesLicensedIn(join(home, 'licenses.txt'))
+    expect(bundled.length).toBeGreaterThan(2)
+    expect(contentsOf(bom, 'index.js')).toEqual(expect.arrayContaining([...bundled]))
+    expect(contentsOf(bom, 'browser.js').join()).toContain('noble/curves@')
+    expect(contentsOf(bom, 'node_modules/ws')).toEqual([expect.stringContaining('pkg:npm/ws@')])
+  })
 
   afterAll(async () => {
     await (await node).network.close()

@@ -5,6 +5,7 @@ import { zipSync } from 'fflate'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { inProcess, type Outcome, spawned, temporaryFolder } from '../cli/support.js'
 import { BEGIN, END, key, stationRecord } from '../contracts/pki-station.js'
+import { contentsOf, packagesNamedIn, readBom } from '../support/bill-of-materials.js'
 import { installPackage } from '../support/install-package.js'
 
 const at = temporaryFolder()
@@ -103,6 +104,25 @@ describe('the package etalon-verify', () => {
       .filter((name) => name.endsWith('.d.ts'))
       .flatMap((name) => read(`${types}/${name}`).match(/(?<=^\w.* from ')(?!\.|node:)[^']+/gm) ?? [])
     expect(new Set(imported)).toEqual(new Set(['libxml2-wasm']))
+  })
+
+  it('identifies its build by a list of files that sha256sum confirms', () => {
+    const sh = (command: string) =>
+      spawnSync('sh', ['-c', command], { cwd: at('node_modules/etalon-verify'), encoding: 'utf8' })
+    const { build } = JSON.parse(packed('--version', '--json').stdout)
+    const { stdout } = sh('find package.json bundle dashboard node_modules -type f | LC_ALL=C sort | xargs sha256sum')
+    expect(stdout).toBe(read(at('node_modules/etalon-verify/SHA256SUMS')))
+    expect(sh('sha256sum SHA256SUMS').stdout).toBe(`${build.hash}  SHA256SUMS\n`)
+  })
+
+  it('has a bill of materials with every bundled package, and with libxml2', () => {
+    const bom = readBom(at('node_modules/etalon-verify/sbom.cdx.json'))
+    const bundled = packagesNamedIn(at('node_modules/etalon-verify/bundle/cli'))
+    expect(bundled.length).toBeGreaterThan(10)
+    expect(contentsOf(bom, 'bundle/cli')).toEqual(expect.arrayContaining([...bundled]))
+    expect(bom.components.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['preact', 'libxml2-wasm', 'libxml2']),
+    )
   })
 
   it("depends only on libxml2-wasm, and bundles none of the replica's networking or database packages", () => {

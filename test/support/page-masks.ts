@@ -3,7 +3,8 @@
  * still compared. A pattern with groups masks only its groups.
  */
 const VARYING: readonly RegExp[] = [
-  // Hashes, keys and random ids
+  // Hashes, keys and random ids. A modified checkout has no commit.
+  /\b[0-9a-f]{64}, commit [0-9a-f]{12}$/,
   /\b[0-9a-f]{16,}\b/,
   /\bz6Mk\w{44}\b/,
   /\bdev-([0-9a-f]{8})\b/,

@@ -10,6 +10,7 @@ import { ArchiveTable, StoppedArchives, useArchives } from '../parts/archives.js
 import { Card } from '../parts/card.js'
 import { Count } from '../parts/cells.js'
 import { Chart } from '../parts/chart.js'
+import { Fields } from '../parts/fields.js'
 import { Figures } from '../parts/figures.js'
 import { healthOf, membersOf } from '../parts/health.js'
 import { WholeHistory } from '../parts/history.js'
@@ -60,6 +61,7 @@ export function NetworkPage({ live }: { readonly live: Live }) {
       <ArchiveTable of={archives} />
       <LeaderChanges changes={status.leaderChanges} members={members} />
       <Evidence />
+      <Build status={status} />
     </>
   )
 }
@@ -211,6 +213,21 @@ function savedState(status: NodeStatus, member: OperatedReplica): string {
 function roundTripText(peer: PeerSummary | undefined): string {
   if (peer === undefined) return t('thisReplica')
   return peer.roundTripMs === undefined ? '–' : `${formatNumber(peer.roundTripMs)} ms`
+}
+
+function Build({ status: { build, release } }: { readonly status: NodeStatus }) {
+  const code = (text?: string) => (text === undefined ? t('unknown') : <code>{text}</code>)
+  return (
+    <Card title={t('build')} note={t('buildNote')}>
+      <Fields
+        of={[
+          [t('release'), release],
+          [t('buildHash'), code(build?.hash)],
+          [t('commit'), code(build?.commit)],
+        ]}
+      />
+    </Card>
+  )
 }
 
 interface Evidenced {

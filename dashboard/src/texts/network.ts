@@ -244,6 +244,10 @@ export const NETWORK = {
   ],
   transactionIds: ['Ids of the transactions', 'Kennungen der Transaktionen', 'Identificadores das transações'],
   release: ['Release', 'Release', 'Versão'],
+  build: ['Software of this replica', 'Software dieser Replik', 'Software desta réplica'],
+  buildNote: ['As the replica reports it.', 'Nach Angabe der Replik.', 'Conforme informado pela réplica.'],
+  buildHash: ['Hash of the program files', 'Hash der Programmdateien', 'Hash dos arquivos do programa'],
+  commit: ['Commit', 'Commit', 'Commit'],
   proposedMissing: [
     'Proposal {proposal} requires {name} {version}, which is not installed at {members}. Install it before you vote: a replica without it halts at the switch.',
     'Vorschlag {proposal} braucht {name} {version}. Diese Version fehlt bei {members}. Installieren Sie sie dort vor der Abstimmung: Ohne sie hält eine Replik beim Wechsel an.',

@@ -4,6 +4,7 @@ import type { Finding } from '../../node/checkup/finding.js'
 import { forwardingFindings } from '../../node/checkup/forwarding-checkup.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
 import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
+import { BUILD, type BuildIdentity, buildText } from '../../node/files/build-identity.js'
 import { CLOCK_STEP_MS_MAX } from '../../replica/index.js'
 import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingRemedy, missingText } from './versions.js'
@@ -29,6 +30,7 @@ export const runningFindings = (status: ReplicaState | 'busy'): readonly Finding
         ...blockTime(status),
         ...ownSandbox(status),
         ...releaseFindings(status),
+        ...otherBuild(status, BUILD),
       ]
 
 /**
@@ -87,6 +89,14 @@ function replicaFindings({
       remedy: 'Synchronize it, for example with chrony or systemd-timesyncd.',
     },
   ]
+}
+
+/** Warns if the program files that were checked are not those of the replica. `release` covers another release. */
+export function otherBuild({ build, release }: ReplicaState, own: BuildIdentity | undefined): readonly Finding[] {
+  if (release !== RELEASE || own === undefined || build?.hash === own.hash) return []
+  const runs = build === undefined ? 'does not report its build' : `runs another build: ${buildText(build)}`
+  const remedy = 'Restart the replica if it should run the build of this command.'
+  return [{ what: 'build', isGood: true, isWarning: true, text: `the replica ${runs}`, remedy }]
 }
 
 function releaseFindings(status: ReplicaState): readonly Finding[] {

@@ -21,6 +21,7 @@ import { urlsOf } from '../network.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
 import { archivesOf } from '../status/archive-status.js'
 import { blockTimeSentences } from '../status/block-time-sentences.js'
+import { buildLines } from '../status/build-lines.js'
 import { historyLines } from '../status/history-text.js'
 import { linkSentences } from '../status/link-text.js'
 import { checkSafeToStop } from '../status/safe-to-stop.js'
@@ -76,6 +77,7 @@ export const status = reading('status')
       ...hungPeerWarnings(statesIn(rows)),
       ...linkSentences(statesIn(rows)),
       ...blockTimeSentences(statesIn(rows)),
+      ...buildLines(statesIn(rows)),
       ...limits,
       ...addedLines(rows),
       ...budgetLines(rows),

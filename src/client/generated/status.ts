@@ -95,6 +95,13 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** The last block time at which a vote is accepted. */
     expiresMs: number
   }[]
+  /** The build that the replica was started from. Absent up to 0.9.0, and if another program has bundled etalon. */
+  build?: {
+    /** SHA-256 of the list of program files and their hashes, in hex. */
+    hash: string
+    /** The git commit that was built. Absent if the checkout was modified, or if there was no repository. */
+    commit?: string
+  }
   /** The sequence number of a network configuration, starting at 0. */
   view: number
   /** Bounds of every proposal in the view (rule N1). */

@@ -1,4 +1,5 @@
 import { defined } from '../../base/defined.js'
+import { BUILD } from '../files/build-identity.js'
 import { blocksBehind } from './health.js'
 import type { RouteModules } from './modules.js'
 import type { NodeStatus } from './responses.js'
@@ -24,6 +25,6 @@ export function nodeStatus({ added, attester, context, reads = 'open', replica, 
     attestation: attester?.status() ?? { enabled: false, waiting: 0 },
     awaitingVote: replica.awaitingVote(),
     behind: blocksBehind(replica),
-    ...defined({ added: added?.(), budget: replica.budget() }),
+    ...defined({ added: added?.(), budget: replica.budget(), build: BUILD }),
   }
 }

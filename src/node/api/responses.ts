@@ -3,6 +3,7 @@ import type { CertificateDocument, FinalityDocument, ViewLinkDocument } from '..
 import type { BlockHeader, Digest, Evidence, Height, Receipt, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type * as status from '../../replica/common/status-types.js'
 import type { ReplicaStatus } from '../../replica/interface.js'
+import type { BuildIdentity } from '../files/build-identity.js'
 
 // The JSON responses of the HTTP API. `npm run codegen` turns every export, with its doc comments, into a schema of the
 // OpenAPI document. A `number` is an integer there, unless it is declared as `Fractional`.
@@ -45,6 +46,8 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
    * 0.9.0.
    */
   readonly awaitingVote?: readonly status.AwaitedVote[]
+  /** The build that the replica was started from. Absent up to 0.9.0, and if another program has bundled etalon. */
+  readonly build?: BuildIdentity
 }
 
 /** Whether the replica can serve clients, and if not, why. */

@@ -20,6 +20,7 @@ import { refuseUnreadable } from '../startup/run-note.js'
 import { configuredRuntime, openConfiguredLedger } from '../storage/configured-ledger.js'
 import { checkVoter } from '../voter-reach.js'
 import { blockTimeFindings } from './block-time-checkup.js'
+import { buildFinding } from './build-checkup.js'
 import { checkCertificate } from './certificate-checkup.js'
 import { contractNameFindings } from './contract-names.js'
 import { deploymentFindings } from './deployment-checkup.js'
@@ -50,6 +51,7 @@ export async function checkMachine(
       replicaInfo(config.genesisDocument, config, keys)
       checkIdentity(config, views, peerIdOf(await decodeTransportKey(keys.transportSeed)))
     }),
+    buildFinding(),
     selfTestFinding(),
     ...sandboxFindings(sandboxProblem(), hasCode),
     await found('contracts', 'all modules load, and every contract in the genesis file is available', async () => {

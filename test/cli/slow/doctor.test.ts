@@ -113,6 +113,7 @@ it("etalon doctor queries a running replica's status", async () => {
     expect([exit, result.running]).toEqual([0, true])
     expect(result.findings.map(({ what }) => what)).toEqual([
       'keys',
+      'build',
       'self-test',
       'contracts',
       'files',

@@ -161,6 +161,14 @@ test.skipIf(!isInstalled)(
   },
 )
 
+test.skipIf(!isInstalled)("the network page shows the replica's build hash in full", async () => {
+  const { hash } = JSON.parse(readFileSync('dist/build.json', 'utf8'))
+  const page = await open('network')
+  const card = page.locator('.card', { hasText: 'Software of this replica' })
+  expect(await card.locator('code').first().textContent()).toBe(hash)
+  await page.close()
+})
+
 test.skipIf(!isInstalled)('a reader can page through the list of blocks back to the first block', async () => {
   await expect.poll(async () => (await processes.node(0).status()).finalized, { timeout: WAIT_MS }).toBeGreaterThan(2)
   const page = await open('blocks/103')

@@ -45,6 +45,7 @@ it("etalon runs inside an application's bundle, reports unavailable features, an
   writeFileSync(join(folder, 'app/bin/worker.js'), 'setInterval(() => {}, 1000)')
   mkdirSync(join(folder, 'dashboard/assets'), { recursive: true })
   writeFileSync(join(folder, 'dashboard/assets/private.txt'), 'private')
+  writeFileSync(join(folder, 'build.json'), 'the build of the application')
   const { stdout, stderr } = await run(process.execPath, [file, 'bundled', folder])
   expect(JSON.parse(stdout)).toEqual({ final: 40, page: 404, remedy: expect.stringContaining('outside the bundle') })
   // The program passes no logger.

@@ -1,0 +1,17 @@
+import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import { buildText } from '../../node/files/build-identity.js'
+import { escaped } from '../table.js'
+
+/** Returns a line for each build that replicas report. Those of 0.9.0 and earlier report none. */
+export function buildLines(states: readonly ReplicaState[]): readonly string[] {
+  const replicas = new Map<string, number[]>()
+  for (const { build, replica } of states) {
+    if (build === undefined) continue
+    const text = escaped(buildText(build))
+    replicas.set(text, [...(replicas.get(text) ?? []), replica])
+  }
+  return [...replicas].map(([text, ids]) => {
+    const whose = ids.length === states.length ? '' : ` of replica${ids.length > 1 ? 's' : ''} ${ids.join(', ')}`
+    return `build${whose}: ${text}`
+  })
+}

@@ -1,0 +1,6 @@
+import { RELEASE } from '../base/release.js'
+import { BUILD } from '../node/files/build-identity.js'
+
+/** Returns what `--version` prints. Commander prints it before it has seen the other options. */
+export const versionText = (args: readonly string[]): string =>
+  args.includes('--json') ? JSON.stringify({ release: RELEASE, build: BUILD }) : RELEASE
