@@ -26,8 +26,10 @@ function transpile(root, path) {
   const source = join(root, path)
   const target = join(root, 'dist', path.replace(/ts$/, 'js'))
   const configured = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8')).compilerOptions
-  // With a single file, the compiler does not see in package.json that these are ES modules.
-  const compilerOptions = { target: configured.target, module: 'esnext', sourceMap: true, verbatimModuleSyntax: true }
+  // With a single file, the compiler does not see in package.json that these are ES modules. The output must equal
+  // that of a full build, or the build's hash would depend on the history of the checkout.
+  const asModule = { module: 'esnext', moduleDetection: 'force' }
+  const compilerOptions = { target: configured.target, ...asModule, sourceMap: true, verbatimModuleSyntax: true }
   const options = { fileName: path, compilerOptions, reportDiagnostics: true }
   const { outputText, sourceMapText, diagnostics } = ts.transpileModule(readFileSync(source, 'utf8'), options)
   if (diagnostics.length > 0) throw new SyntaxError(ts.formatDiagnostics(diagnostics, ts.createCompilerHost({})))

@@ -36,5 +36,9 @@ it('the transpile-only build picks up an edit and its revert, and fails on a syn
   edit('333')
   build()
   expect(readFileSync(join(root, 'dist/src/a.js'), 'utf8')).toContain('export const a = 333;')
+  // Like the full build, it takes a file without imports and exports for a module.
+  writeFileSync(join(root, 'src/a.ts'), 'Date.now()')
+  build()
+  expect(readFileSync(join(root, 'dist/src/a.js'), 'utf8')).toMatch(/^Date\.now\(\);\nexport \{\};\n/)
   expect(compileAll).toHaveBeenCalledOnce()
 })

@@ -111,5 +111,7 @@ it('a checkout never keeps a commit that its program was not built from', async 
   expect([edited.commit, edited.hash === original.hash]).toEqual([undefined, false])
 
   writeFileSync(source, text)
+  // Changed sources are compiled one by one, which must give the same files as the first build.
+  await run(root, 'find', 'src', '-name', '*.ts', '-exec', 'touch', '{}', '+')
   expect(await rebuilt()).toEqual(current)
 }, 1_800_000)
