@@ -35,6 +35,7 @@ export type {
   NodeBlock,
   NodeBlocksOptions,
 } from './node/embedded/types.js'
+export type { BuildIdentity } from './node/files/build-identity.js'
 export type { Node, NodeOptions, NodeReplica } from './node/interface.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'
 export type { ClusterObserver } from './node/local-observers.js'

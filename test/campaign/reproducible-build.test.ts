@@ -66,15 +66,15 @@ it("the bills of materials pass CycloneDX's strict validation, and their package
   const peers = ['ajv@8', 'ajv-formats@3', 'ajv-formats-draft2019@1']
   mkdirSync(at('tools'))
   await run(at('tools'), 'npm', 'install', '--prefix', '.', '--legacy-peer-deps', '--no-audit', ...tools, ...peers)
-  const require = createRequire(at('tools/index.js'))
-  const validator = new (require('@cyclonedx/cyclonedx-library').Validation.JsonStrictValidator)('1.6')
+  const tool = createRequire(at('tools/index.js'))
+  const validator = new (tool('@cyclonedx/cyclonedx-library').Validation.JsonStrictValidator)('1.6')
   for (const part of ['.', 'client-package', 'verify-package']) {
     const path = at(first.folder, 'dist', part, 'sbom.cdx.json')
     expect(await validator.validate(read(path))).toBeNull()
     expect(await validator.validate(read(path).replace('"MIT"', '"Mine"'))).not.toBeNull()
     for (const { purl, licenses = [] } of readBom(path).components) {
-      if (purl !== undefined) expect(require('packageurl-js').PackageURL.fromString(purl).toString()).toBe(purl)
-      for (const { expression } of licenses) if (expression) require('spdx-expression-parse')(expression)
+      if (purl !== undefined) expect(tool('packageurl-js').PackageURL.fromString(purl).toString()).toBe(purl)
+      for (const { expression } of licenses) if (expression) tool('spdx-expression-parse')(expression)
     }
   }
 })
