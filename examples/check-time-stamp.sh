@@ -1,6 +1,6 @@
 #!/bin/sh
 # Checks the age of FILE by its evidence record FILE.ers, with only OpenSSL 3 and GNU coreutils.
-# It checks neither revocations nor the signatures of the replicas in FILE.
+# It checks neither revocations nor the signatures of the replicas in FILE, and cannot verify post-quantum stamps.
 set -eu
 [ $# = 2 ] || { echo "usage: $0 FILE ANCHORS.pem" >&2; exit 2; }
 file=$1 anchors=$2 work=$(mktemp -d)
@@ -15,7 +15,13 @@ bytes() { printf %s "$@" | basenc --base16 -d; }
 # Verifies the previous token at a time: that of its renewal, or now.
 verify() {
   openssl ts -verify -token_in -in "$work/previous" -digest "$root" -CAfile "$anchors" -attime "$(date -d "$1" +%s)" \
-    >"$work/log" 2>&1 || fail "$(cat "$work/log")"
+    >"$work/log" 2>&1 && return
+  # Look for the identifiers of ML-DSA and SLH-DSA. A token for another hash fails with any algorithm.
+  token=$(basenc --base16 -w0 <"$work/previous")
+  case $token in *060960864801650304031[1-9A-F]*)
+    case $token in *"$root"*) echo 'UNSUPPORTED: `openssl ts` cannot verify ML-DSA or SLH-DSA' >&2; exit 1 ;; esac ;;
+  esac
+  fail "$(cat "$work/log")"
 }
 
 # Goes up one level of the tree. The first list must contain the node, and the later ones have its siblings.

@@ -574,6 +574,10 @@ export const ERROR_GROUPS = {
         title: 'Nothing proves that the file predates the time from which keys are distrusted',
         remedy: 'Do not rely on the file, unless someone has an earlier time stamp for it.',
       },
+      'proof/unsupported-algorithm': {
+        title: 'This Node cannot verify a post-quantum time stamp, which may well be valid',
+        remedy: 'Run the command on the newest Node 24, or a later version.',
+      },
       'proof/too-large': {
         status: 400,
         title: "The file exceeds the verifier's limits",

@@ -34,7 +34,10 @@ export function flawOf(status: DccStatus, signature: SignatureReport, needsTrust
   if (signature.state === 'valid') {
     return signature.trust.state === 'not-trusted' ? 'NOT VALID, because its signer is not trusted' : undefined
   }
-  return needsTrust ? 'NOT VALID, because no trusted signature was found' : undefined
+  if (!needsTrust) return undefined
+  return signature.state === 'unsupported'
+    ? 'NOT CHECKED, because its signature is unsupported'
+    : 'NOT VALID, because no trusted signature was found'
 }
 
 interface Found {

@@ -38,7 +38,7 @@ export class Authority {
 
   /**
    * Requests a time stamp for a hash, checks the response, and embeds the data needed to validate it later.
-   * @throws EtalonError `timestamp/no-stamp`
+   * @throws EtalonError `timestamp/no-stamp`, `proof/unsupported-algorithm`
    */
   async stamp(hash: HashName, root: Buffer, embedder: Embedder): Promise<StoredStamp> {
     try {
@@ -48,6 +48,7 @@ export class Authority {
       if (flaw !== undefined) throw new Error(flaw)
       return { authority: this.name, timeMs, expiresMs, path: [], token: bytes.toString('base64') }
     } catch (error) {
+      if (error instanceof EtalonError && error.code === 'proof/unsupported-algorithm') throw error
       throw new EtalonError('timestamp/no-stamp', `${this.name} gave no usable time stamp: ${(error as Error).message}`)
     }
   }

@@ -1,10 +1,12 @@
 import type { X509Certificate } from 'node:crypto'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
+import { EtalonError } from '../../base/errors.js'
 import { trustOf } from '../verify/age/record-age.js'
 import { openToken, readToken, type Token } from '../verify/age/token.js'
 import { CHAIN_MAX, type Chain, findChains, isSignedBy } from '../verify/x509/chain.js'
 import { isWellFormed, parse } from '../verify/x509/der.js'
+import { missingSupportOf } from '../verify/x509/post-quantum.js'
 import { revocationOf, type Times } from '../verify/x509/revocation.js'
 import type { RevocationList } from '../verify/x509/revocation-list.js'
 import { readCertificates, readRevocationLists, type TrustStore } from '../verify/x509/trust.js'
@@ -46,11 +48,18 @@ export class Embedder {
     this.#given = given
   }
 
+  /** @throws EtalonError `proof/unsupported-algorithm` */
   async complete(bytes: Buffer): Promise<Completed> {
     const token = readToken(bytes)
     const { anchors, revocationLists } = this.#given
     const failures: string[] = []
     const chain = await this.#chainOf(token, failures)
+    const unsupported = missingSupportFor(token, chain, anchors)
+    if (unsupported !== undefined)
+      throw new EtalonError(
+        'proof/unsupported-algorithm',
+        `the time stamp of ${token.signer.name} cannot be checked: ${unsupported}`,
+      )
     const lists: RevocationList[] = []
     for (const [i, issuer] of chain.slice(1).entries()) {
       const certificate = chain[i] as Profile
@@ -124,12 +133,23 @@ export class Embedder {
 
 /**
  * Returns why a stored token lacks the data to check its chain for revocation at `atMs`, or `undefined` if nothing is
- * missing. A revoked chain also gives `undefined`.
+ * missing. A revoked chain also gives `undefined`. For a token that this Node cannot verify, it returns that reason.
  */
 export function missingDataInToken(bytes: Buffer, anchors: TrustStore['anchors'], atMs: number): string | undefined {
   const token = readToken(bytes)
   const times = { atMs, nowMs: Math.max(Date.now(), atMs), stampedMs: token.latestMs }
-  return missingDataOf(chainIn(token, anchors), token.lists, anchors, times)
+  const chain = chainIn(token, anchors)
+  return missingSupportFor(token, chain, anchors) ?? missingDataOf(chain, token.lists, anchors, times)
+}
+
+/**
+ * Returns why this Node cannot verify a token, its chain or its lists, or `undefined`. Completing such a token would
+ * drop the lists that cannot be verified.
+ */
+function missingSupportFor(token: Token, chain: Chain, anchors: TrustStore['anchors']): string | undefined {
+  const isAnchor = ({ x509 }: Profile): boolean => anchors.some(({ raw }) => raw.equals(x509.raw))
+  const signed = [...(chain.some(isAnchor) ? [] : chain), ...token.lists]
+  return token.unsupported ?? signed.flatMap((it) => missingSupportOf(it.signatureAlgorithm) ?? [])[0]
 }
 
 function missingDataOf(

@@ -52,7 +52,7 @@ interface Prepared {
  * Renews the rounds with these numbers. If the process is killed, each round either has the new stamp or is still due.
  * @param hash the hash algorithm of the rounds' newest chain, or of the new chain for a rehash
  * @returns the number of renewed rounds
- * @throws EtalonError `timestamp/no-stamp`
+ * @throws EtalonError `timestamp/no-stamp`, `proof/unsupported-algorithm`
  */
 export async function renew(
   numbers: readonly number[],
@@ -140,8 +140,12 @@ async function firstStamp(
   { authorities, embedder }: RenewalModules,
 ): Promise<StoredStamp> {
   const causes: string[] = []
+  let isUnsupported = false
   for (const authority of authorities) {
-    const stamp = await authority.stamp(hash, root, embedder).catch(({ message }: Error) => message)
+    const stamp = await authority.stamp(hash, root, embedder).catch(({ code, message }: EtalonError) => {
+      isUnsupported ||= code === 'proof/unsupported-algorithm'
+      return message
+    })
     if (typeof stamp !== 'string' && helps(stamp)) return stamp
     causes.push(
       typeof stamp === 'string'
@@ -149,5 +153,6 @@ async function firstStamp(
         : `the stamp of ${authority.name} extends nothing: it is dated ${timeText(stamp.timeMs)}, and expires at ${timeText(stamp.expiresMs)}`,
     )
   }
-  throw new EtalonError('timestamp/no-stamp', `no authority renewed the time stamps: ${causes.join('; ')}`)
+  const code = isUnsupported ? 'proof/unsupported-algorithm' : 'timestamp/no-stamp'
+  throw new EtalonError(code, `no authority renewed the time stamps: ${causes.join('; ')}`)
 }

@@ -31,18 +31,20 @@ export function segmentOf(genesis: Genesis, texts: readonly string[]) {
 
 export const anchorsOf = (...all: readonly LocalAuthority[]): Buffer[] => all.map((it) => readFileSync(it.rootPath))
 
+type Address = Pick<LocalAuthority, 'url'>
+
 const IDLE = { range: async () => ({ oldest: 0, finalized: 0 }) } as Network
 
 /** A folder that gets its headers from files of evidence, so that no network has to run. */
 export class Stamps extends StampFolder {
   /** Stamps one round. Each list of files becomes a segment. */
-  async stamp(authority: LocalAuthority, ...segments: readonly (readonly string[])[]): Promise<this> {
+  async stamp(authority: Address, ...segments: readonly (readonly string[])[]): Promise<this> {
     for (const texts of segments) this.segments.write(this.segments.last() + 1, segmentOf(this.genesis, texts))
     await this.#run(authority, (it) => it.pass(IDLE, true))
     return this
   }
 
-  renew(authority: LocalAuthority, kind: 'all' | 'rehash' = 'all'): Promise<void> {
+  renew(authority: Address, kind: 'all' | 'rehash' = 'all'): Promise<void> {
     return this.#run(authority, (it) => it.renew(kind))
   }
 
@@ -53,7 +55,7 @@ export class Stamps extends StampFolder {
     })
   }
 
-  async #run({ url }: LocalAuthority, task: (stamper: Stamper) => Promise<void>): Promise<void> {
+  async #run({ url }: Address, task: (stamper: Stamper) => Promise<void>): Promise<void> {
     const trust = () => ({ anchors: [], revocationLists: [] })
     const options = { authorities: [new Authority(url)], trust, everyMs: 1_000, renewBeforeMs: 0 }
     const stamper = new Stamper(options, this, createLogger('silent'))

@@ -1,5 +1,5 @@
 import { timeText } from '../../../base/time-text.js'
-import type { TrustReport } from '../x509/report.js'
+import type { TrustFinding } from '../x509/report.js'
 import { judgeTrust, type TrustStore } from '../x509/trust.js'
 import { digest } from './hash-tree.js'
 import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.js'
@@ -26,12 +26,17 @@ export interface RecordAge {
   readonly lapse: string | undefined
 }
 
+/** The result for a record that has no known flaw, but rests on a signature that this Node cannot verify. */
+export interface UnsupportedRecord {
+  readonly unsupported: string
+}
+
 /** Checks whether a token's signer is trusted at `atMs`, also using the revocation lists embedded in the token. */
 export const trustOf = (
   { signer, certificates, lists, latestMs }: Token,
   { anchors, revocationLists }: TrustStore,
   atMs: number,
-): TrustReport =>
+): TrustFinding =>
   judgeTrust(
     signer.x509,
     certificates,
@@ -50,6 +55,7 @@ export class RecordVerifier {
 
   /**
    * Returns a record's tokens, oldest first, after checking that each covers the file or the stamps that it renews.
+   * A token's signature may still be `unsupported`.
    * @throws Error
    */
   tokensOf(file: Uint8Array, record: Uint8Array): readonly KnownToken[] {
@@ -83,9 +89,16 @@ export class RecordVerifier {
    * Returns the earliest time that the tokens prove. The newest stamp must be trusted now, and each earlier stamp must
    * have been trusted at the time of its renewal. If a renewal came too late, the record still proves the time of that
    * renewal.
+   * @param trust without it, only the signatures' support is checked, and no time is proven
    * @throws Error if not even the newest stamp is trusted
    */
-  ageOf(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
+  ageOf(tokens: readonly Token[], trust: TrustStore | undefined): RecordAge | UnsupportedRecord | undefined {
+    const age = trust && this.#trustedAgeOf(tokens, trust)
+    const [unsupported] = tokens.flatMap((it) => it.unsupported ?? [])
+    return unsupported === undefined ? age : { unsupported }
+  }
+
+  #trustedAgeOf(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge | UnsupportedRecord {
     const store = { anchors, revocationLists: [...revocationLists, ...tokens.flatMap(({ lists }) => lists)] }
     let age: RecordAge | undefined
     for (const token of tokens.toReversed()) {
@@ -94,6 +107,7 @@ export class RecordVerifier {
         store,
         age?.timeMs ?? Math.max(this.#nowMs, token.timeMs),
       )
+      if (state === 'unsupported') return { unsupported: why }
       if (state !== 'trusted') {
         const when = age === undefined ? 'is not trusted today, and has no renewal' : 'was not trusted at its renewal'
         const lapse = `the time stamp of ${timeText(token.timeMs)} ${when}: ${revocation === 'revoked' ? revocationWhy : why}`

@@ -3,15 +3,17 @@ import { SignedData, type SignerInfo } from '@peculiar/asn1-cms'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import { id_ct_tstInfo, TSTInfo } from '@peculiar/asn1-tsp'
 import { Certificate, id_ce_subjectKeyIdentifier, SubjectKeyIdentifier } from '@peculiar/asn1-x509'
-import { isSignedBy } from '../x509/chain.js'
+import { isUnverifiable, LINKS_MAX, mayBeSignedBy } from '../x509/chain.js'
 import { attributeOf, openSigned } from '../x509/cms.js'
 import { bytesOf, der, isWellFormed, membersOf, oid, parse, TAG, tagOf, toDer } from '../x509/der.js'
 import { parseRevocationList, type RevocationList } from '../x509/revocation-list.js'
 import { extensionFlawOf, extensionOf, nameOf, type Profile, profileOf } from '../x509/x509.js'
 import { HASH_IDS, type HashName } from './hash-tree.js'
 
-/** A time stamp token (RFC 3161) with a valid signature. Whether its signer is trusted is checked separately. */
+/** A time stamp token (RFC 3161). Whether its signer is trusted is checked separately. */
 export interface Token {
+  /** Why this Node cannot verify the signature, or `undefined` if the signature is valid. */
+  readonly unsupported: string | undefined
   readonly timeMs: number
   /** The stated time plus the authority's stated accuracy: the latest time at which the stamp can have been made. */
   readonly latestMs: number
@@ -64,7 +66,7 @@ export function openToken(token: Uint8Array): Embedded & { readonly embedding: (
 }
 
 /**
- * Parses a token in the exact encoding that `embedding` produces, and verifies its signature.
+ * Parses a token in the exact encoding that `embedding` produces, and verifies its signature if this Node can.
  * @throws Error
  */
 export function readToken(bytes: Uint8Array): Token {
@@ -73,7 +75,8 @@ export function readToken(bytes: Uint8Array): Token {
     throw new Error('the token is not in DER')
   // Leave out the revocation lists, which may exceed the CMS parser's limit on the number of ASN.1 values.
   const bare = embedding({ certificates, lists: [] })
-  const { content, signature } = openSigned(bare)
+  const { content, signature: found, presumed } = openSigned(bare)
+  const signature = presumed ?? found
   if (signature.state !== 'valid')
     throw new Error(
       `the signature of the token is ${signature.state === 'none' ? 'missing' : `${signature.state}: ${signature.why}`}`,
@@ -101,6 +104,7 @@ export function readToken(bytes: Uint8Array): Token {
   const { seconds = 0, millis = 0, micros = 0 } = accuracy ?? {}
   const accuracyMs = Math.ceil(Math.abs(seconds) * 1_000 + Math.abs(millis) + Math.abs(micros) / 1_000)
   return {
+    unsupported: found.state === 'unsupported' ? found.why : undefined,
     timeMs,
     latestMs: timeMs + accuracyMs,
     covers: (hash, value) =>
@@ -119,10 +123,15 @@ export function readToken(bytes: Uint8Array): Token {
  */
 export function damageOf({ certificates, lists }: Pick<Token, 'certificates' | 'lists'>): string | undefined {
   const all = certificates.flatMap((it) => profileOf(it) ?? [])
+  // Signatures can take milliseconds each, and anyone can add certificates that share one name.
+  let attempts = 0
+  const isIssued = (name: string, issuers: readonly Profile[], isBy: (issuer: Profile) => boolean): boolean =>
+    issuers.some((issuer) => issuer.subject === name && ++attempts <= LINKS_MAX && isBy(issuer))
   const isIntact =
     all.length === certificates.length &&
-    all.every((it) => it.subject !== it.issuer || all.some((issuer) => isSignedBy(it, issuer))) &&
-    lists.every((it) => all.some((issuer) => issuer.subject === it.issuer && it.isSignedBy(issuer)))
+    all.every((it) => it.subject !== it.issuer || isIssued(it.issuer, [it, ...all], (by) => mayBeSignedBy(it, by))) &&
+    lists.every((it) => isIssued(it.issuer, all, (by) => isUnverifiable(it, by) || it.isSignedBy(by)))
+  if (attempts > LINKS_MAX) return `the token's certificates and revocation lists need more than ${LINKS_MAX} checks`
   return isIntact ? undefined : 'a certificate or a revocation list in the token is damaged'
 }
 

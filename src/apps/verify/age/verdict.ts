@@ -2,7 +2,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { Digest, Genesis, Height } from '../../../protocol/types/index.js'
 import type { TrustStore } from '../x509/trust.js'
-import { type RecordAge, RecordVerifier } from './record-age.js'
+import { type RecordAge, RecordVerifier, type UnsupportedRecord } from './record-age.js'
 import type { Age } from './report.js'
 import { readStampedFile } from './stamped-file.js'
 
@@ -24,19 +24,31 @@ export interface AgeQuestion {
   readonly distrustAfterMs: number | undefined
 }
 
-/** @throws EtalonError `proof/bad-time-stamp`, `proof/not-stamped-in-time`, `proof/too-large`, `release/newer` */
+/**
+ * @throws EtalonError `proof/bad-time-stamp`, `proof/not-stamped-in-time`, `proof/too-large`, `release/newer`, and
+ * `proof/unsupported-algorithm` if none of those is proven but a record that this Node cannot verify is needed
+ */
 export function judgeAge(question: AgeQuestion): Age {
   const { headers, distrustAfterMs, trust } = question
-  const { stamped, faults } = readRecords(question)
-  const notes = new Set(faults)
+  const { stamped, unverified, faults } = readRecords(question)
+  const notes = new Set([...faults, ...[...unverified.values()].flat().map(({ why }) => why)])
+  const isInTime = (timeMs = Number.POSITIVE_INFINITY): boolean =>
+    distrustAfterMs === undefined || timeMs <= distrustAfterMs
   const blocks = [...headers]
     .sort((a, b) => a[1] - b[1])
     .map(([hash, height]) => {
       const others = stamped.get(height) ?? []
       const [best] = others.filter((it) => it.hash === hash).sort((a, b) => (a.age?.timeMs ?? 0) - (b.age?.timeMs ?? 0))
+      const open = unverified.get(height) ?? []
+      const own = open.filter((it) => it.hash === hash)
+      if (own.length > 0 && (best === undefined || !isInTime(best.age?.timeMs))) {
+        const needed =
+          trust === undefined && distrustAfterMs !== undefined ? undefined : own.find((it) => isInTime(it.claimedMs))
+        return { height, hash, age: best?.age, unsupported: needed?.why }
+      }
       if (best === undefined && faults.length > 0)
         throw new EtalonError('proof/bad-time-stamp', `block ${height} has no valid time stamp; ${faults[0]}`)
-      if (best === undefined && others.length > 0)
+      if (best === undefined && others.length + open.length > 0)
         throw new EtalonError(
           'proof/bad-time-stamp',
           `the stamped block ${height} is not the one on which the file rests`,
@@ -45,11 +57,9 @@ export function judgeAge(question: AgeQuestion): Age {
       if (others.some((it) => it.hash !== hash))
         notes.add(`another block ${height} is stamped too: one of them is forged, or a recovery replaced it`)
       if (best?.age?.lapse !== undefined) notes.add(best.age.lapse)
-      return { height, hash, age: best?.age }
+      return { height, hash, age: best?.age, unsupported: undefined }
     })
-  const late = blocks.find(
-    ({ age }) => distrustAfterMs !== undefined && !(age !== undefined && age.timeMs <= distrustAfterMs),
-  )
+  const late = blocks.find(({ age, unsupported }) => unsupported === undefined && !isInTime(age?.timeMs))
   if (late !== undefined) {
     const earliest = late.age === undefined ? '' : `; its earliest one is from ${timeText(late.age.timeMs)}`
     throw new EtalonError(
@@ -57,6 +67,12 @@ export function judgeAge(question: AgeQuestion): Age {
       `block ${late.height} has no time stamp from before ${timeText(distrustAfterMs ?? 0)}${earliest}`,
     )
   }
+  const undecided = blocks.find(({ unsupported }) => unsupported !== undefined)
+  if (undecided !== undefined)
+    throw new EtalonError(
+      'proof/unsupported-algorithm',
+      `the time stamp of block ${undecided.height} was not checked; ${undecided.unsupported}`,
+    )
   if (trust === undefined)
     notes.add('the authorities were not checked, because no trust anchors were given (--tsa-trust)')
   const ages = blocks.flatMap(({ age }) => age ?? [])
@@ -65,8 +81,9 @@ export function judgeAge(question: AgeQuestion): Age {
   return {
     existedBy: isProven ? timeText(Math.max(...ages.map(({ timeMs }) => timeMs))) : null,
     timestamps: {
-      blocks: blocks.map(({ age, ...block }) => ({
-        ...block,
+      blocks: blocks.map(({ height, hash, age }) => ({
+        height,
+        hash,
         existedBy: age ? timeText(age.timeMs) : null,
         authority: age?.authority ?? null,
       })),
@@ -82,8 +99,17 @@ interface Stamped {
   readonly age: RecordAge | undefined
 }
 
+/** A record that this Node cannot verify. */
+interface Unverified {
+  readonly hash: Digest
+  /** The earliest time that it could prove. */
+  readonly claimedMs: number
+  readonly why: string
+}
+
 function readRecords({ genesis, files, trust }: AgeQuestion): {
   readonly stamped: ReadonlyMap<Height, readonly Stamped[]>
+  readonly unverified: ReadonlyMap<Height, readonly Unverified[]>
   readonly faults: readonly string[]
 } {
   const records = Object.keys(files).filter((name) => /\.ers$/i.test(name))
@@ -92,8 +118,9 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       remedy: 'Use evidence for a shorter period, with a folder of its own.',
     })
   const verifier = new RecordVerifier()
-  const ages = new Map<string, RecordAge | undefined>()
+  const ages = new Map<string, RecordAge | UnsupportedRecord | undefined>()
   const stamped = new Map<Height, Stamped[]>()
+  const unverified = new Map<Height, Unverified[]>()
   const faults: string[] = []
   for (const name of records) {
     try {
@@ -105,13 +132,18 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       const { hash, header } = readStampedFile(genesis, file)
       const tokens = verifier.tokensOf(file, files[name] as Uint8Array)
       const ids = tokens.map(({ id }) => id).join()
-      const age = ages.get(ids) ?? (trust && verifier.ageOf(tokens, trust))
+      const age = ages.get(ids) ?? verifier.ageOf(tokens, trust)
       ages.set(ids, age)
-      stamped.set(header.height, [...(stamped.get(header.height) ?? []), { hash, age }])
+      const { height } = header
+      if (age !== undefined && 'unsupported' in age) {
+        const claimedMs = Math.min(...tokens.map(({ latestMs }) => latestMs))
+        const why = `${name}: ${age.unsupported}`
+        unverified.set(height, [...(unverified.get(height) ?? []), { hash, claimedMs, why }])
+      } else stamped.set(height, [...(stamped.get(height) ?? []), { hash, age }])
     } catch (error) {
       if (error instanceof EtalonError) throw error
       faults.push(`${name}: ${(error as Error).message}`)
     }
   }
-  return { stamped, faults }
+  return { stamped, unverified, faults }
 }

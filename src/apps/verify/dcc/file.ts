@@ -43,7 +43,8 @@ function withReadableDates(finding: SignatureFinding): SignatureFinding {
 }
 
 /**
- * Builds the report on a signature, including whether its signer is trusted.
+ * Builds the report on a signature, including whether its signer is trusted. If this Node cannot verify the signer's
+ * chain, the whole signature is `unsupported`, so that no caller takes it for one whose trust was not asked for.
  * @param provenMs a time by which the signature is known to have existed: now, or when the file was registered
  */
 export function reportSignature(
@@ -54,6 +55,8 @@ export function reportSignature(
   if (finding.state !== 'valid') return finding
   const { signer, isCertificateSigned, certificates, algorithm, signingMs } = finding
   const time = { claimedMs: signingMs, provenMs }
+  const trust = store === undefined ? TRUST_NOT_CHECKED : judgeTrust(signer, certificates, store, time)
+  if (trust.state === 'unsupported') return { state: 'unsupported', why: `in the signer's chain, ${trust.why}` }
   return {
     state: 'valid',
     signer: oneLine(signer.subject),
@@ -62,6 +65,6 @@ export function reportSignature(
     algorithm,
     certificateSigned: isCertificateSigned,
     signingTime: signingMs === undefined ? null : new Date(signingMs).toISOString(),
-    trust: store === undefined ? TRUST_NOT_CHECKED : judgeTrust(signer, certificates, store, time),
+    trust,
   }
 }

@@ -1,5 +1,6 @@
 import { verify, X509Certificate } from 'node:crypto'
 import type { XmlDocument, XmlElement } from 'libxml2-wasm'
+import { isPostQuantum } from '../x509/post-quantum.js'
 import type { SignatureFinding } from '../x509/report.js'
 import { type CertificateDigest, selectSigner } from '../x509/signer.js'
 import { DCC_NAMESPACE, SI_NAMESPACE } from './certificate.js'
@@ -120,6 +121,7 @@ function isSignedBy(certificate: X509Certificate, algorithm: string, signed: Buf
   try {
     const key = certificate.publicKey
     return (
+      !isPostQuantum(key.asymmetricKeyType) &&
       (key.asymmetricKeyType === 'ec') === algorithm.includes('#ecdsa-') &&
       verify(hash, signed, { key, ...options }, value)
     )

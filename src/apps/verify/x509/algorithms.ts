@@ -1,13 +1,16 @@
-import { constants, type KeyObject, type VerifyKeyObjectInput } from 'node:crypto'
+import { constants, type KeyObject, type VerifyKeyObjectInput, verify, type X509Certificate } from 'node:crypto'
 import { RsaSaPssParams } from '@peculiar/asn1-rsa'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import type { AlgorithmIdentifier } from '@peculiar/asn1-x509'
+import { isPostQuantum, parameterSetOf } from './post-quantum.js'
 
 /** Signature algorithms of X.509 and CMS, as Node names them. SHA-1 is excluded, because collisions are feasible. */
 export interface SignatureScheme {
   /** `null` if the algorithm has a built-in hash, as Ed25519 does. */
   readonly hash: string | null
   readonly options: Omit<VerifyKeyObjectInput, 'key'>
+  /** The only key type that fits. Without a hash, Node would otherwise use whichever algorithm the key has. */
+  readonly keyType?: string
 }
 
 const PSS = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO }
@@ -30,8 +33,8 @@ const SIGNATURES: Readonly<Record<string, SignatureScheme>> = {
   '0.4.0.127.0.7.1.1.4.1.3': { hash: 'sha256', options: PLAIN },
   '0.4.0.127.0.7.1.1.4.1.4': { hash: 'sha384', options: PLAIN },
   '0.4.0.127.0.7.1.1.4.1.5': { hash: 'sha512', options: PLAIN },
-  '1.3.101.112': { hash: null, options: {} },
-  '1.3.101.113': { hash: null, options: {} },
+  '1.3.101.112': { hash: null, options: {}, keyType: 'ed25519' },
+  '1.3.101.113': { hash: null, options: {}, keyType: 'ed448' },
   '1.2.840.113549.1.1.14': { hash: 'sha224', options: {} },
   '1.2.840.10045.4.3.1': { hash: 'sha224', options: {} },
   '2.16.840.1.101.3.4.3.2': { hash: 'sha256', options: {} },
@@ -54,6 +57,8 @@ export function signatureSchemeOf(
   { algorithm, parameters }: AlgorithmIdentifier,
   digest?: string,
 ): SignatureScheme | undefined {
+  const set = parameterSetOf(algorithm)
+  if (set !== undefined) return parameters === undefined ? { hash: null, options: {}, keyType: set.keyType } : undefined
   if (algorithm === RSA_PSS) {
     const { hashAlgorithm } = AsnConvert.parse(parameters ?? new ArrayBuffer(0), RsaSaPssParams)
     const hash = DIGESTS[hashAlgorithm.algorithm]
@@ -61,6 +66,23 @@ export function signatureSchemeOf(
   }
   if (digest !== undefined && WITHOUT_HASH.includes(algorithm)) return { hash: digest, options: {} }
   return Object.hasOwn(SIGNATURES, algorithm) ? SIGNATURES[algorithm] : undefined
+}
+
+/** Returns whether a certificate's key made the signature. */
+export function isSignatureOf(
+  certificate: X509Certificate,
+  { hash, options, keyType }: SignatureScheme,
+  signed: Uint8Array,
+  signature: Uint8Array,
+): boolean {
+  try {
+    const key = certificate.publicKey
+    const fits = keyType === undefined ? !isPostQuantum(key.asymmetricKeyType) : keyType === key.asymmetricKeyType
+    return fits && verify(hash, signed, { key, ...options }, signature)
+  } catch {
+    // This certificate's key type does not match the algorithm.
+    return false
+  }
 }
 
 const BROKEN_HASHES: Readonly<Record<string, string>> = {
@@ -75,6 +97,7 @@ const BROKEN_HASHES: Readonly<Record<string, string>> = {
 /** Returns why a certificate's or revocation list's signature algorithm is weak or unsupported, or `undefined`. */
 export function signatureFlawOf(identifier: AlgorithmIdentifier): string | undefined {
   if (signatureSchemeOf(identifier) !== undefined) return undefined
+  if (parameterSetOf(identifier.algorithm) !== undefined) return 'has forbidden parameters in its signature algorithm'
   const { algorithm } =
     identifier.algorithm === RSA_PSS
       ? AsnConvert.parse(identifier.parameters ?? new ArrayBuffer(0), RsaSaPssParams).hashAlgorithm

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto'
+import { missingSupportOf } from './post-quantum.js'
 import { type Profile, profileOf } from './x509.js'
 
 /** Builds and validates chains of certificates (RFC 5280, section 6.1). */
@@ -20,12 +21,14 @@ export const CHAIN_MAX = 8
  */
 const CERTIFICATES_MAX = 100
 /**
- * Maximum number of issuers tried in one search for certificate chains.
+ * Maximum number of issuers tried in one search for certificate chains, or for the certificates and lists in one time
+ * stamp.
  *
  * CAs that certify each other form exponentially many chains.
  * @limit issuers. Beyond the limit: The search stops. The signer is not trusted unless a valid chain was already found.
+ * The time stamp is invalid.
  */
-const LINKS_MAX = 1000
+export const LINKS_MAX = 1000
 
 export interface Search {
   /** The chains that were found, shortest first. */
@@ -35,8 +38,8 @@ export interface Search {
 }
 
 /**
- * Finds the chains from a signer to the anchors. It verifies their signatures, and leaves the other checks to
- * `chainFlawOf`.
+ * Finds the chains from a signer to the anchors. It verifies their signatures, except those that
+ * `missingSupportIn` reports, and leaves the other checks to `chainFlawOf`.
  */
 export function findChains(
   signer: Profile,
@@ -62,7 +65,7 @@ export function findChains(
         break search
       }
       const link = `${idOf(last.x509)} ${idOf(issuer.x509)}`
-      if (!verified.has(link)) verified.set(link, isSignedBy(last, issuer))
+      if (!verified.has(link)) verified.set(link, mayBeSignedBy(last, issuer))
       if (!verified.get(link)) continue
       if (chain.length < CHAIN_MAX) queue.push([...chain, issuer])
       else limit ??= `${CHAIN_MAX} certificates in a chain`
@@ -76,6 +79,17 @@ const idOf = ({ fingerprint256 }: X509Certificate): string => fingerprint256
 const distinct = (all: readonly X509Certificate[]): readonly X509Certificate[] => [
   ...new Map(all.map((it) => [idOf(it), it])).values(),
 ]
+
+/** Returns whether a signature fits the issuer's key type, but this Node cannot verify it. */
+export const isUnverifiable = ({ signatureAlgorithm }: Pick<Profile, 'signatureAlgorithm'>, issuer: Profile): boolean =>
+  signatureAlgorithm === issuer.keyAlgorithm && missingSupportOf(signatureAlgorithm) !== undefined
+
+export const mayBeSignedBy = (certificate: Profile, issuer: Profile): boolean =>
+  isUnverifiable(certificate, issuer) || isSignedBy(certificate, issuer)
+
+/** Returns why this Node cannot verify a signature in the chain, or `undefined`. The anchor's own does not matter. */
+export const missingSupportIn = (chain: Chain): string | undefined =>
+  chain.slice(0, -1).flatMap((it) => missingSupportOf(it.signatureAlgorithm) ?? [])[0]
 
 export function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
   try {

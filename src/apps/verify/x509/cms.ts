@@ -1,12 +1,14 @@
-import { createHash, timingSafeEqual, verify, X509Certificate } from 'node:crypto'
+import { timingSafeEqual, X509Certificate } from 'node:crypto'
 import { type Attribute, ContentInfo, SignedData, type SignerInfo } from '@peculiar/asn1-cms'
 import { AsnConvert } from '@peculiar/asn1-schema'
-import { Time } from '@peculiar/asn1-x509'
+import { Certificate, Time } from '@peculiar/asn1-x509'
 import { fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
 import { compareBytes } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
-import { DIGESTS, signatureSchemeOf } from './algorithms.js'
+import { DIGESTS, isSignatureOf, signatureSchemeOf } from './algorithms.js'
+import { contentDigestOf } from './content-digest.js'
 import { bytesOf, der, membersOf, TAG } from './der.js'
+import { missingSupportOf, parameterSetOf } from './post-quantum.js'
 import type { SignatureFinding } from './report.js'
 import { type CertificateDigest, selectSigner } from './signer.js'
 
@@ -25,6 +27,8 @@ const SHA_1 = '1.3.14.3.2.26'
 export interface SignedContainer {
   readonly content: Uint8Array
   readonly signature: SignatureFinding
+  /** If only this Node's lack of the algorithm makes the signature `unsupported`: the finding if it were valid. */
+  readonly presumed?: SignatureFinding
 }
 
 /**
@@ -57,7 +61,10 @@ export function openSigned(bytes: Uint8Array): SignedContainer {
   if (signerInfos.length > 1) {
     return { content, signature: { state: 'unsupported', why: 'there is more than one signature' } }
   }
-  return { content, signature: verifySigner(signer, content, certificatesOf(body)) }
+  const signature = verifySigner(signer, content, certificatesOf(body))
+  const why = missingSupportOf(signer.signatureAlgorithm.algorithm)
+  if (signature.state !== 'valid' || why === undefined) return { content, signature }
+  return { content, signature: { state: 'unsupported', why }, presumed: signature }
 }
 
 /**
@@ -105,35 +112,35 @@ function octetsOf(ber: ArrayBuffer | undefined): Uint8Array | undefined {
   return result instanceof OctetString ? new Uint8Array(result.getValue()) : undefined
 }
 
+/** If this Node lacks the algorithm, it checks everything except the signature value. The caller must report that. */
 function verifySigner(
   { digestAlgorithm, signatureAlgorithm, signedAttrs, signature }: SignerInfo,
   content: Uint8Array,
   certificates: readonly X509Certificate[],
 ): SignatureFinding {
+  const { algorithm } = signatureAlgorithm
+  const set = parameterSetOf(algorithm)
   const hash = DIGESTS[digestAlgorithm.algorithm]
-  const scheme = hash === undefined ? undefined : signatureSchemeOf(signatureAlgorithm, hash)
-  if (hash === undefined || scheme === undefined) {
-    return { state: 'unsupported', why: `the algorithm ${signatureAlgorithm.algorithm}` }
+  const scheme = hash === undefined && set === undefined ? undefined : signatureSchemeOf(signatureAlgorithm, hash)
+  if (scheme === undefined) {
+    if (set !== undefined) return { state: 'invalid', why: 'the signature algorithm has forbidden parameters' }
+    return { state: 'unsupported', why: `the algorithm ${algorithm}` }
   }
   if (certificates.length === 0) return { state: 'unsupported', why: 'it contains no X.509 certificate of the signer' }
-  const digest = attributeOf(signedAttrs, MESSAGE_DIGEST)
-  if (signedAttrs !== undefined && !isDigest(digest, createHash(hash).update(content).digest())) {
-    return { state: 'invalid', why: 'the digest does not match the content' }
+  // Without signed attributes, the signature covers the content itself.
+  if (signedAttrs !== undefined) {
+    const digest = contentDigestOf(digestAlgorithm, content, set)
+    if (digest === undefined)
+      return { state: 'unsupported', why: `the digest ${digestAlgorithm.algorithm} with the algorithm ${algorithm}` }
+    if (!isDigest(attributeOf(signedAttrs, MESSAGE_DIGEST), digest))
+      return { state: 'invalid', why: 'the digest does not match the content' }
   }
   const signed = signedAttrs === undefined ? content : encodeSet(signedAttrs)
-  const candidates = certificates.filter((certificate) => {
-    try {
-      return verify(
-        scheme.hash,
-        signed,
-        { key: certificate.publicKey, ...scheme.options },
-        Buffer.from(signature.buffer),
-      )
-    } catch {
-      // This certificate's key type does not match the algorithm.
-      return false
-    }
-  })
+  const candidates = certificates.filter((it) =>
+    missingSupportOf(algorithm) === undefined
+      ? isSignatureOf(it, scheme, signed, Buffer.from(signature.buffer))
+      : keyAlgorithmOf(it) === algorithm,
+  )
   if (candidates.length === 0) return { state: 'invalid', why: 'the signature does not match the content' }
   const named = (signedAttrs ?? []).flatMap(({ attrType, attrValues }) => {
     const hash = SIGNING_CERTIFICATES.get(attrType)
@@ -143,7 +150,16 @@ function verifySigner(
   if ('state' in selected) return selected
   const time = attributeOf(signedAttrs, SIGNING_TIME)
   const signingMs = time === undefined ? undefined : AsnConvert.parse(time, Time).getTime().getTime()
-  return { state: 'valid', ...selected, certificates, algorithm: signatureAlgorithm.algorithm, signingMs }
+  return { state: 'valid', ...selected, certificates, algorithm, signingMs }
+}
+
+/** Unlike `profileOf`, it reads no extensions, whose damage does not make a signature invalid. */
+function keyAlgorithmOf({ raw }: X509Certificate): string | undefined {
+  try {
+    return AsnConvert.parse(raw, Certificate).tbsCertificate.subjectPublicKeyInfo.algorithm.algorithm
+  } catch {
+    return undefined
+  }
 }
 
 export const attributeOf = (attributes: readonly Attribute[] | undefined, type: string): ArrayBuffer | undefined =>

@@ -3,7 +3,7 @@ import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Utf8
 
 /** Splits and assembles DER without re-encoding its members, because hashes cover their exact bytes. */
 
-export const TAG = { integer: 0x02, octets: 0x04, sequence: 0x30, set: 0x31, context: 0xa0 } as const
+export const TAG = { integer: 0x02, bits: 0x03, octets: 0x04, sequence: 0x30, set: 0x31, context: 0xa0 } as const
 
 /**
  * Maximum number of ASN.1 values in an evidence record, including its revocation lists.

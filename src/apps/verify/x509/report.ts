@@ -40,6 +40,9 @@ export interface TrustReport {
   readonly revocationWhy: string
 }
 
+/** Like `TrustReport`, but `unsupported` if the result depends on a signature that this Node cannot verify. */
+export type TrustFinding = TrustReport | (Omit<TrustReport, 'state'> & { readonly state: 'unsupported' })
+
 export const TRUST_NOT_CHECKED: TrustReport = {
   state: 'not-checked',
   why: 'no trust anchors given (--trust)',

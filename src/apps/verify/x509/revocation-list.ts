@@ -1,8 +1,7 @@
-import { verify } from 'node:crypto'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { fromBER, Integer } from 'asn1js'
-import { signatureFlawOf, signatureSchemeOf } from './algorithms.js'
+import { isSignatureOf, signatureFlawOf, signatureSchemeOf } from './algorithms.js'
 import { extensionFlawOf, extensionOf, nameOf, type Profile, pointNamesOf, reasonsOf, serialOf } from './x509.js'
 
 /** Reads a certificate revocation list (RFC 5280, section 5). */
@@ -27,6 +26,8 @@ export interface RevocationList {
   readonly entries: ReadonlyMap<string, readonly Entry[]>
   /** Why the list must not be used, phrased to follow the words "the list". */
   readonly flaw: string | undefined
+  /** The object identifier of the signature algorithm. */
+  readonly signatureAlgorithm: string
   readonly isSignedBy: (issuer: Profile) => boolean
 }
 
@@ -99,6 +100,7 @@ export function parseRevocationList(der: Uint8Array): RevocationList {
       signatureFlawOf(signatureAlgorithm) ??
       extensionFlawOf(all, OF_LIST) ??
       (point.onlyContainsAttributeCerts ? 'covers only attribute certificates' : flaw),
+    signatureAlgorithm: signatureAlgorithm.algorithm,
     isSignedBy: verifierOf(list),
   }
 }
@@ -158,16 +160,9 @@ function verifierOf(list: asn.CertificateList): RevocationList['isSignedBy'] {
   const signature = Buffer.from(list.signature)
   const scheme = signatureSchemeOf(list.signatureAlgorithm)
   const results = new WeakMap<Profile, boolean>()
-  const check = ({ x509 }: Profile): boolean => {
-    try {
-      return scheme !== undefined && verify(scheme.hash, signed, { key: x509.publicKey, ...scheme.options }, signature)
-    } catch {
-      // This certificate's key type does not match the algorithm.
-      return false
-    }
-  }
   return (issuer) => {
-    const result = results.get(issuer) ?? check(issuer)
+    const result =
+      results.get(issuer) ?? (scheme !== undefined && isSignatureOf(issuer.x509, scheme, signed, signature))
     results.set(issuer, result)
     return result
   }

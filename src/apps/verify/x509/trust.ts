@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto'
 import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
-import { type Chain, chainFlawOf, findChains, type Purpose } from './chain.js'
+import { type Chain, chainFlawOf, findChains, isUnverifiable, missingSupportIn, type Purpose } from './chain.js'
 import { bundledCertificates } from './cms.js'
-import type { TrustReport } from './report.js'
+import type { TrustFinding, TrustReport } from './report.js'
 import { isSignerRevoked, revocationOf } from './revocation.js'
 import { parseRevocationList, type RevocationList } from './revocation-list.js'
-import { profileOf } from './x509.js'
+import { type Profile, profileOf } from './x509.js'
 
 export { oneLine } from './x509.js'
 
@@ -91,7 +91,8 @@ export function trustStoreOf(
 
 /**
  * Judges the chains from the signer to an anchor, and reports the best one. If any chain shows that the signer itself
- * is revoked, that chain is reported instead.
+ * is revoked, that chain is reported instead. The result is `unsupported` if a signature that this Node cannot verify
+ * could decide it.
  */
 export function judgeTrust(
   signer: X509Certificate,
@@ -99,35 +100,50 @@ export function judgeTrust(
   { anchors, revocationLists }: TrustStore,
   { claimedMs, provenMs, stampedMs }: SigningTime,
   purpose: Purpose = 'documents',
-): TrustReport {
+): TrustFinding {
   const atMs = Math.min(claimedMs ?? provenMs, provenMs)
   const at = new Date(atMs).toISOString()
   const withoutChain = (why: string): TrustReport => {
     return { state: 'not-trusted', why, at, revocation: 'not-checked', revocationWhy: 'there is no chain to check' }
   }
+  const unsupported = (why: string): TrustFinding => {
+    return { state: 'unsupported', why, at, revocation: 'not-checked', revocationWhy: why }
+  }
   const profile = profileOf(signer)
   if (profile === undefined) return withoutChain('the certificate of the signer is damaged')
   const times = { atMs: provenMs, nowMs: Math.max(Date.now(), provenMs), stampedMs }
-  const judge = (chain: Chain): TrustReport => {
+  const judge = (chain: Chain): TrustFinding => {
     const anchor = chain.at(-1)?.name ?? ''
     const { state: revocation, why: revocationWhy } = revocationOf(chain, revocationLists, times)
     const flaw = chainFlawOf(chain, atMs, purpose) ?? (revocation === 'revoked' ? REVOKED : undefined)
+    const missing = missingSupportIn(chain)
+    if (flaw === undefined && missing !== undefined) return unsupported(missing)
     const state = flaw === undefined ? 'trusted' : 'not-trusted'
     return { state, why: flaw ?? `the chain leads to ${anchor}`, anchor, at, revocation, revocationWhy }
   }
   const { chains, limit } = findChains(profile, others, anchors)
   // Another chain can avoid a revoked CA, but it cannot undo the revocation of the signer.
-  const revoked = chains.find((chain) => isSignerRevoked(chain, revocationLists, times))
+  const revoking = chains.filter((chain) => isSignerRevoked(chain, revocationLists.map(presumed), times))
+  const revoked = revoking.find((chain) => missingSupportIn(chain) === undefined)
   if (revoked !== undefined) return judge(revoked)
   const [best] = chains.map(judge).sort((a, b) => rankOf(a) - rankOf(b))
+  const [doubt] = revoking.flatMap((chain) => missingSupportIn(chain) ?? [])
+  if (best?.state === 'trusted' && doubt !== undefined) return unsupported(doubt)
   const within = limit === undefined ? '' : ` within the limit of ${limit}`
   return best ?? withoutChain(`no chain leads to a trust anchor${within}`)
 }
 
+/** Returns the list as if a signature that this Node cannot verify were valid. */
+const presumed = (list: RevocationList): RevocationList => ({
+  ...list,
+  isSignedBy: (issuer: Profile) => isUnverifiable(list, issuer) || list.isSignedBy(issuer),
+})
+
 const REVOKED = 'a certificate of the chain is revoked'
 
 /** Ranks a result, where lower is better. Among untrusted chains, a revoked one is the most informative. */
-function rankOf({ state, revocation }: TrustReport): number {
+function rankOf({ state, revocation }: TrustFinding): number {
   if (state === 'trusted') return revocation === 'not-revoked' ? 0 : 1
-  return revocation === 'revoked' ? 2 : 3
+  if (state === 'unsupported') return 2
+  return revocation === 'revoked' ? 3 : 4
 }

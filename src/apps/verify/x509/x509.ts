@@ -2,6 +2,7 @@ import type { X509Certificate } from 'node:crypto'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { keyFlawOf, signatureFlawOf } from './algorithms.js'
+import { parameterSetOf } from './post-quantum.js'
 
 /** Reads the fields of an X.509 certificate that path validation needs (RFC 5280, section 4). */
 
@@ -13,6 +14,9 @@ export interface Profile {
   readonly subject: string
   readonly issuer: string
   readonly serial: string
+  /** The object identifiers of the subject's key type and of the issuer's signature algorithm. */
+  readonly keyAlgorithm: string
+  readonly signatureAlgorithm: string
   readonly fromMs: number
   readonly toMs: number
   readonly isCa: boolean
@@ -99,6 +103,8 @@ function readProfile(x509: X509Certificate): Profile {
     subject: nameOf(body.subject),
     issuer: nameOf(body.issuer),
     serial: serialOf(body.serialNumber),
+    keyAlgorithm: body.subjectPublicKeyInfo.algorithm.algorithm,
+    signatureAlgorithm: signatureAlgorithm.algorithm,
     fromMs: body.validity.notBefore.getTime().getTime(),
     toMs: body.validity.notAfter.getTime().getTime(),
     isCa: basic?.cA === true,
@@ -115,9 +121,30 @@ function readProfile(x509: X509Certificate): Profile {
         ? []
         : [{ names: pointNamesOf(distributionPoint, body.issuer), reasons: reasonsOf(reasons) }],
     ),
-    flaw: extensionFlawOf(all, UNDERSTOOD) ?? constraintFlawOf(all) ?? keyFlawOf(x509.publicKey),
+    flaw: extensionFlawOf(all, UNDERSTOOD) ?? constraintFlawOf(all) ?? subjectKeyFlawOf(x509, body, usage),
     signatureFlaw: signatureFlawOf(signatureAlgorithm),
   }
+}
+
+/** The key usages that RFC 9881 and RFC 9909 forbid. */
+const ENCRYPTION =
+  asn.KeyUsageFlags.keyEncipherment |
+  asn.KeyUsageFlags.dataEncipherment |
+  asn.KeyUsageFlags.keyAgreement |
+  asn.KeyUsageFlags.encipherOnly |
+  asn.KeyUsageFlags.decipherOnly
+
+/** Judges a post-quantum key without importing it, so that the result is the same on every Node. */
+function subjectKeyFlawOf(
+  x509: X509Certificate,
+  { subjectPublicKeyInfo: { algorithm, subjectPublicKey } }: asn.TBSCertificate,
+  usage: asn.KeyUsage | undefined,
+): string | undefined {
+  const set = parameterSetOf(algorithm.algorithm)
+  if (set === undefined) return keyFlawOf(x509.publicKey)
+  if (algorithm.parameters !== undefined || subjectPublicKey.byteLength !== set.keyBytes) return 'has a malformed key'
+  const mayEncrypt = usage !== undefined && (bitsOf(usage) & ENCRYPTION) !== 0
+  return mayEncrypt ? 'has a key usage that allows encryption with a signature key' : undefined
 }
 
 function constraintFlawOf(all: readonly asn.Extension[]): string | undefined {
