@@ -2,7 +2,7 @@ import type { ReplicaState } from '../../apps/operations/replica-states.js'
 import { buildText } from '../../node/files/build-identity.js'
 import { escaped } from '../table.js'
 
-/** Returns a line for each build that replicas report. Those of 0.9.0 and earlier report none. */
+/** Returns a line for each build that replicas report. Releases before 0.9.0 report none. */
 export function buildLines(states: readonly ReplicaState[]): readonly string[] {
   const replicas = new Map<string, number[]>()
   for (const { build, replica } of states) {

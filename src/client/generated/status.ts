@@ -95,7 +95,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** The last block time at which a vote is accepted. */
     expiresMs: number
   }[]
-  /** The build that the replica was started from. Absent up to 0.9.0, and if another program has bundled etalon. */
+  /** The build that the replica was started from. Absent before 0.9.0, and if another program has bundled etalon. */
   build?: {
     /** SHA-256 of the list of program files and their hashes, in hex. */
     hash: string

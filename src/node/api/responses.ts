@@ -46,7 +46,7 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
    * 0.9.0.
    */
   readonly awaitingVote?: readonly status.AwaitedVote[]
-  /** The build that the replica was started from. Absent up to 0.9.0, and if another program has bundled etalon. */
+  /** The build that the replica was started from. Absent before 0.9.0, and if another program has bundled etalon. */
   readonly build?: BuildIdentity
 }
 
