@@ -218,5 +218,5 @@ export class RealNetwork {
 }
 
 /** Founds a network with one voter, and returns that node, which has not started. */
-export const soleNode = async (): Promise<RealNode> =>
-  (await RealNetwork.found(1, { config: { peers: undefined } })).node(0)
+export const soleNode = async ({ parameters }: Pick<NetworkOptions, 'parameters'> = {}): Promise<RealNode> =>
+  (await RealNetwork.found(1, { parameters, config: { peers: undefined } })).node(0)

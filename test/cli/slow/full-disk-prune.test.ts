@@ -12,7 +12,7 @@ import { inProcess, lastJson } from '../support.js'
 
 const MIB = 1024 * 1024
 const PARAMETERS = { window: 1, dedupWindowMs: 600_000 }
-const files = await soleNode()
+const files = await soleNode({ parameters: PARAMETERS })
 const config = files.path('config.json')
 const disk = join(files.network.folder, 'disk')
 mkdirSync(disk)
@@ -24,9 +24,6 @@ let reserveBytes: number
 
 beforeAll(async () => {
   if (!canMount) return
-  const genesis = JSON.parse(readFileSync(files.network.genesisPath, 'utf8'))
-  const parameters = { ...genesis.parameters, ...PARAMETERS }
-  writeFileSync(files.network.genesisPath, JSON.stringify({ ...genesis, parameters }))
   files.configure({ diskFreeBytesMin: MIB })
   await files.start()
   const entry = () => files.append(randomBytes(3_000).toString('base64'))
