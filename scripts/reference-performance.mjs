@@ -64,13 +64,14 @@ function links([simulated], plain, greedy) {
 function attacks({ runs }) {
   const [{ columns, groups, notes }] = attackChartOf(runs)
   const rows = groups[0].rows.map(({ name, bars }) => [`\`${name}\``, ...bars.map(({ caption }) => caption)])
-  const { rate, forMs, warmUpMs } = runs[0].settings
+  const { rate, forMs, warmUpMs, untilSteady } = runs[0].settings
+  const warmUp = untilSteady ? 'a warm-up until the cost is steady,' : `${warmUpMs / 1_000} s of warm-up`
   const repetitions = Math.floor(runs.length / rows.length)
   const marks = notes.filter((note) => /^\w: /.test(note)).map((note) => ` Mark ${note}.`)
   return [
     table(['attack', ...columns], rows),
     `Each figure is the median of [${repetitions} runs](../bench/results/attacks) at ${number(rate)} no-op transactions ` +
-      `per second, with ${warmUpMs / 1_000} s of warm-up and ${forMs / 1_000} s of attack.${marks.join('')}`,
+      `per second, with ${warmUp} and ${forMs / 1_000} s of attack.${marks.join('')}`,
   ].join('\n\n')
 }
 
