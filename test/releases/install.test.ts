@@ -202,6 +202,12 @@ describe.each(WAYS)('the package installed %s', (way) => {
     )
   })
 
+  it("runs the README's replicated service", async () => {
+    const [, , program = ''] = readFileSync('README.md', 'utf8').split('```mjs\n')
+    writeFileSync(join(here.app, 'service.mjs'), program.slice(0, program.indexOf('```')))
+    expect((await run(here.app, node, 'service.mjs')).match(/(?<=^order number )\d+$/gm)).toEqual(['1', '2', '3', '4'])
+  })
+
   it.each(RELEASES)('runs the example client of release %s', async (release) => {
     const output = release === '138621a' ? /^\d+ done \{\s+entry: / : /^final at height \d+: done\n$/
     cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
