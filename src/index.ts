@@ -35,11 +35,11 @@ export type {
   NodeBlock,
   NodeBlocksOptions,
 } from './node/embedded/types.js'
-export type { BuildIdentity } from './node/files/build-identity.js'
 export type { Node, NodeOptions, NodeReplica } from './node/interface.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'
 export type { ClusterObserver } from './node/local-observers.js'
 export { createLogger } from './node/monitoring/logger.js'
+export type { BuildIdentity } from './platform/build-identity.js'
 export type { StaleCode } from './protocol/codec/stale-header.js'
 export type { LogFields, Logger } from './protocol/ports.js'
 export type {

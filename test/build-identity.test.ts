@@ -8,8 +8,8 @@ import { otherBuild } from '../src/apps/operations/running-checkup.js'
 import { RELEASE } from '../src/base/release.js'
 import { buildLines } from '../src/cli/status/build-lines.js'
 import { buildFinding } from '../src/node/checkup/build-checkup.js'
-import { readBuildIdentity } from '../src/node/files/build-identity.js'
 import { sumsOf, sumsText } from '../src/node/files/program-files.js'
+import { readBuildIdentity } from '../src/platform/build-identity.js'
 import { stateOf } from './cli/states.js'
 
 const HASH = 'a'.repeat(64)

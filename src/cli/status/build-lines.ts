@@ -1,5 +1,5 @@
 import type { ReplicaState } from '../../apps/operations/replica-states.js'
-import { buildText } from '../../node/files/build-identity.js'
+import { buildText } from '../../platform/build-identity.js'
 import { escaped } from '../table.js'
 
 /** Returns a line for each build that replicas report. Releases before 0.9.0 report none. */

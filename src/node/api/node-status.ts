@@ -1,5 +1,5 @@
 import { defined } from '../../base/defined.js'
-import { BUILD } from '../files/build-identity.js'
+import { BUILD } from '../../platform/build-identity.js'
 import { blocksBehind } from './health.js'
 import type { RouteModules } from './modules.js'
 import type { NodeStatus } from './responses.js'

@@ -1,9 +1,9 @@
+import type { BuildIdentity } from '../../platform/build-identity.js'
 import type { EventDocument } from '../../protocol/codec/proven-receipt.js'
 import type { CertificateDocument, FinalityDocument, ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { BlockHeader, Digest, Evidence, Height, Receipt, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type * as status from '../../replica/common/status-types.js'
 import type { ReplicaStatus } from '../../replica/interface.js'
-import type { BuildIdentity } from '../files/build-identity.js'
 
 // The JSON responses of the HTTP API. `npm run codegen` turns every export, with its doc comments, into a schema of the
 // OpenAPI document. A `number` is an integer there, unless it is declared as `Fractional`.

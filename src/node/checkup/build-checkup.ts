@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compiledFile } from '../../base/compiled-file.js'
-import { type BuildIdentity, buildText, readBuildIdentity } from '../files/build-identity.js'
+import { type BuildIdentity, buildText, readBuildIdentity } from '../../platform/build-identity.js'
 import {
   buildHashOf,
   filesIn,
