@@ -30,7 +30,8 @@ function namedTests() {
 function tests(tier, paths = []) {
   Object.assign(process.env, { ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: tier })
   // Every process would spend a tenth of a second on these certificates. Only installations reach a registry.
-  if (!tier.endsWith('releases')) delete process.env.NODE_EXTRA_CA_CERTS
+  // The campaigns install the site's generator, and build fresh clones.
+  if (!tier.endsWith('releases') && tier !== 'searches') delete process.env.NODE_EXTRA_CA_CERTS
   return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
