@@ -26,12 +26,17 @@ function namedTests() {
     .filter((path) => path.endsWith('.test.ts') && parts.some((part) => path.toLowerCase().includes(part)))
 }
 
+/** Release tests install the package. Campaigns install the site's generator, and build fresh clones. */
+function installsPackages(tier) {
+  if (tier === 'named') return namedTests().some((path) => path.includes('/campaign/'))
+  return tier.endsWith('releases') || tier === 'searches'
+}
+
 /** Runs a tier of vitest.config.ts on the program that was just compiled. */
 function tests(tier, paths = []) {
   Object.assign(process.env, { ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: tier })
   // Every process would spend a tenth of a second on these certificates. Only installations reach a registry.
-  // The campaigns install the site's generator, and build fresh clones.
-  if (!tier.endsWith('releases') && tier !== 'searches') delete process.env.NODE_EXTRA_CA_CERTS
+  if (!installsPackages(tier)) delete process.env.NODE_EXTRA_CA_CERTS
   return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
