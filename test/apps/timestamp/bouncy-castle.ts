@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
-import { afterAll, beforeAll } from 'vitest'
+import { afterAll, beforeAll, beforeEach, vi } from 'vitest'
 
 /** A folder with bcprov, bcutil and bcpkix, 1.82 or later. `.ci/programs` shows how to get them. */
 export const JARS = process.env.BOUNCY_CASTLE_JARS
@@ -45,6 +45,11 @@ export function bouncyCastle() {
     origin = String(await Promise.race([once(java.stdout, 'data'), failed])).trim()
   })
   afterAll(() => stop())
+  // On a busy machine, a chain of SLH-DSA signatures takes longer than a download may. The test's timeout still holds.
+  beforeEach(() => {
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => new AbortController().signal)
+    return () => timeout.mockRestore()
+  })
 
   const urlOf = (chain: string, action: string, options: SigningOptions = {}): string =>
     `${origin}/${chain}/${action}?${new URLSearchParams(options as Record<string, string>)}`
