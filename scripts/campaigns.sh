@@ -87,7 +87,9 @@ node20() {
   programs
   step 'tests that CI runs only on Node 24, on the oldest supported Node'
   PATH="$node20:$PATH" npm test
-  PATH="$node20:$PATH" npm run test:long -- --exclude 'test/{dashboard,docs}/**' --exclude '**/firewall.test.ts'
+  # The warehouse example needs node:sqlite, which Node 20 lacks.
+  PATH="$node20:$PATH" npm run test:long -- --exclude 'test/{dashboard,docs}/**' --exclude '**/firewall.test.ts' \
+    --exclude 'test/examples/slow/warehouse.test.ts'
   PATH="$node20:$PATH" npm run test:releases -- releases/install
 }
 
