@@ -6,7 +6,7 @@ import { measureSteady, steadyText } from '../steady/steady.js'
 import { BenchError } from './bench-error.js'
 import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
 import { spreadOf } from './figures.js'
-import { runScenario } from './run.js'
+import { runSideBySide } from './run.js'
 import { scenario } from './scenarios.js'
 
 /** Halfway to 3 %, the smallest regression that the check must detect. */
@@ -22,7 +22,8 @@ const CLIENT_RATIO_MAX = 1.1
 /** Noise can exceed that ratio in one pair of runs, so the median of several counts. */
 const CLIENT_PAIRS = 5
 const CLIENTS = scenario('200 clients, signed', { auth: 'signed' })
-const SHORT_RUN = { seconds: 8, warmUpSeconds: 3, withItsClients: true }
+/** In runs half as long, the clients are still cold, and two identical builds differ by more than the limit. */
+const CLIENT_RUN = { seconds: 15, warmUpSeconds: 10, withItsClients: true }
 
 /**
  * Compares the CPU time of this version with that of others. Two versions run at the same time, so a slow or busy machine
@@ -67,10 +68,7 @@ async function check(
       if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 1.5 %')
     }
     const clientRatio = async (): Promise<number> => {
-      const [before, after] = await Promise.all([
-        runScenario(other, CLIENTS, SHORT_RUN),
-        runScenario(own, CLIENTS, SHORT_RUN),
-      ])
+      const [before, after] = await runSideBySide([other, own], CLIENTS, CLIENT_RUN)
       const ratio = after.cpuMicrosPerTxClient / before.cpuMicrosPerTxClient
       say(`${CLIENTS.name}: a client needs ${ratio.toFixed(2)} times the CPU time of ${other.name}`)
       return ratio

@@ -56,6 +56,21 @@ export async function runScenario(
   return (await resultOf(checkout, args, options.preload)) as ClusterBenchResult
 }
 
+/**
+ * Runs a scenario with two checkouts at the same time.
+ * @throws BenchError if either run fails, or replicas diverge
+ */
+export async function runSideBySide(
+  checkouts: readonly [Checkout, Checkout],
+  scenario: Scenario,
+  options: RunOptions,
+): Promise<readonly [ClusterBenchResult, ClusterBenchResult]> {
+  // Building a command blocks, so both are built first. A run that starts later would end with the machine to itself.
+  const runs = checkouts.map((checkout) => ({ checkout, args: [...commandOf(checkout, scenario, options), '--json'] }))
+  const results = await Promise.all(runs.map(({ checkout, args }) => resultOf(checkout, args, options.preload)))
+  return results as [ClusterBenchResult, ClusterBenchResult]
+}
+
 /** Runs a command of this version's benchmarks that prints JSON. @throws BenchError if it fails */
 export function runCommand(args: readonly string[]): Promise<object> {
   const own = ownCheckout()
