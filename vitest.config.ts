@@ -85,7 +85,7 @@ export default defineConfig({
   },
   test: {
     globalSetup: 'scripts/unpack-fixtures.mjs',
-    setupFiles: ['src/base/polyfill.ts', 'test/support/loopback-only.ts', 'test/support/worker-flags.ts'],
+    setupFiles: ['test/support/loopback-only.ts', 'test/support/worker-flags.ts'],
     reporters: ['minimal', './test/support/progress-reporter.ts', './test/support/count-reporter.ts'],
     // A hung test must end at some time. No test may fail because the machine is slow.
     testTimeout: 600_000,

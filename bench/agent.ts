@@ -1,4 +1,3 @@
-import '../src/base/polyfill.js'
 import type { ChildProcess } from 'node:child_process'
 import { resolve } from 'node:path'
 import { Agent, type Demand } from '../src/apps/benchmark/agent.js'

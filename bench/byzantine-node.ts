@@ -1,4 +1,3 @@
-import '../src/base/polyfill.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Adversary } from '../src/adversary/adversary.js'
 import { Flooder } from '../src/adversary/floods.js'

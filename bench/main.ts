@@ -1,4 +1,3 @@
-import '../src/base/polyfill.js'
 import { Command } from 'commander'
 import { say, sayError } from '../src/cli/output.js'
 import { addApplicationCommands } from './commands/applications.js'

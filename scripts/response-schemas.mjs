@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
 
 const RESPONSES = fileURLToPath(new URL('../src/node/api/responses.ts', import.meta.url))
-const OPTIONS = { module: ts.ModuleKind.NodeNext, strict: true, lib: ['lib.es2024.d.ts'], types: [] }
+const OPTIONS = { module: ts.ModuleKind.NodeNext, strict: true, lib: ['lib.es2025.d.ts'], types: [] }
 const { TypeFlags } = ts
 
 /** The aliases that say more than their primitive type. */

@@ -3,7 +3,6 @@
  * contracts.
  * @module etalon
  */
-import './base/polyfill.js'
 
 export type { MerkleTree } from './base/crypto/merkle.js'
 export type { ErrorCode } from './base/error-catalogue.js'

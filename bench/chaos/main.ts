@@ -1,4 +1,3 @@
-import '../../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'
 import { type ChaosOptions, runChaos } from './campaign.js'

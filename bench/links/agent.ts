@@ -1,4 +1,3 @@
-import '../../src/base/polyfill.js'
 import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
 import { Agent } from '../../src/apps/benchmark/agent.js'

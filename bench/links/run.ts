@@ -1,4 +1,3 @@
-import '../../src/base/polyfill.js'
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'

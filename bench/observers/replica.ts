@@ -1,5 +1,4 @@
 // A replica process for the benchmark of observers. As `timed`, it reports its lag. As `withholding`, it misleads observers.
-import '../../src/base/polyfill.js'
 import { appendFileSync } from 'node:fs'
 import { readConfig } from '../../src/node/config/config.js'
 import { startNode } from '../../src/node/create-node.js'

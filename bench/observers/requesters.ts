@@ -1,5 +1,4 @@
 // Connects with the keys of admitted observers, and requests as much as the voters read, or imitates an honest observer.
-import '../../src/base/polyfill.js'
 import { setTimeout } from 'node:timers/promises'
 import { readConfig } from '../../src/node/config/config.js'
 import { networkOf } from '../../src/node/config/network-id.js'

@@ -1,4 +1,3 @@
-import '../../src/base/polyfill.js'
 import { addressOf, buildNetwork, commandIn } from '../links/namespaces.js'
 import { type LogRun, runLog } from './log.js'
 import { NODES, type Sites, UPLINKS } from './rows.js'

@@ -1,5 +1,4 @@
 // The process of one build. It records or replays a stream, and loads only what that needs.
-import '../../src/base/polyfill.js'
 import { once } from 'node:events'
 import { setFlagsFromString } from 'node:v8'
 import { hasModule, moduleOf } from './build.js'

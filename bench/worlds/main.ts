@@ -1,4 +1,3 @@
-import '../../src/base/polyfill.js'
 import { spawnSync } from 'node:child_process'
 import { Command, InvalidArgumentError } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'

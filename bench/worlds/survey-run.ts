@@ -14,7 +14,6 @@ import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
 import { type ResultOptions, resultsOf } from '../../src/apps/surveys/results.js'
 import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/surveys/survey.js'
-import { groupBy } from '../../src/base/group-by.js'
 import { Random } from '../../src/base/random.js'
 import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
 import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'
@@ -61,7 +60,7 @@ export async function runOwnSurveys(world: SurveyWorld, seed: number) {
   for (const refuels of await statementsOf(world, random, stations, short)) {
     const { results } = surveyRefuels(refuels, { from: `${YEAR}-01`, to: `${YEAR}-12` }, { withContrasts: true })
     const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place.id))
-    for (const [id = '', some] of groupBy(refuels, ({ place }) => place?.id)) {
+    for (const [id = '', some] of Map.groupBy(refuels, ({ place }) => place?.id)) {
       if (some.length < 30) continue
       const kind = shortIds.has(id) ? 'short' : 'honest'
       counts[kind] += 1
@@ -235,7 +234,7 @@ export function isSuspect(ledger: MemoryLedger, station: InventedStation): boole
 }
 
 function coveredOf(fleets: readonly (readonly Refuel[])[], stations: readonly InventedStation[]): InventedStation[] {
-  const visits = fleets.map((refuels) => groupBy(refuels, ({ place }) => place?.id))
+  const visits = fleets.map((refuels) => Map.groupBy(refuels, ({ place }) => place?.id))
   return stations.filter(({ id }) => {
     const counts = visits.flatMap((ofFleet) => ofFleet.get(id)?.length ?? [])
     return counts.length >= 3 && counts.reduce((sum, count) => sum + count) >= 100

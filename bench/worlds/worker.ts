@@ -1,4 +1,3 @@
-import '../../src/base/polyfill.js'
 import { parentPort } from 'node:worker_threads'
 import { runSeed } from './run-world.js'
 import { runSurveyWorld } from './survey-run.js'

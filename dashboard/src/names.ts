@@ -1,4 +1,3 @@
-import { groupBy } from '../../src/base/group-by.js'
 import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
 
 /** The names of organizations, as the replica reports them. Pages that verify all their content show ids instead. */
@@ -13,7 +12,7 @@ export function setNames(organizations: readonly Pick<OrganizationRecord, 'id' |
       .toLowerCase()
       .replace(/[^\p{L}\p{N}]/gu, '')
   const labels = organizations.flatMap(({ id, name }) => [...new Set([id, name].map(plain))])
-  const counts = groupBy(labels, (label) => label)
+  const counts = Map.groupBy(labels, (label) => label)
   const isUnique = (name: string): boolean => plain(name) !== '' && counts.get(plain(name))?.length === 1
   names = new Map(organizations.map(({ id, name }) => [id, isUnique(name) ? name : `${name} (${id})`.trim()]))
 }

@@ -1,6 +1,5 @@
 #!/usr/bin/env node
 import module from 'node:module'
-import '../base/polyfill.js'
 import { isolateLookups } from './lookups.js'
 
 /** How long open handles may keep the process alive after a command has finished, in milliseconds. */

@@ -1,4 +1,3 @@
-import '../base/polyfill.js'
 import { run } from './program.js'
 
 process.exitCode = await run(process.argv.slice(2))

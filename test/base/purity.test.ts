@@ -6,7 +6,6 @@ import { describe, expect, it } from 'vitest'
 const FOLDERS = ['consensus', 'protocol/chain', 'metrology/rules', 'protocol/types', 'base']
 const EXCEPTIONS = [
   // It patches the runtime for libp2p, and only entry points import it.
-  'base/polyfill.ts',
   // It speeds up hexadecimal.
   'base/node-buffer.ts',
   // It finds the modules of Node for the files around it.

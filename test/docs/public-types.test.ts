@@ -7,9 +7,9 @@ const ENTRIES = ['index', 'client/index', 'contracts/index'].map((name) => resol
 /** Programs that use the package compile its declaration files. `npm run check` tests their documentation. */
 describe('the entry points of the package', () => {
   const program = ts.createProgram(ENTRIES, {
-    target: ts.ScriptTarget.ES2023,
+    target: ts.ScriptTarget.ES2025,
     module: ts.ModuleKind.NodeNext,
-    lib: ['lib.es2024.d.ts', 'lib.dom.d.ts'],
+    lib: ['lib.es2025.d.ts', 'lib.dom.d.ts'],
     types: [],
     strict: true,
     noEmit: true,

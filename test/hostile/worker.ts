@@ -1,5 +1,4 @@
 /** One replica in a process of its own. It reads seeds as lines, and answers each with a line of JSON. */
-import '../../src/base/polyfill.js'
 import assert from 'node:assert/strict'
 import { createInterface } from 'node:readline'
 import { nativeSuite } from '../../src/base/crypto/native.js'

@@ -73,7 +73,7 @@ export class LinearizabilityCheck {
     const { default: ts } = await import('typescript')
     const library = pathToFileURL(inCheckout('dist/src/contracts/index.js')).href
     const source = readFileSync(inCheckout('examples/key-value/store.ts'), 'utf8').replace('etalon/contracts', library)
-    writeFileSync(check.module, ts.transpile(source, { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ES2022 }))
+    writeFileSync(check.module, ts.transpile(source, { target: ts.ScriptTarget.ES2025, module: ts.ModuleKind.ES2022 }))
     return check
   }
 

@@ -1,6 +1,5 @@
 import { type ApprovedInstrument, instrumentsOfApproval } from '../../../src/apps/meters/approval-instruments.js'
 import { approvalStateKey, approvalStatus } from '../../../src/apps/meters/type-approval.js'
-import { groupBy } from '../../../src/base/group-by.js'
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import { formatNumber } from '../format.js'
 import { useData } from '../live.js'
@@ -95,7 +94,7 @@ function Instruments({ record, height }: Proven) {
         <>
           <dl class="figures">
             <Figure term={t('instruments')} value={formatNumber(instruments.length)} />
-            {[...groupBy(instruments, ({ status }) => status)].map(([status, own]) => (
+            {[...Map.groupBy(instruments, ({ status }) => status)].map(([status, own]) => (
               <Figure key={status} term={status} value={formatNumber(own.length)} />
             ))}
             <Figure term={t('withoutApproval')} value={formatNumber(withoutApproval)} note={t('withoutApprovalNote')} />

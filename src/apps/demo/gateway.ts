@@ -1,4 +1,3 @@
-import '../../base/polyfill.js'
 import { join } from 'node:path'
 import { destination, pino } from 'pino'
 import { nativeSuite } from '../../base/crypto/native.js'

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import type { SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Series } from './comparison.js'
@@ -55,11 +54,11 @@ export function adjust(all: readonly Series[]): Adjusted {
     Place,
     { weight: number; deviation: number; variance: number; slope: number; exposure: number }
   >()
-  for (const alike of groupBy(all, ({ observations }) => observations[0]?.isSaturated).values()) {
+  for (const alike of Map.groupBy(all, ({ observations }) => observations[0]?.isSaturated).values()) {
     const samples = alike.map(sampleOf)
     const width = samples[0]?.features[0]?.length ?? 0
     const { fleet, vehicles, spread } = regress(samples, width)
-    const byMember = groupBy(samples, ({ member }) => member)
+    const byMember = Map.groupBy(samples, ({ member }) => member)
     // Sensitivity of each station's correction to the fleet-wide coefficients.
     const gradients = new Map<Place, number[]>()
     for (const [i, { vehicle, observations, features, visits, member }] of samples.entries()) {
@@ -125,7 +124,7 @@ function sampleOf({ vehicle, observations }: Series) {
   })
   const rows: Sample['rows'][number][] = []
   const visits: Visits[] = []
-  for (const [place, own] of groupBy(points, (it) => it.place)) {
+  for (const [place, own] of Map.groupBy(points, (it) => it.place)) {
     const mean = meanOf(own.map((it) => it.features))
     const toOthers = points.length / (points.length - own.length)
     const gap = minus(mean, overall).map((it) => it * toOthers)

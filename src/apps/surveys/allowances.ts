@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Comparison, Series, Valuation } from './comparison.js'
@@ -131,7 +130,7 @@ function meansOf({ observations }: Series, corrected: Valuation): Map<Place, Mea
     return { place, credit, isAtTop: isAtTop(observation), value: values[i] as number, nearby }
   })
   const means = new Map<Place, Means>()
-  for (const [place, own] of groupBy(points, (it) => it.place)) {
+  for (const [place, own] of Map.groupBy(points, (it) => it.place)) {
     const others = points.length - own.length
     const elsewhere = (total - sumOf(own, (it) => it.value)) / others
     const atTop = own.filter((it) => it.isAtTop).length

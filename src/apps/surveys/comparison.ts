@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import type { Place } from '../readers/fuel/places.js'
 import {
@@ -165,8 +164,8 @@ function fitBaseline(vehicle: Vehicle): void {
  * `undefined` for a club's pool with too few members at the station.
  */
 function compared(place: Place, { visits, deviation: fitted }: Station, isPool: boolean): Comparison | undefined {
-  const counts = [...groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.series.vehicle).values()].map((own) =>
-    sumOf(own, ({ values }) => values.length),
+  const counts = [...Map.groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.series.vehicle).values()].map(
+    (own) => sumOf(own, ({ values }) => values.length),
   )
   if (isPool && counts.length < RESULT_MEMBERS_MIN) return undefined
   const all = visits.map(({ vehicle, mean, weight }) => {

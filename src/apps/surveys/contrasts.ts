@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { monthStartMs } from '../../contracts/fuel/v1-1/months.js'
@@ -57,7 +56,7 @@ export function contrastsOf(
   creditOf: (place: Place) => number,
 ): Map<Place, Contrast> {
   const found = new Map<Place, Contrast>()
-  for (const [place, points] of groupBy(pointsOf(series), (it) => it.place)) {
+  for (const [place, points] of Map.groupBy(pointsOf(series), (it) => it.place)) {
     const months = [...new Set(points.map(({ month }) => month))].sort((a, b) => a - b).slice(1)
     const dates = months.filter((_, i) => i % Math.ceil(months.length / DATES_MAX) === 0)
     const add = (when: Contrast['when'], month: string | null, [short, other]: Sides, looks: number): void => {
@@ -106,7 +105,7 @@ function pointsOf(series: readonly Series[]): Point[] {
     })
   })
   for (const field of ['month', 'isWeekend'] as const) {
-    for (const group of groupBy(points, (it) => it[field]).values()) {
+    for (const group of Map.groupBy(points, (it) => it[field]).values()) {
       const effect = group.length < CORRECTED_REFUELS_MIN ? 0 : median(group.map(({ value }) => value))
       for (const point of group) point.value -= effect
     }
@@ -117,13 +116,13 @@ function pointsOf(series: readonly Series[]): Point[] {
 type Sides = readonly [Estimate | undefined, Estimate | undefined]
 
 function sidesOf(points: readonly Point[], isFirst: (point: Point) => boolean, habit: number): Sides {
-  const sides = groupBy(points, isFirst)
+  const sides = Map.groupBy(points, isFirst)
   return [estimateOf(sides.get(true) ?? [], habit), estimateOf(sides.get(false) ?? [], habit)]
 }
 
 /** Averages over the vehicles, and gives outliers less weight. Returns `undefined` if there are too few vehicles. */
 function estimateOf(points: readonly Point[], habit: number): Estimate | undefined {
-  const means = [...groupBy(points, ({ vehicle }) => vehicle).values()].map((own) => ({
+  const means = [...Map.groupBy(points, ({ vehicle }) => vehicle).values()].map((own) => ({
     value: sumOf(own, ({ value }) => value) / own.length,
     variance: (own[0]?.variance ?? 0) / own.length + habit ** 2,
   }))

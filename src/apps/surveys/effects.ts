@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import type { EtalonClient } from '../../client/index.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { type ReportedResult, type StationEvidence, stationEvidence } from '../../contracts/fuel/v1-1/records.js'
@@ -81,7 +80,7 @@ export function warningsOf(
     if (counts && current.evidenceMilli >= oddsMilli && ownMilli < oddsMilli) return 'clears'
     return clearsPump(report.organization, reported, stored, rules) ? 'clears-pump' : undefined
   }
-  return [...groupBy(results, effectOf)].flatMap(([effect, some]) => {
+  return [...Map.groupBy(results, effectOf)].flatMap(([effect, some]) => {
     const stations = [...new Set(some.map(({ station }) => station))]
     const more = stations.length > NAMED_MAX ? ` and ${stations.length - NAMED_MAX} more` : ''
     return effect === undefined

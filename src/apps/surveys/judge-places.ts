@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import type { SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
 import { RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
@@ -50,7 +49,7 @@ export function judgePlaces(byVehicle: readonly (readonly Refuel[])[], options: 
   const unseenFuel = calculation >= CALCULATIONS.measured ? unseenFuelOf(histories) : () => undefined
   const scatterPpm: Partial<Record<SurveyMethod, number>> = {}
   const all: MethodResult[] = []
-  for (const [method, ofMethod] of groupBy(series.flat(), (it) => it.method)) {
+  for (const [method, ofMethod] of Map.groupBy(series.flat(), (it) => it.method)) {
     const { scatter, results } = compareWith(method, ofMethod, unseenFuel, options)
     scatterPpm[method] = toPpm(scatter)
     for (const result of results) all.push(result)
@@ -76,7 +75,7 @@ const refuelsOf = (series: readonly Comparable[]): Set<Refuel> =>
 function seriesOf(all: readonly Observation[], leaveOut: LeaveOut): Comparable[] {
   const series: Comparable[] = []
   const reasons = new Map<Refuel, string>()
-  for (const group of groupBy(all, (it) => `${it.method} ${it.product} ${it.isSaturated}`).values()) {
+  for (const group of Map.groupBy(all, (it) => `${it.method} ${it.product} ${it.isSaturated}`).values()) {
     const { method, product, refuel } = group[0] as Observation
     const isPlausible = plausibility(group, METHODS[method].implausible)
     const observations = group.filter(isPlausible)
@@ -119,7 +118,7 @@ function compareWith(
   const usual = METHODS[method].scatter
   const isBalanced = calculation >= CALCULATIONS.balanced
   const baselines = isBalanced ? series.flatMap(splitAtStep) : series
-  const products = [...groupBy(baselines, ({ product }) => product)].map(([product, ofProduct]) => {
+  const products = [...Map.groupBy(baselines, ({ product }) => product)].map(([product, ofProduct]) => {
     const adjusted = isAdjusted ? adjust(ofProduct) : undefined
     const used = adjusted?.series ?? ofProduct
     const season = method === 'odometer' ? seasonOf(used.map((it) => it.observations)) : () => 0
@@ -175,8 +174,8 @@ function compareWith(
 }
 
 const byStationAndProduct = (results: readonly MethodResult[]): MethodResult[][] =>
-  [...groupBy(results, ({ place }) => place).values()].flatMap((ofPlace) => [
-    ...groupBy(ofPlace, ({ product }) => product).values(),
+  [...Map.groupBy(results, ({ place }) => place).values()].flatMap((ofPlace) => [
+    ...Map.groupBy(ofPlace, ({ product }) => product).values(),
   ])
 
 const strongestOf = ({ evidenceMilli, contrast }: StationResult): number =>

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs'
-import { groupBy } from '../../base/group-by.js'
 import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
 import { csvLine } from '../../metrology/formats/spreadsheet.js'
 import { replaceFile } from '../../platform/replace-file.js'
@@ -53,7 +52,7 @@ export class Matches {
     this.#path = path
     this.#matcher = matcher
     this.#corrections = corrections
-    this.#counts = [...groupBy(refuels, ({ place }) => place)]
+    this.#counts = [...Map.groupBy(refuels, ({ place }) => place)]
       .flatMap(([place, some]) => (place === undefined ? [] : [[place, some.length] as const]))
       .sort(([, a], [, b]) => b - a)
     for (const [place] of this.#counts) {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
 import { plainText } from '../readers/fuel/columns.js'
 import { type Place, plainNumber } from '../readers/fuel/places.js'
@@ -68,10 +67,10 @@ export class Matcher {
 
   constructor(listings: readonly StationListing[]) {
     const open = listings.filter(({ closed }) => !closed)
-    this.#byTaxId = groupBy(open, ({ taxId }) => plainNumber(taxId))
-    this.#byAddress = groupBy(open, addressKey)
+    this.#byTaxId = Map.groupBy(open, ({ taxId }) => plainNumber(taxId))
+    this.#byAddress = Map.groupBy(open, addressKey)
     const words = open.flatMap((listing) => cityWords(listing).map((word) => ({ word, listing })))
-    this.#byWord = groupBy(words, ({ word }) => word)
+    this.#byWord = Map.groupBy(words, ({ word }) => word)
   }
 
   /**
@@ -99,7 +98,7 @@ export class Matcher {
       const sharing = this.#byWord.get(word) ?? []
       return sharing.length > WORD_STATIONS_MAX ? [] : sharing
     })
-    const sorted = [...groupBy(hits, ({ listing }) => listing)].sort(([, a], [, b]) => b.length - a.length)
+    const sorted = [...Map.groupBy(hits, ({ listing }) => listing)].sort(([, a], [, b]) => b.length - a.length)
     return sorted.slice(0, CANDIDATES_MAX).map(([listing]) => listing)
   }
 }

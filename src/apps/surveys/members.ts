@@ -1,5 +1,4 @@
 import { assert } from '../../base/assert.js'
-import { groupBy } from '../../base/group-by.js'
 import { sumOf } from './statistics.js'
 
 /**
@@ -26,7 +25,7 @@ export interface Difference {
  * having several cars or baselines.
  */
 export function trimmedByMember(differences: readonly Difference[]): Difference[] {
-  const byMember = groupBy(differences, ({ member }) => member)
+  const byMember = Map.groupBy(differences, ({ member }) => member)
   assert(!byMember.has(undefined), 'every refuel in a pool must have a member')
   const combined = [...byMember].map(([member, own]) => ({
     member,

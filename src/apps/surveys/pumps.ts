@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
 import { PUMPS_MAX } from '../../contracts/fuel/v1-3/limits.js'
@@ -32,7 +31,7 @@ export function withJudgedPumps(
   const quiet = { ...options, withContrasts: false, leaveOut: () => undefined }
   const judged = hasPumps ? judgePlaces(atPumps(byVehicle), quiet).results : []
   const numbered = judged.filter((it) => placeOf(it).pump !== undefined)
-  const byStation = groupBy(numbered, (it) => placeOf(it).station)
+  const byStation = Map.groupBy(numbered, (it) => placeOf(it).station)
   const results = stations.map((result) => {
     const own = byStation.get(result.place)?.filter(({ product }) => product === result.product) ?? []
     const busiest = own.toSorted((a, b) => b.refuels - a.refuels || byNumber(a, b)).slice(0, PUMPS_MAX)

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import { addTo, diagonal, dot, inverse, type Matrix, times, type Vector, zeros } from './matrix.js'
 import { MEMBER_NOISE_MIN } from './members.js'
@@ -111,7 +110,7 @@ function fitFleet(vehicles: readonly Contribution[], width: number, spread: numb
     for (const [i, row] of information.entries()) addTo(row, vehicle.covariance[i] as Vector, -1 / spread ** 2)
     return { ...vehicle, information }
   })
-  const members = [...groupBy(informed, ({ member }) => member).values()]
+  const members = [...Map.groupBy(informed, ({ member }) => member).values()]
   const fitWith = (shares: readonly number[]): Fit => {
     const [precision, score] = [diagonal(width, 1 / FLEET_VARIANCE), zeros(width)]
     for (const [m, own] of members.entries()) {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { PERIOD_MONTHS_MIN } from '../../contracts/fuel/v1-1/months.js'
 import type { ReportedPump, ReportedResult } from '../../contracts/fuel/v1-1/records.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
@@ -63,7 +62,7 @@ function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: 
     withPumps: false,
     leaveOut: () => undefined,
   })
-  const byPlace = groupBy(last.results, ({ place }) => place)
+  const byPlace = Map.groupBy(last.results, ({ place }) => place)
   return ({ place, product, method, balance }: StationResult): ReportedResult['recent'] => {
     const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
     if (found === undefined) return undefined
@@ -98,7 +97,7 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
   const since = new Map(options.since)
   const { calculation, withPumps = false } = options
   const pumpsSince = new Map(options.pumpsSince?.map(([station, pump, month]) => [`${station} ${pump}`, month]))
-  const placesOf = groupBy(new Set(refuels.flatMap(({ place }) => place ?? [])), (place) =>
+  const placesOf = Map.groupBy(new Set(refuels.flatMap(({ place }) => place ?? [])), (place) =>
     matches.get(placeKey(place)),
   )
   placesOf.delete(undefined)

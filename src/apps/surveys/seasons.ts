@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import { DAY_MS } from '../../base/units.js'
 import { MEMBER_REFUELS_MAX } from './members.js'
@@ -23,7 +22,9 @@ export function monthNumberOf({ refuel }: Observation): number {
 
 function withinMemberLimit(observations: readonly Observation[]): readonly Observation[] {
   if (observations[0]?.refuel.member === undefined) return observations
-  return [...groupBy(observations, monthNumberOf).values()].flatMap((ofMonth) => ofMonth.slice(0, MEMBER_REFUELS_MAX))
+  return [...Map.groupBy(observations, monthNumberOf).values()].flatMap((ofMonth) =>
+    ofMonth.slice(0, MEMBER_REFUELS_MAX),
+  )
 }
 
 /**
@@ -36,7 +37,7 @@ function withinMemberLimit(observations: readonly Observation[]): readonly Obser
 export function seasonOf(series: readonly (readonly Observation[])[]): (observation: Observation) => number {
   const residuals = new Map<number, number[]>()
   for (const observations of series) {
-    for (const visits of groupBy(withinMemberLimit(observations), ({ place }) => place).values()) {
+    for (const visits of Map.groupBy(withinMemberLimit(observations), ({ place }) => place).values()) {
       if (visits.length < VISITS_MIN) continue
       const middle = median(visits.map(({ value }) => value))
       for (const visit of visits) {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import type { Series } from './comparison.js'
 import type { Observation } from './observations.js'
 import { NOISE_MIN, sumOf } from './statistics.js'
@@ -17,11 +16,11 @@ const SIDE_REFUELS_MIN = 5
  */
 export function splitAtStep<S extends Series>(series: S): S[] {
   const { observations } = series
-  const [busiest] = [...groupBy(observations, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length)
+  const [busiest] = [...Map.groupBy(observations, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length)
   // Exclude the vehicle's most used station, so that fraud starting there is not mistaken for a change in the vehicle.
   const stepMs = findStep(observations.filter(({ place }) => place !== busiest?.[0]))
   if (stepMs === undefined) return [series]
-  const sides = [...groupBy(observations, ({ refuel }) => refuel.timeMs < stepMs).values()]
+  const sides = [...Map.groupBy(observations, ({ refuel }) => refuel.timeMs < stepMs).values()]
   const isUsable = (side: readonly Observation[]): boolean =>
     side.length >= SIDE_REFUELS_MIN && side.some(({ place }) => place !== side[0]?.place)
   return sides.every(isUsable) ? sides.map((side) => ({ ...series, observations: side })) : [series]

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { placeLabel } from '../readers/fuel/places.js'
 import type { StatementFile } from '../readers/fuel/refuel.js'
 import { droppedFields } from '../readers/table/dropped.js'
@@ -34,7 +33,7 @@ export const withLeadPumps = (results: readonly StationResult[]): ListedResult[]
   ])
 
 const pumpCount = (results: readonly StationResult[], pick: typeof isLead = () => true): number =>
-  sumOf([...groupBy(results, ({ place }) => place).values()], (ofStation) => {
+  sumOf([...Map.groupBy(results, ({ place }) => place).values()], (ofStation) => {
     return new Set(ofStation.flatMap(({ pumps = [] }) => pumps.filter(pick).map(({ pump }) => pump))).size
   })
 

@@ -1,5 +1,4 @@
 import { assert } from '../../base/assert.js'
-import { groupBy } from '../../base/group-by.js'
 import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { CALCULATIONS, CURRENT_CALCULATION } from './calculations.js'
@@ -65,7 +64,7 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   const untilMs = monthStartMs(monthNumber(period.to) + 1)
   const isInPeriod = (timeMs: number): boolean => timeMs >= fromMs && timeMs < untilMs
   const byVehicle = [
-    ...groupBy(refuels, ({ member, vehicle }) => (member === undefined ? vehicle : `${member}|${vehicle}`)),
+    ...Map.groupBy(refuels, ({ member, vehicle }) => (member === undefined ? vehicle : `${member}|${vehicle}`)),
   ]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, rows]) => distinct(rows, leaveOut))

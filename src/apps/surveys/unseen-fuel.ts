@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
@@ -49,10 +48,10 @@ const ITERATIONS = 10
 /** @param histories each vehicle's refuels in the period, in chronological order */
 export function unseenFuelOf(histories: readonly (readonly Refuel[])[]): UnseenFuel {
   const series = histories.flatMap((history) =>
-    [...groupBy(tripsOf(history), ({ to }) => to.product).values()].map(plausible),
+    [...Map.groupBy(tripsOf(history), ({ to }) => to.product).values()].map(plausible),
   )
   const tripVariance = typicalVariance(series)
-  const byPlace = groupBy(series.flatMap(gapsOf), ({ place }) => place)
+  const byPlace = Map.groupBy(series.flatMap(gapsOf), ({ place }) => place)
   return (place, product) => {
     const own = byPlace.get(place)?.filter((it) => it.product === product) ?? []
     const [from, to, round] = KINDS.map((kind) =>
@@ -99,13 +98,13 @@ function gapsOf(trips: readonly Trip[]): Gap[] {
   const visits = trips.flatMap((trip) =>
     [...new Set([trip.from.place, trip.to.place])].flatMap((place) => (place === undefined ? [] : { place, trip })),
   )
-  return [...groupBy(visits, ({ place }) => place)].flatMap(([place, visited]) => {
+  return [...Map.groupBy(visits, ({ place }) => place)].flatMap(([place, visited]) => {
     const adjoining = visited.map(({ trip }) => trip)
     const others = trips.length - adjoining.length
     if (others < OTHER_TRIPS_MIN) return []
     const elsewhere = (total - totalOf(adjoining)) / others
     const { member, product } = (adjoining[0] as Trip).to
-    return [...groupBy(adjoining, (it) => kindOf(it, place))].map(([kind, own]) => {
+    return [...Map.groupBy(adjoining, (it) => kindOf(it, place))].map(([kind, own]) => {
       const counted = member === undefined ? own.length : Math.min(own.length, MEMBER_REFUELS_MAX)
       const value = totalOf(own) / own.length - elsewhere
       return { place, product, kind, member, value, variance: 1 / counted + 1 / others }
@@ -116,7 +115,7 @@ function gapsOf(trips: readonly Trip[]): Gap[] {
 /** Returns the variance of one trip for the median driver. */
 function typicalVariance(series: readonly (readonly Trip[])[]): number {
   const usable = series.filter((trips) => trips.length > OTHER_TRIPS_MIN)
-  const byDriver = groupBy(usable, ([trip]) => trip?.to.member ?? trip?.to.vehicle)
+  const byDriver = Map.groupBy(usable, ([trip]) => trip?.to.member ?? trip?.to.vehicle)
   const varianceOf = (trips: readonly Trip[]): number => {
     const mean = totalOf(trips) / trips.length
     return sumOf(trips, ({ value }) => (value - mean) ** 2) / (trips.length - 1)

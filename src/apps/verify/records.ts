@@ -1,5 +1,4 @@
 import { nativeSuite } from '../../base/crypto/native.js'
-import { groupBy } from '../../base/group-by.js'
 import { changesInSignedOrder, firmwareText } from '../../metrology/formats/firmware.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import { qualitiesOf } from './compare-records.js'
@@ -32,7 +31,7 @@ type ParsedRecord = NonNullable<Checked['record']>
 function firmwareNotes(records: readonly ParsedRecord[]): ReadonlyMap<ParsedRecord, readonly string[]> {
   const notes = new Map<ParsedRecord, readonly string[]>()
   const good = records.filter(({ signer }) => signer !== undefined)
-  for (const ofKey of groupBy(good, ({ signer }) => signer).values()) {
+  for (const ofKey of Map.groupBy(good, ({ signer }) => signer).values()) {
     const compared = ofKey.map((parsed) => ({ record: parsed.bare, signed: parsed.signed, parsed }))
     for (const [{ parsed }, change] of changesInSignedOrder(compared))
       notes.set(parsed, [...(notes.get(parsed) ?? []), firmwareText(change)])

@@ -1,4 +1,3 @@
-import '../../base/polyfill.js'
 import { setFlagsFromString } from 'node:v8'
 import { readConfig } from '../../node/config/config.js'
 import { DEFAULTS } from '../../node/config/config-defaults.js'

@@ -1,5 +1,4 @@
 import { toHex } from '../../base/bytes.js'
-import { groupBy } from '../../base/group-by.js'
 import type { MeterRecord } from './frozen/records/record.js'
 import { fieldOf, ocmfMembers } from './user.js'
 
@@ -86,7 +85,7 @@ export function changesInSignedOrder<T extends FirmwareRecord>(
   const byCounter = records.toSorted((a, b) => (a.signed.counter ?? 0) - (b.signed.counter ?? 0))
   if (records.every((it) => timeOf(it) !== null))
     return firmwareChanges(byCounter.sort((a, b) => (timeOf(a) ?? 0) - (timeOf(b) ?? 0)))
-  return [...groupBy(byCounter, ({ signed }) => signed.stream).values()].flatMap((it) => firmwareChanges(it))
+  return [...Map.groupBy(byCounter, ({ signed }) => signed.stream).values()].flatMap((it) => firmwareChanges(it))
 }
 
 /**

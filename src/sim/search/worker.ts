@@ -1,4 +1,3 @@
-import '../../base/polyfill.js'
 import { parentPort } from 'node:worker_threads'
 import type { HistoryResult } from '../history.js'
 import { makePlan, type Plan } from './plan.js'

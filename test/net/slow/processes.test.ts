@@ -99,7 +99,6 @@ it('in the CLI, hanging name lookups do not block a plain socket from connecting
 
 it('a replica finishes checking whether another process uses its key, even if its own host names do not resolve', async () => {
   const { printed } = await run(`
-    import '${built('base/polyfill')}'
     import { findKeyOwner } from '${built('p2p/key-owner')}'
     import { generateTransportKey } from '${built('p2p/keys')}'
     const options = { privateKey: await generateTransportKey(), security: 'tls', logger: { debug() {} } }

@@ -20,7 +20,7 @@ function compileExample(): void {
   mkdirSync(at('modules'))
   writeFileSync(at('modules', 'package.json'), '{ "type": "module" }')
   for (const file of readdirSync('examples/own-contract').filter((name) => name.endsWith('.ts'))) {
-    const compilerOptions = { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext }
+    const compilerOptions = { target: ts.ScriptTarget.ES2025, module: ts.ModuleKind.ESNext }
     const { outputText } = ts.transpileModule(readFileSync(`examples/own-contract/${file}`, 'utf8'), {
       compilerOptions,
     })

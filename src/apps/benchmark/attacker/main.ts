@@ -1,4 +1,3 @@
-import '../../../base/polyfill.js'
 import { setFlagsFromString } from 'node:v8'
 import { V8_FLAGS } from '../../../node/machine/v8-flags.js'
 import { limitYoungGeneration } from '../../../node/machine/young-generation.js'

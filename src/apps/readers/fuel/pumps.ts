@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { quoted } from '../table/records.js'
 import { plainText } from './columns.js'
 import { inOrder, isSameRefuel, type Refuel } from './refuel.js'
@@ -72,7 +71,7 @@ export function withPump<T extends Refuel>(refuel: T, pump: string | undefined):
 export function withAgreedPumps(refuels: readonly Refuel[]): readonly Refuel[] {
   if (refuels.every(({ pump }) => pump === undefined)) return refuels
   const changed = new Map<Refuel, Refuel>()
-  for (const ofVehicle of groupBy(refuels, ({ vehicle }) => vehicle).values()) {
+  for (const ofVehicle of Map.groupBy(refuels, ({ vehicle }) => vehicle).values()) {
     for (const rows of rowsByRefuel(ofVehicle).filter(({ length }) => length > 1)) {
       const [pump, other] = new Set(rows.flatMap((it) => it.pump ?? []))
       for (const row of rows) changed.set(row, withPump(row, other === undefined ? pump : undefined))

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import type { Problem } from '../../../metrology/formats/frozen/problem.js'
 import { inFile, quoted } from '../table/records.js'
 import { openList } from './list-file.js'
@@ -34,7 +33,7 @@ export async function readConnectors(path: string): Promise<MeterAt> {
     const hasSeveral = new Set(all.flatMap(({ number }) => number ?? [])).size > 1
     for (const it of all) entries.push({ ...it, instrument, outlet: hasSeveral ? it.number : undefined })
   }
-  const byStation = groupBy(entries, ({ station }) => station)
+  const byStation = Map.groupBy(entries, ({ station }) => station)
   return (station, connector) => {
     const name = [station, connector].filter((it) => it !== '').join(':')
     const wanted = partsOf(name.toLowerCase())

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { badTable, quoted } from './records.js'
 
 /**
@@ -35,7 +34,7 @@ function languageOf(locale: string): Language {
   }
   // Also accept prefixes, because phones abbreviate differently from Node, as in `marrask.` for November in Finnish.
   const starts = [...names].flatMap(([name, index]) => [...name].map((_, i) => ({ start: name.slice(0, i), index })))
-  for (const [start, some] of groupBy(starts, (it) => it.start)) {
+  for (const [start, some] of Map.groupBy(starts, (it) => it.start)) {
     const [index, other] = new Set(some.map((it) => it.index))
     if (start.length > 3 && index !== undefined && other === undefined && !names.has(start)) names.set(start, index)
   }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { RESULT_VEHICLES_MIN } from '../../../contracts/fuel/v1-1/report.js'
 import { MEMBER_REFUELS_MAX, RESULT_MEMBERS_MIN } from '../members.js'
 import { type ConsumptionMethod, METHODS } from '../methods.js'
@@ -57,7 +56,7 @@ const RATIO_MIN = 0.25
  */
 export function balanceOf(loops: readonly Loop[], method: ConsumptionMethod): Balance | undefined {
   const isPool = loops[0]?.end.member !== undefined
-  const all = [...groupBy(loops, ({ end }) => end.member ?? end.vehicle).values()].flatMap(clusterOf)
+  const all = [...Map.groupBy(loops, ({ end }) => end.member ?? end.vehicle).values()].flatMap(clusterOf)
   if (all.length < (isPool ? RESULT_MEMBERS_MIN : RESULT_VEHICLES_MIN)) return undefined
   const clusters = isPool ? limitMembers(all) : all
   const points = clusters.flatMap((it) => it.points)
@@ -83,7 +82,7 @@ export function balanceOf(loops: readonly Loop[], method: ConsumptionMethod): Ba
 }
 
 function clusterOf(loops: readonly Loop[]): Cluster[] {
-  const byVehicle = [...groupBy(loops, ({ end }) => end.vehicle).values()]
+  const byVehicle = [...Map.groupBy(loops, ({ end }) => end.vehicle).values()]
   const varied = byVehicle.filter((own) => own.some(({ refuels }) => refuels !== own[0]?.refuels))
   return varied.length === 0 ? [] : [{ points: varied.flatMap(pointsOf), vehicles: varied.length, weight: 1 }]
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.js'
 import type { Refuel } from '../../readers/fuel/refuel.js'
 import type { Series } from '../comparison.js'
@@ -62,13 +61,13 @@ export function balanceChecker(
   // An odometer may be too noisy to show uneven fills that a counter reveals, so if either method detects them, both
   // are treated as affected.
   const unevenProducts = new Set(
-    [...groupBy(consumption, (it) => `${it.method} ${it.product}`).values()]
+    [...Map.groupBy(consumption, (it) => `${it.method} ${it.product}`).values()]
       .filter((group) => hasUnevenFills(group, positions))
       .map((group) => group[0]?.product),
   )
   const loops = CONSUMPTION_METHODS.map((method) => {
     const all = histories.flatMap((history) => loopsOf(history, method))
-    return { method, byPlace: groupBy(all, ({ end }) => end.place) }
+    return { method, byPlace: Map.groupBy(all, ({ end }) => end.place) }
   })
   return (results) => {
     const { place, product } = results[0] as StationResult

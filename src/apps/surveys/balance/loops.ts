@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { median } from '../../../base/median.js'
 import type { Place } from '../../readers/fuel/places.js'
 import type { Refuel } from '../../readers/fuel/refuel.js'
@@ -42,7 +41,7 @@ export function loopsOf(refuels: readonly Refuel[], method: ConsumptionMethod): 
     if (burnt > 0) loops.push({ start: last.refuel, end, refuels: index - last.index, litres, burnt })
   }
   const ratioOf = ({ burnt, litres }: Loop): number => Math.log(burnt / litres)
-  return [...groupBy(loops, ({ end }) => end.product).values()].flatMap((ofProduct) => {
+  return [...Map.groupBy(loops, ({ end }) => end.product).values()].flatMap((ofProduct) => {
     const usual = median(ofProduct.map(ratioOf))
     return ofProduct.filter((it) => Math.abs(ratioOf(it) - usual) <= Math.log(METHODS[method].implausible))
   })

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { median } from '../../../base/median.js'
 import type { Refuel } from '../../readers/fuel/refuel.js'
 import type { Series } from '../comparison.js'
@@ -15,7 +14,7 @@ const AUTOCORRELATION_GAP = 0.2
  */
 export function hasUnevenFills(series: readonly Series[], positions: ReadonlyMap<Refuel, number>): boolean {
   const isPool = series[0]?.observations[0]?.refuel.member !== undefined
-  const owners = [...groupBy(series, (it) => it.observations[0]?.refuel.member ?? it.vehicle).values()]
+  const owners = [...Map.groupBy(series, (it) => it.observations[0]?.refuel.member ?? it.vehicle).values()]
   const ranks = owners.map((own) => own.map((it) => ranksOf(it, positions)))
   const autocorrelation = (lag: number): number => {
     const products = ranks.map((own) => own.flatMap((it) => laggedProducts(it, lag))).filter((it) => it.length > 0)

@@ -1,7 +1,6 @@
 import { readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
-import { groupBy } from '../../../base/group-by.js'
 import { DAY_MS } from '../../../base/units.js'
 import { unreadable } from '../../../node/files/bounded-file.js'
 import { plainText } from '../../readers/fuel/columns.js'
@@ -46,7 +45,7 @@ export function listFolder(folder: string): { readonly files: string[]; readonly
       .filter((it) => !SYSTEM_NAME.test(it))
       .sort()
       .map((it) => join(folder, it))
-    const byKind = groupBy(paths, (it) => statSync(it, { throwIfNoEntry: false })?.isDirectory() === true)
+    const byKind = Map.groupBy(paths, (it) => statSync(it, { throwIfNoEntry: false })?.isDirectory() === true)
     return { files: byKind.get(false) ?? [], folders: byKind.get(true) ?? [] }
   } catch (error) {
     throw unreadable(folder, error)
@@ -145,7 +144,7 @@ function withoutSuperseded(exports: readonly FuelLog[]): FuelLog[] {
   return exports
     .toSorted((a, b) => endOf(b) - endOf(a))
     .map((log) => {
-      const byRepeat = groupBy(log.refuels, ({ odometer }) => known.has(Math.round(odometer)))
+      const byRepeat = Map.groupBy(log.refuels, ({ odometer }) => known.has(Math.round(odometer)))
       for (const { line } of byRepeat.get(true) ?? []) log.file.leftOut.add(line, REPEATED_ROW)
       for (const { odometer } of log.refuels) if (odometer > 0) known.add(Math.round(odometer))
       return { ...log, refuels: byRepeat.get(false) ?? [] }
@@ -154,7 +153,7 @@ function withoutSuperseded(exports: readonly FuelLog[]): FuelLog[] {
 
 function signOfTwoCars(exports: readonly FuelLog[], logs: readonly LevelLog[]): string | undefined {
   const names = [
-    ...[...groupBy(exports, ({ app }) => app).values()].map((ofApp) => ofApp.flatMap(({ cars }) => cars)),
+    ...[...Map.groupBy(exports, ({ app }) => app).values()].map((ofApp) => ofApp.flatMap(({ cars }) => cars)),
     logs.flatMap(({ channels }) => channels.flatMap(({ vehicle }) => vehicle || [])),
   ]
   for (const [one = '', ...rest] of names) {
@@ -163,7 +162,7 @@ function signOfTwoCars(exports: readonly FuelLog[], logs: readonly LevelLog[]): 
   }
   const readings = exports.flatMap(({ refuels }) => refuels.filter(({ odometer }) => odometer > 0)).sort(inOrder)
   const steps = readings.slice(1).map((to, i) => ({ from: readings[i] as LoggedRefuel, to }))
-  for (const [isWithinFile, some] of groupBy(steps, ({ from, to }) => from.file === to.file)) {
+  for (const [isWithinFile, some] of Map.groupBy(steps, ({ from, to }) => from.file === to.file)) {
     const impossible = some.filter(({ from, to }) => {
       const km = to.odometer - from.odometer
       return km < -DAILY_KM_MAX || km > DAILY_KM_MAX * (1 + (to.timeMs - from.timeMs) / DAY_MS)

@@ -1,6 +1,5 @@
 import { basename, join } from 'node:path'
 import { usage } from '../../../base/errors.js'
-import { groupBy } from '../../../base/group-by.js'
 import { DAY_MS } from '../../../base/units.js'
 import { csvLine } from '../../../metrology/formats/spreadsheet.js'
 import type { Say } from '../../progress.js'
@@ -115,7 +114,7 @@ function sharedRefuels(members: readonly Member[], keyOf: (refuel: LoggedRefuel)
   for (const member of members) {
     const keys = [...new Set(member.refuels.flatMap((it) => keyOf(it) ?? []))]
     const others = keys.flatMap((key) => owners.get(key) ?? [])
-    for (const [other, { length }] of groupBy(others, (it) => it)) {
+    for (const [other, { length }] of Map.groupBy(others, (it) => it)) {
       if (length >= COPIES_MIN) overlaps.push({ pair: [other, member], count: length })
     }
     for (const key of keys) owners.set(key, [...(owners.get(key) ?? []), member])

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { plainText } from '../../readers/fuel/columns.js'
 import type { LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
 import type { Position } from '../../readers/fuel/places.js'
@@ -36,11 +35,11 @@ export class StationFinder {
   readonly #byName: ReadonlyMap<string, readonly { readonly station: LocatedStation }[]>
 
   constructor(stations: readonly LocatedStation[]) {
-    this.#byBand = groupBy(stations, ({ position }) => position && bandOf(position))
+    this.#byBand = Map.groupBy(stations, ({ position }) => position && bandOf(position))
     const names = stations.flatMap((station) =>
       [...new Set(station.names.map(plainText))].map((name) => ({ name, station })),
     )
-    this.#byName = groupBy(
+    this.#byName = Map.groupBy(
       names.filter(({ name }) => name !== ''),
       ({ name }) => name,
     )

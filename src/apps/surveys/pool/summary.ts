@@ -1,5 +1,4 @@
 import { basename } from 'node:path'
-import { groupBy } from '../../../base/group-by.js'
 import { REPEATED_ROW } from '../../readers/fuel/left-out.js'
 import { quoted } from '../../readers/table/records.js'
 import { REPEATED_HEADER } from '../../readers/table/table.js'
@@ -61,17 +60,17 @@ function lossesOf({ refuels, files, ignored, problems }: PooledMember): string[]
   const losses = problems.map(({ message }) => `what was left out (${message})`)
   const unread = refuels.length === 0 ? [] : ignored.filter((it) => !PICTURE_NAME.test(it))
   if (unread.length > 0) losses.push(`${nameOf(unread)} (not a CSV, xlsx or ZIP file)`)
-  for (const [name, { length }] of groupBy(refuels, (it) => it.unknownProduct)) {
+  for (const [name, { length }] of Map.groupBy(refuels, (it) => it.unknownProduct)) {
     if (name !== undefined)
       losses.push(`the kind of ${quoted(name)} (add --product NAME=KIND) in ${counted(length, 'refuel')}`)
   }
   const notes = files.flatMap(({ path, isLog, notes }) => notes.map((note) => ({ path, isLog, note })))
-  for (const [note, some] of groupBy(notes, (it) => it.note)) {
+  for (const [note, some] of Map.groupBy(notes, (it) => it.note)) {
     const what = some[0]?.isLog ? `usable levels in ${counted(some.length, 'log')}` : `columns of ${pathsOf(some)}`
     losses.push(`${what} (${note})`)
   }
   const dropped = files.flatMap(({ path, leftOut }) => leftOut.reasons.map((it) => ({ ...it, path })))
-  for (const [reason, some] of groupBy(dropped, (it) => it.reason)) {
+  for (const [reason, some] of Map.groupBy(dropped, (it) => it.reason)) {
     const rows = sumOf(some, (it) => it.count)
     if (!NO_LOSS.has(reason)) losses.push(`${counted(rows, 'row')} of ${pathsOf(some)} (${reason})`)
   }
@@ -107,7 +106,7 @@ export function unmatchedNames(
   const unmatched = members.flatMap(({ refuels }) =>
     refuels.filter((it) => it.station === undefined && it.stationName !== ''),
   )
-  return [...groupBy(unmatched, ({ stationName }) => stationName)]
+  return [...Map.groupBy(unmatched, ({ stationName }) => stationName)]
     .map(([name, { length }]) => ({ name, refuels: length }))
     .sort((a, b) => b.refuels - a.refuels)
 }

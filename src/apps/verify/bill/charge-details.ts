@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import type { BillVerdict } from '../../../client/series/bill.js'
 import { chargeKey } from '../../../client/series/energy.js'
 import { cleanAmount, withPlaces } from '../../../client/series/precision.js'
@@ -97,7 +96,7 @@ export function compareChargeDetails(
  */
 function cancelledIn(details: readonly ChargeDetail[]): Set<ChargeDetail> {
   const figuresOf = ({ energy, cost }: ChargeDetail): string => [energy, cost].map((it) => Math.abs(Number(it))).join()
-  const groups = groupBy(details, ({ party, id, credits }) => `${party} ${(credits ?? id)?.toLowerCase()}`)
+  const groups = Map.groupBy(details, ({ party, id, credits }) => `${party} ${(credits ?? id)?.toLowerCase()}`)
   const cancelled = [...groups.values()].filter((group) => {
     const originals = group.filter(({ credits }) => credits === undefined)
     const isOne = new Set(originals.map((it) => JSON.stringify(it))).size === 1

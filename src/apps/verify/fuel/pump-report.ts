@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
 import type { JudgedPump } from '../../../contracts/fuel/v1-1/records.js'
 import type { StationWithResults } from './evidence.js'
@@ -84,7 +83,7 @@ export function pumpRows({ pumps = [], morePumps }: JudgedStation): readonly Row
 /** Returns a table of all pumps, and one of the results for each flagged pump. */
 export function pumpTables(judged: StationWithResults, timeMs: number): readonly ReportTable[] {
   const verdicts = (judged.pumps ?? []).map(({ pump, finding }) => [pump, ...findingCells(finding)])
-  const results = [...groupBy(flaggedResults(judged, timeMs), ({ pump }) => pump)].map(([pump, own]) => ({
+  const results = [...Map.groupBy(flaggedResults(judged, timeMs), ({ pump }) => pump)].map(([pump, own]) => ({
     title: `Results for pump ${pump}`,
     rows: [RESULT_TITLES, ...own.map((it) => resultCells(it, it.status))],
   }))

@@ -1,4 +1,3 @@
-import '../../../base/polyfill.js'
 import { resolve } from 'node:path'
 import { type GatewayOptions, startGateway } from '../../../apps/gateway/gateway.js'
 import { TokenFile } from '../../../apps/gateway/http/token-file.js'

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { STATE_VALUE_LENGTH_MAX } from '../../engine/block-state.js'
 import { isExpelled } from '../v1-1/evidence.js'
 import type { JudgedStation } from '../v1-1/queries.js'
@@ -148,7 +147,9 @@ export class PumpDossier extends Dossier {
   }
 
   #urgencyIn(results: readonly PumpResult[]): number {
-    const findings = [...groupBy(results, ({ pump }) => pump).values()].map((it) => findingOf(it, this.evidence.rules))
+    const findings = [...Map.groupBy(results, ({ pump }) => pump).values()].map((it) =>
+      findingOf(it, this.evidence.rules),
+    )
     return Math.min(...[null, ...findings].map(urgencyOf))
   }
 }

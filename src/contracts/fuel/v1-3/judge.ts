@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import { firstOf, judgeResults, lnMilli, sortKey } from '../v1-1/judge.js'
 import type { JudgedStation } from '../v1-1/queries.js'
@@ -23,7 +22,7 @@ function testsOf(results: readonly PumpResult[], leftOut: number): number {
 
 /** Keeps one of each set of results with identical figures. */
 const withoutCopies = (results: readonly PumpResult[]): readonly PumpResult[] =>
-  [...groupBy(results, station.figuresOf).values()].map((same) => same[0] as PumpResult)
+  [...Map.groupBy(results, station.figuresOf).values()].map((same) => same[0] as PumpResult)
 
 /** Returns whether a result is a lead by itself. Only the number of pumps in its own report matters for that. */
 export const isAccusing = ({ evidenceMilli, among }: Pick<PumpResult, 'evidenceMilli' | 'among'>, odds: number) =>
@@ -53,7 +52,7 @@ const keyOf = (finding: StationFinding): string => sortKey(station.urgencyOf(fin
 export function findingOf(results: readonly PumpResult[], rules: Rules): StationFinding | null {
   const sorted = results.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
   let worst: StationFinding | null = null
-  for (const ofProduct of groupBy(sorted, ({ product }) => product).values()) {
+  for (const ofProduct of Map.groupBy(sorted, ({ product }) => product).values()) {
     const finding = judgeProduct(ofProduct, rules)
     if (worst === null || keyOf(finding) < keyOf(worst)) worst = finding
   }
@@ -89,7 +88,7 @@ export function judgePump(
 /** Returns the results for each pump that has results or an inspection. */
 export function resultsByPump({ pumpResults = [], pumpInspections = [] }: PumpEvidence) {
   const inspected = pumpInspections.map(({ pump }): [string, readonly PumpResult[]] => [pump, []])
-  return new Map([...inspected, ...groupBy(pumpResults, ({ pump }) => pump)])
+  return new Map([...inspected, ...Map.groupBy(pumpResults, ({ pump }) => pump)])
 }
 
 /** Returns a pump's sort key, which compares with those of stations, or `null` if there is nothing to rank it by. */

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/group-by.js'
 import { OUTPUT_LENGTH_MAX } from '../../engine/call.js'
 import { encodeCanonical } from '../../engine/canonical.js'
 import type { Json } from '../../engine/contract.js'
@@ -38,13 +37,13 @@ export function keptInspections(inspections: readonly PumpInspection[], room: nu
  */
 export function keptResults(results: readonly PumpResult[], rules: StationEvidence['rules'], room: number) {
   if (results.length <= STATION_PUMP_RESULTS_MAX && lengthOf(results) <= room) return results
-  const cases = groupBy(results, ({ pump, product, past }) => `${pump} ${product} ${past}`)
+  const cases = Map.groupBy(results, ({ pump, product, past }) => `${pump} ${product} ${past}`)
   const rated = [...cases.values()].flatMap((some) => {
     const urgency = urgencyOf(findingOf(some, rules))
     return some.map((result) => ({ result, urgency, age: result.past === undefined ? 0 : 1 }))
   })
   rated.sort((a, b) => a.urgency - b.urgency || a.age - b.age || b.result.refuels - a.result.refuels)
-  const turns = [...groupBy(rated, ({ result }) => result.organization).values()].flatMap((own) =>
+  const turns = [...Map.groupBy(rated, ({ result }) => result.organization).values()].flatMap((own) =>
     own.map(({ result, urgency }, i) => ({ result, turn: urgency === 0 ? -1 : i })),
   )
   const ordered = turns.sort((a, b) => a.turn - b.turn).map(({ result }) => result)

@@ -9,7 +9,6 @@ import { loopsOf } from '../../../../src/apps/surveys/balance/loops.js'
 import type { StationResult } from '../../../../src/apps/surveys/station-result.js'
 import { balanceTexts } from '../../../../src/apps/surveys/summary.js'
 import { surveyRefuels } from '../../../../src/apps/surveys/survey.js'
-import { groupBy } from '../../../../src/base/group-by.js'
 import { Random } from '../../../../src/base/random.js'
 import type { SurveyMethod } from '../../../../src/contracts/index.js'
 import { temporaryFolder } from '../../../cli/support.js'
@@ -89,7 +88,7 @@ describe('version 4 of the survey calculation', () => {
 
 describe('a fuel balance', () => {
   const loopsAt = (refuels: readonly Refuel[], station = ODD) =>
-    [...groupBy(refuels, ({ vehicle }) => vehicle).values()]
+    [...Map.groupBy(refuels, ({ vehicle }) => vehicle).values()]
       .flatMap((history) => loopsOf(history, 'counter'))
       .filter(({ end }) => end.place?.id === station)
 

@@ -9,7 +9,6 @@ import type { StationResult } from '../../../../src/apps/surveys/station-result.
 import { balanceTexts, headline, resultJson, withLeadPumps } from '../../../../src/apps/surveys/summary.js'
 import { type Survey, surveyRefuels } from '../../../../src/apps/surveys/survey.js'
 import { unseenFuelOf } from '../../../../src/apps/surveys/unseen-fuel.js'
-import { groupBy } from '../../../../src/base/group-by.js'
 import { Random } from '../../../../src/base/random.js'
 import { lnMilli } from '../../../../src/contracts/fuel/v1-1/judge.js'
 
@@ -75,7 +74,9 @@ describe('single pumps', () => {
 
   it('need six members, as a station does', () => {
     const atPump = (it: Refuel) => it.place?.id === '1001' && it.pump === '3'
-    const members = [...groupBy(refuels.filter(atPump), (it) => it.member)].sort((a, b) => b[1].length - a[1].length)
+    const members = [...Map.groupBy(refuels.filter(atPump), (it) => it.member)].sort(
+      (a, b) => b[1].length - a[1].length,
+    )
     const pumpsWith = (count: number) => {
       const kept = new Set(members.slice(0, count).map(([member]) => member))
       const rows = refuels.filter((it) => !atPump(it) || kept.has(it.member))
@@ -129,7 +130,7 @@ describe('a report', () => {
 describe('the credit for saturated sensors', () => {
   const unseenAt = (rows: readonly Refuel[], id: string) => {
     const place = rows.find((it) => it.place?.id === id)?.place
-    return place && unseenFuelOf([...groupBy(rows, (it) => it.vehicle).values()])(place, 'gasoline')?.deviation
+    return place && unseenFuelOf([...Map.groupBy(rows, (it) => it.vehicle).values()])(place, 'gasoline')?.deviation
   }
 
   it('no longer hides a shortage of 5.5 %, and the lead shows its deviation without it', () => {
@@ -166,7 +167,7 @@ describe('the credit for saturated sensors', () => {
       odometer: it.odometer + 60 * Math.sin(it.line ** 2),
     }))
     const { place, uncertaintyPpm } = station(surveyRefuels(noisy, YEAR), '1002')
-    const { variance = 0 } = unseenFuelOf([...groupBy(noisy, (it) => it.vehicle).values()])(place, 'gasoline') ?? {}
+    const { variance = 0 } = unseenFuelOf([...Map.groupBy(noisy, (it) => it.vehicle).values()])(place, 'gasoline') ?? {}
     expect(uncertaintyPpm).toBeGreaterThan(station(survey, '1002').uncertaintyPpm)
     expect(uncertaintyPpm).toBeCloseTo(1e6 * Math.sqrt(variance), -3)
   })
@@ -180,7 +181,8 @@ describe('the credit for saturated sensors', () => {
 
   it('moves by less than a point for one lying member, even with fifty cars', () => {
     const visits = (rows: readonly Refuel[]) => rows.filter(({ place }) => place?.id === '1003').length
-    const own = [...groupBy(refuels, (it) => it.vehicle).values()].find((it) => visits(it) > 8 && visits(it) < 20) ?? []
+    const own =
+      [...Map.groupBy(refuels, (it) => it.vehicle).values()].find((it) => visits(it) > 8 && visits(it) < 20) ?? []
     let cut = 0
     const shortened = own.map((it, i) => {
       const before = own[i - 1]

@@ -1,5 +1,4 @@
 import { assert } from '../../../../base/assert.js'
-import { groupBy } from '../../../../base/group-by.js'
 import { type Alignment, type Entry, reachMsOf } from './pairs.js'
 
 /**
@@ -23,12 +22,12 @@ export class Gaps {
 
   /** @param bills sorted by vehicle and time */
   constructor(bills: readonly Entry[]) {
-    this.#billsOf = groupBy(bills, ({ refuel }) => refuel.vehicle)
+    this.#billsOf = Map.groupBy(bills, ({ refuel }) => refuel.vehicle)
   }
 
   add(measurements: readonly Entry[], { fits, aheadMs }: Alignment): void {
     const billed = new Set<Entry>()
-    for (const [bill, [only, rival]] of groupBy(fits, ({ known }) => known)) {
+    for (const [bill, [only, rival]] of Map.groupBy(fits, ({ known }) => known)) {
       // Match a bill only if exactly one measured refuel fits it. One refuel may be paid with several bills, but one
       // bill cannot account for two refuels.
       if (only === undefined || rival !== undefined) continue

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/group-by.js'
 import { DAY_MS } from '../../../../base/units.js'
 import { REPEATED_ROW } from '../left-out.js'
 import type { Place } from '../places.js'
@@ -97,7 +96,7 @@ function leaveOut(measurements: readonly Entry[]): void {
 function mergeAll(entries: readonly Entry[], pairs: readonly Pair[], aheadMs: number): Entry[] {
   for (const pair of pairs) merge(pair)
   const paired = new Set(pairs.map(({ added }) => added))
-  for (const [file, own] of groupBy(entries, ({ refuel }) => refuel.file)) {
+  for (const [file, own] of Map.groupBy(entries, ({ refuel }) => refuel.file)) {
     file.joined = { refuels: own.length, partners: own.filter((it) => paired.has(it)).length, aheadMs }
   }
   return entries.filter((it) => !paired.has(it))

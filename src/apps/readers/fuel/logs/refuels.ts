@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/group-by.js'
 import { badTable, quoted, withPathInErrors } from '../../table/records.js'
 import { levelChannel, levelUnitOf } from '../../tank/channels.js'
 import { KM_PER_MILE } from '../../tank/distance.js'
@@ -65,10 +64,10 @@ export function vehicleInLog({ file, name, channels }: LevelLog, cell: string, k
  */
 export function refuelsOfLogs(logs: readonly LevelLog[], vehicleOf: VehicleOf): FileRefuels[] {
   const tracks = logs.flatMap((log) => withPathInErrors(log.file.path, () => tracksOf(log, vehicleOf)))
-  for (const own of groupBy(tracks, ({ vehicle }) => vehicle).values()) refuseMixedUnits(own)
+  for (const own of Map.groupBy(tracks, ({ vehicle }) => vehicle).values()) refuseMixedUnits(own)
   const kindOf = ({ file }: LevelLog): string | undefined => file.columns.date
-  return [...groupBy(logs, kindOf)].map(([kind, [first]]) => {
-    const byVehicle = groupBy(
+  return [...Map.groupBy(logs, kindOf)].map(([kind, [first]]) => {
+    const byVehicle = Map.groupBy(
       tracks.filter(({ log }) => kindOf(log) === kind),
       ({ vehicle }) => vehicle,
     )
@@ -78,7 +77,7 @@ export function refuelsOfLogs(logs: readonly LevelLog[], vehicleOf: VehicleOf): 
 }
 
 function tracksOf(log: LevelLog, vehicleOf: VehicleOf): Track[] {
-  const tracks = [...groupBy(log.channels, ({ vehicle }) => vehicle)].flatMap(([cell, channels]) => {
+  const tracks = [...Map.groupBy(log.channels, ({ vehicle }) => vehicle)].flatMap(([cell, channels]) => {
     const levels = channels.filter(({ kind, values }) => kind === 'level' && values.some((it) => it > 0))
     const level = levels.length === 1 ? levels[0] : levelChannel(levels, '--column level=TITLE')
     return level === undefined ? [] : { log, vehicle: vehicleOf(log, cell), level, channels }
