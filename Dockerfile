@@ -1,6 +1,6 @@
 # The image of a replica or a gateway. docs/how-to/deploy.md explains how to run it.
-# The base needs Node 20.19 or newer with npm, and glibc.
-ARG BASE=node:24-bookworm-slim
+# The base needs Node 26.14 or later with npm, and glibc.
+ARG BASE=node:26-bookworm-slim
 
 FROM ${BASE} AS build
 WORKDIR /src

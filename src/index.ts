@@ -3,6 +3,7 @@
  * contracts.
  * @module etalon
  */
+import './platform/require-node.js'
 
 export type { MerkleTree } from './base/crypto/merkle.js'
 export type { ErrorCode } from './base/error-catalogue.js'

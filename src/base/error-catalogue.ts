@@ -234,6 +234,10 @@ export const ERROR_GROUPS = {
         remedy:
           'For a built-in contract, install a release that has the version. For any other, name its module under `contracts` in the config, or with `--module` where a command has this option.',
       },
+      'system/unsupported-node': {
+        title: 'This version of Node is too old',
+        remedy: 'Install the version that the message names. Ledgers, keys and configs need no change.',
+      },
       'system/self-test': {
         title: 'This machine computes different results than etalon expects, or cannot compute them',
         remedy: 'Reinstall etalon, and run it on an official Node build. If the error persists, report it.',

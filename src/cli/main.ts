@@ -1,9 +1,12 @@
 #!/usr/bin/env node
+// Until the version is checked, this file may load only what every Node has.
 import module from 'node:module'
-import { isolateLookups } from './lookups.js'
+import { nodeRefusal } from '../platform/node-version.js'
 
 /** How long open handles may keep the process alive after a command has finished, in milliseconds. */
 const LINGER_MS = 1_000
+
+const args = process.argv.slice(2)
 
 // `etalon contracts | head` closes the pipe early, which is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -11,13 +14,19 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit()
 })
 
-// Enable the compile cache, which cuts the program's load time by a third. `enableCompileCache` exists only from Node
-// 22.8 on.
-const { enableCompileCache } = module as { readonly enableCompileCache?: () => unknown }
-enableCompileCache?.()
+const refusal = nodeRefusal()
+if (refusal !== undefined) {
+  process.stderr.write(`error ${refusal.code}: ${refusal.message}\n  what to do: ${refusal.remedy}\n`)
+  if (args.includes('--json')) process.stdout.write(`${JSON.stringify({ error: refusal })}\n`)
+  process.exit(1)
+}
+
+// The compile cache cuts the program's load time by a third.
+module.enableCompileCache()
+const { isolateLookups } = await import('./lookups.js')
 isolateLookups()
 const { run } = await import('./program.js')
-process.exitCode = await run(process.argv.slice(2))
+process.exitCode = await run(args)
 // Force the exit if handles linger. Otherwise a replica that failed to start could stay alive, and its supervisor would
 // never restart it.
 setTimeout(() => process.exit(), LINGER_MS).unref()

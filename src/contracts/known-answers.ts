@@ -101,7 +101,18 @@ function speedHash(suite: CryptoSuite): string {
   return hashText(suite, encodeCanonical({ ...result }))
 }
 
+/**
+ * Some versions of V8 mistake an escaped key for the one that an earlier object has in its place (nodejs/node#63785).
+ * That takes an earlier object which is still alive, and a first key which no other object has.
+ */
+function parsesEscapedKeys(): boolean {
+  const keys = ['\\', '\n']
+  const objects: readonly object[] = keys.map((key) => JSON.parse(`{"known answer":0,${JSON.stringify(key)}:0}`))
+  return objects.every((object, i) => Object.keys(object)[1] === keys[i])
+}
+
 export const contractAnswers = (suite: CryptoSuite): readonly KnownAnswer[] => [
+  ['escaped keys in JSON', parsesEscapedKeys],
   ['the receipts of a block', () => receiptsHash(suite) === KNOWN_RECEIPTS],
   ['a result of the measuring algorithm speed-1', () => speedHash(suite) === SPEED.result],
 ]

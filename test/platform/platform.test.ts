@@ -33,18 +33,18 @@ describe('doctor', () => {
     platformFindings({ whyUnfit: whyOnlyForTrials(platform), node, nowMs: Date.parse(day) }).map((it) => it.text)
 
   it('gives no warning on Linux with a maintained Node version', () => {
-    expect(warnings('linux', '24.1.0', '2027-01-01')).toEqual([])
-    expect(warnings('linux', '20.19.0', '2026-04-01')).toEqual([])
+    expect(warnings('linux', '26.14.0', '2027-01-01')).toEqual([])
+    expect(warnings('linux', '26.14.0', '2029-04-01')).toEqual([])
   })
 
   it('explains why macOS and Windows are only for trials', () => {
-    expect(warnings('darwin', '24.1.0', '2027-01-01')).toEqual([expect.stringContaining('F_FULLFSYNC')])
-    expect(warnings('win32', '24.1.0', '2027-01-01')).toEqual([expect.stringContaining('cannot sync a folder')])
+    expect(warnings('darwin', '26.14.0', '2027-01-01')).toEqual([expect.stringContaining('F_FULLFSYNC')])
+    expect(warnings('win32', '26.14.0', '2027-01-01')).toEqual([expect.stringContaining('cannot sync a folder')])
   })
 
   it('warns about a Node version that has reached its end of life', () => {
-    expect(warnings('linux', '20.19.0', '2026-05-02')).toEqual([
-      'Node 20 reached its end of life on 2026-04-30, and gets no security fixes',
+    expect(warnings('linux', '26.14.0', '2029-05-02')).toEqual([
+      'Node 26 reached its end of life on 2029-04-30, and gets no security fixes',
     ])
   })
 })

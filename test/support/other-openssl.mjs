@@ -25,8 +25,9 @@ const BEHAVIOURS = {
   'rejects-all-on-p521'() {
     crypto.verify = (hash, data, key, signature) => curveOf(key) !== 'secp521r1' && verify(hash, data, key, signature)
   },
-  'node-22.7'() {
-    Object.defineProperty(process.versions, 'node', { value: '22.7.0' })
+  'mixes-up-escaped-keys'() {
+    const { parse } = JSON
+    JSON.parse = (text, reviver) => parse(String(text).replace('"\\n":', '"\\\\":'), reviver)
   },
   'other-big-integers'() {
     const { toString: text } = BigInt.prototype

@@ -7,6 +7,7 @@
  * const { kind, valid } = await verifyEvidence(await readFile('certificate.xml'))
  * @module etalon/verify
  */
+import '../../platform/require-node.js'
 
 export { EtalonError } from '../../base/errors.js'
 export type { BillVerdict, SeriesCharge, SeriesEnergy, SeriesFinding, SeriesVerdict } from '../../client/index.js'

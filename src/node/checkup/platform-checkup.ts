@@ -3,9 +3,6 @@ import type { Finding } from './finding.js'
 
 /** The last day of security fixes for each Node LTS release. */
 const END_OF_LIFE: Readonly<Record<number, string>> = {
-  20: '2026-04-30',
-  22: '2027-04-30',
-  24: '2028-04-30',
   26: '2029-04-30',
 }
 

@@ -4,12 +4,6 @@ import { isInOpenSsl, nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { contractAnswers } from '../../contracts/known-answers.js'
 
-/**
- * A check that rejects Node 22.7.0, which writes Latin-1 instead of UTF-8 (nodejs/node#54543). It compares the version,
- * because the bug only appears in optimized code, which a quick test does not reach.
- */
-const UTF8: KnownAnswer = ['texts in UTF-8, which Node 22.8 corrects', () => process.versions.node !== '22.7.0']
-
 let hasPassed = false
 
 /**
@@ -18,7 +12,7 @@ let hasPassed = false
  * @throws EtalonError `system/self-test`
  */
 export function selfTest(): readonly EcdsaCurve[] {
-  const answers = hasPassed ? [] : [UTF8, ...cryptoAnswers(nativeSuite), ...contractAnswers(nativeSuite)]
+  const answers = hasPassed ? [] : [...cryptoAnswers(nativeSuite), ...contractAnswers(nativeSuite)]
   const wrong = answers.find(isWrong)
   if (wrong !== undefined) {
     const { node, openssl } = process.versions

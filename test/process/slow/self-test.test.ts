@@ -56,7 +56,7 @@ describe('a replica with a nonstandard runtime or OpenSSL', () => {
   it.each([
     ['accepts-all-on-p384', 'a bad signature on p384'],
     ['rejects-all-on-p521', 'a good signature on p521'],
-    ['node-22.7', 'texts in UTF-8, which Node 22.8 corrects'],
+    ['mixes-up-escaped-keys', 'escaped keys in JSON'],
     ['other-big-integers', 'a result of the measuring algorithm speed-1'],
   ])(
     'refuses to start, and creates no data folder, if its self-test computes a wrong result: %s',

@@ -421,6 +421,7 @@ REMEDIES: dict[str, str] = {
     "system/refused": "Check the path, permissions and free disk space.",
     "system/self-test": "Reinstall etalon, and run it on an official Node build. If the error persists, report it.",
     "system/too-few-files": "Raise the limit: `ulimit -n 65536`, or `LimitNOFILE=65536` in the systemd unit.",
+    "system/unsupported-node": "Install the version that the message names. Ledgers, keys and configs need no change.",
     "timestamp/damaged": "Restore that file from a backup.",
     "timestamp/forked": "A quorum of keys has signed two histories. Keep the folder as evidence, and tell the organizations.",
     "timestamp/locked": "Stop `etalon timestamp` first. Only `attach` works while it runs.",
