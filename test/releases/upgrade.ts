@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
+import { otherNode } from '../../scripts/other-node.mjs'
 import { RELEASE } from '../../src/base/release.js'
 import type * as Client from '../../src/client/index.js'
 import { EtalonClient } from '../../src/client/index.js'
@@ -23,6 +24,7 @@ import { AllContractsLoad } from './upgrade-load.js'
 
 const MODULE = resolve('test/support/next-logbook.mjs')
 const FLOODER = [process.execPath, resolve('dist/bench/byzantine-node.js'), 'costly-input']
+const OLD_NODES = ['20', '24']
 const FOUNDERS = [0, 1, 2, 3]
 /** Keeps every block. */
 const ARCHIVE = 0
@@ -37,14 +39,15 @@ type Status = ReplicaStatus &
 let folder: string
 /** The version of the release. */
 let old: string
-/** The command line of its replicas. */
-let released: readonly string[]
+/** The command lines of its replicas, one for each version of Node on which operators run it. */
+let released: readonly (readonly string[])[]
 let processes: RealNetwork
 let load: AllContractsLoad
 
 const etalon = (args: readonly string[]) => (isCampaign ? spawned(args) : load.slowedUntil(spawned(args)))
 const status = (id: number) => processes.node(id).status() as Promise<Status>
 const organization = (id: number): string => processes.genesis.organizations[id]?.id ?? ''
+const releasedFor = (id: number) => released[id % released.length]
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
 
 /** Whether the release founds a network with a version of fuel that has surveys. */
@@ -86,7 +89,7 @@ async function stopPruning(id: number): Promise<void> {
 
 /** Starts a stopped replica on a release. This build also gets the next version of logbook. */
 async function startOn(id: number, release: string): Promise<void> {
-  processes.node(id).program = release === old ? released : etalonStart()
+  processes.node(id).program = release === old ? releasedFor(id) : etalonStart()
   await stopPruning(id)
   processes.node(id).configure({ contracts: release === old ? undefined : [MODULE] })
   await processes.start(id)
@@ -105,10 +108,10 @@ async function found(release: string): Promise<void> {
   const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
-  released = etalonStart(join(releaseFolder(release), 'dist/bundle/cli/main.js'))
+  released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(release), 'dist/bundle/cli/main.js'), 'start'])
   const config = { snapshotEveryBlocks: 20 }
   processes = await RealNetwork.found(4, { folder, organizations: 6, processes: true, config })
-  for (const node of processes.nodes) node.program = released
+  for (const node of processes.nodes) node.program = releasedFor(node.id)
   for (const id of [1, 2, 3]) processes.node(id).configure({ retainBlocks: 1 })
   await processes.start()
   const { genesis } = processes
@@ -149,7 +152,7 @@ async function changeLeader(): Promise<void> {
   await processes.kill(leader)
   await until(async () => (await status(witness)).regency > regency, 'another leader')
   await settle()
-  await startOn(leader, processes.node(leader).program === released ? old : RELEASE)
+  await startOn(leader, processes.node(leader).program === releasedFor(leader) ? old : RELEASE)
   await settle()
 }
 
