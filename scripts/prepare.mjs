@@ -12,14 +12,13 @@ const isTemporaryClone = basename(root).startsWith('git-clone') && dirname(root)
 
 /** @returns {boolean} */
 function needsBuild() {
-  // npm 10 runs `prepare` for `npm pack --ignore-scripts` too.
-  if (env.ETALON_SETTING_UP === '1' || env.npm_config_ignore_scripts === 'true') return false
+  if (env.ETALON_SETTING_UP === '1') return false
   // `npx etalon` in a checkout runs `prepare`. It must not replace the files of replicas that are running.
   return env.npm_command !== 'exec' || !existsSync(join(root, 'dist/bundle/cli/main.js'))
 }
 
 /**
- * Repairs `npm install -g <git URL>` of npm 10 and 11, which otherwise leaves only a link to a deleted folder.
+ * Repairs `npm install -g <git URL>` of npm 11, which otherwise leaves only a link to a deleted folder.
  *
  * npm first runs `npm install` in its clone. That command inherits `-g`, so it replaces the folder of the global package
  * with a link to the clone. npm then runs `prepare` again, packs the clone, and unpacks it through the link. This

@@ -71,7 +71,7 @@ export function releasedBuild(commit) {
   return folder
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   const commits = process.argv[2] === '--newest' ? RELEASES.slice(-1) : RELEASES
   for (const commit of commits) process.stdout.write(`${releasedBuild(commit)}\n`)
 }

@@ -29,7 +29,7 @@ type Axis = keyof typeof AXES
 const ALWAYS_NOTED: readonly Name[] = ['replicas', 'sites', 'uplinkMbit', 'payloadBytes', 'warmUpSeconds', 'seconds']
 
 function groupBy(runs: readonly Run[], keyOf: (run: Run) => string): readonly (readonly [string, readonly Run[]])[] {
-  return [...new Set(runs.map(keyOf))].map((key) => [key, runs.filter((run) => keyOf(run) === key)])
+  return [...Map.groupBy(runs, keyOf)]
 }
 
 /** Returns the varying settings that need a label. Seeds are repetitions. */

@@ -11,12 +11,5 @@ export function encodingOf([first, second]: Uint8Array): FileEncoding {
 /** Returns the text of a file without its byte order mark. */
 export const fileText = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
 
-/**
- * Decodes Windows-1252. Some versions of Node, including 20, take a shortcut that decodes it as Latin-1, and so turn
- * "€" and "Š" into control characters. Streaming mode avoids the shortcut, and a single-byte encoding needs no flush.
- */
-export const fromWindows1252 = (bytes: Uint8Array): string =>
-  new TextDecoder('windows-1252').decode(bytes, { stream: true })
-
 /** Removes the byte order mark that `readFile(path, 'utf8')` keeps. */
 export const withoutMark = (text: string): string => text.replace(/^\uFEFF/, '')

@@ -40,7 +40,6 @@ interface NodeProcess {
   readonly env: { readonly PATH?: string }
   readonly platform: string
   readonly hrtime: { bigint(): bigint }
-  readonly versions: { readonly undici?: string }
   once(event: 'exit', listener: () => void): void
   uptime(): number
   getBuiltinModule<Name extends keyof NodeModules>(name: Name): NodeModules[Name]

@@ -25,10 +25,7 @@ export async function pauseBefore(step: string, cancelled: string): Promise<void
   const { stdin, stderr } = process
   // Ctrl-C does not reach a background job, and the system would suspend it for reading the terminal.
   if (!stdin.isTTY || !stderr.isTTY || isInBackground()) return
-  let end = (_isCancelled: boolean): void => undefined
-  const ended = new Promise<boolean>((resolve) => {
-    end = resolve
-  })
+  const { promise: ended, resolve: end } = Promise.withResolvers<boolean>()
   const cancel = (): void => end(true)
   const read = (typed: Buffer): void => {
     // Ignore other lines, so that an answer such as "no" does not hasten the step.

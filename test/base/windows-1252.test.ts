@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { tableText } from '../../src/apps/readers/table/records.js'
 import { recordFileText } from '../../src/metrology/formats/containers/file-text.js'
 
-/** Only bytes 0x80 to 0x9F distinguish Windows-1252 from Latin-1. Node 20 confuses the two, so CI also runs this there. */
+/** Only bytes 0x80 to 0x9F distinguish Windows-1252 from Latin-1. */
 
 it.each([
   ['a table', tableText],

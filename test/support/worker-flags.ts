@@ -1,12 +1,10 @@
 import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 
 export const WORKER_FLAGS = [
-  // Trades memory for fewer garbage collections. On Node 24, they would take half the CPU time of some test files.
+  // Trades memory for fewer garbage collections, which would take half the CPU time of some test files.
   '--initial-old-space-size=512',
   '--max-semi-space-size=64',
   ...V8_FLAGS.filter((flag) => flag.includes('external-memory')),
-  // Node 20 has no mid-tier compiler, and would spend a fifth of its CPU time optimizing code that tests run briefly.
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=600000'] : []),
 ]
 
 // `fork` passes these on, and replicas must run as they do in production.

@@ -1,5 +1,5 @@
 // Runs `etalon start CONFIG` with embedded callers of the store. Its first arguments are the history's folder and the mode.
-import { register } from 'node:module'
+import { registerHooks } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Callers, type Store, TIMEOUT_MS } from './callers.js'
@@ -8,7 +8,7 @@ import { Recorder } from './history.js'
 const CALLERS = 32
 
 const [folder = '', mode] = process.argv.splice(2, 2)
-if (mode === 'small-quorum') register('./planted.js', import.meta.url)
+if (mode === 'small-quorum') registerHooks(await import('./planted.js'))
 const { RestartingNode } = await import('../../../src/node/restarting-node.js')
 const { store } = await import(pathToFileURL(join(folder, 'store.mjs')).href)
 

@@ -23,7 +23,7 @@ function delayAppends(): void {
   Object.assign(write, { [promisify.custom]: writeLate })
 }
 
-// strace attaches to the threads that exist, and Node 24 starts its pool only with the first task.
+// strace attaches to the threads that exist, and Node starts its pool only with the first task.
 await stat('.')
 process.send?.('waiting')
 const [{ planted }] = await once(process, 'message')

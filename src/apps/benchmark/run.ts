@@ -58,10 +58,7 @@ export async function observe(
   signal.throwIfAborted()
   const hosts: Host[] = []
   const done = new AbortController()
-  let fail: (reason: unknown) => void = () => undefined
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject
-  })
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>()
   signal.addEventListener('abort', () => fail(signal.reason), { signal: done.signal })
   const open = (place: Place): Host => {
     done.signal.throwIfAborted()

@@ -165,11 +165,8 @@ export class Inbox {
 
   #beginGroup(): PendingGroup {
     const deliveries: Delivery[] = []
-    let flush = (): void => undefined
-    const gathered = new Promise<void>((resolve) => {
-      flush = resolve
-      setTimeout(resolve, LINGER_MS)
-    })
+    const { promise: gathered, resolve: flush } = Promise.withResolvers<void>()
+    setTimeout(flush, LINGER_MS)
     const end = (): void => {
       if (this.#pending?.deliveries === deliveries) this.#pending = undefined
     }

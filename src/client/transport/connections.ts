@@ -32,8 +32,7 @@ function nameOf(url: string): string | undefined {
 function globalDispatcher(): Dispatcher | undefined {
   // Accessing `Response` makes Node load its `fetch` implementation, which creates the global dispatcher.
   void Response.name
-  const version = Number.parseInt(nodeProcess?.versions.undici ?? '', 10) >= 8 ? 2 : 1
-  return Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
+  return Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.2'))
 }
 
 /**

@@ -30,10 +30,8 @@ export class AccessQueue {
   /** Acquires the write lock. @returns a function that releases it */
   async take(): Promise<() => void> {
     const before = this.#last
-    let end = (): void => {}
-    this.#last = new Promise((resolve) => {
-      end = resolve
-    })
+    const { promise, resolve: end } = Promise.withResolvers<void>()
+    this.#last = promise
     await before
     await this.readsEnded()
     return end

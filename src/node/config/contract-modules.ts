@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { createRequire, register } from 'node:module'
+import module, { type ResolveHookSync } from 'node:module'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { AssertionFailed } from '../../base/assert.js'
@@ -48,21 +48,24 @@ export async function importModule(path: string): Promise<Readonly<Record<string
   }
 }
 
-/**
- * A module resolution hook that falls back to this installation for `etalon/contracts`. Node runs it in a separate
- * thread.
- */
-const RESOLVE_HOOK = `export const resolve = (name, context, next) => name !== 'etalon/contracts' ? next(name, context) :
-  next(name, context).catch(() => next(name, { ...context, parentURL: ${JSON.stringify(import.meta.url)} }))`
+/** Falls back to this installation for `etalon/contracts`. */
+const resolveHere: ResolveHookSync = (name, context, next) => {
+  try {
+    return next(name, context)
+  } catch (error) {
+    if (name !== 'etalon/contracts') throw error
+    return next(name, { ...context, parentURL: import.meta.url })
+  }
+}
 
 let isLent = false
 
 /** Lets a module import `etalon/contracts` although etalon is installed elsewhere, as with `npm install -g`. */
 function lendPackage(path: string): void {
   try {
-    createRequire(path).resolve('etalon/contracts')
+    module.createRequire(path).resolve('etalon/contracts')
   } catch {
-    if (!isLent) register(`data:text/javascript,${encodeURIComponent(RESOLVE_HOOK)}`)
+    if (!isLent) module.registerHooks({ resolve: resolveHere })
     isLent = true
   }
 }

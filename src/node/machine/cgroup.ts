@@ -4,7 +4,7 @@ import { join, relative } from 'node:path'
 
 /**
  * Reads the CPU and memory limits of a container or service from cgroups v1 or v2. Node's own values are not enough: it
- * ignores the limits of parent groups, and Node 20 ignores CPU quotas.
+ * ignores the limits of parent groups.
  */
 
 /** Reads a file, or returns an empty string if it cannot be read, for example outside Linux. */

@@ -39,8 +39,8 @@ interface WebSocketOptions extends Callers, Omit<ListenerModules, 'onStream'> {
 /**
  * A WebSocket transport for libp2p, built on `ws`. It keeps no per-connection state.
  *
- * `@libp2p/websockets` is not used because it dials with the global `WebSocket`, which Node 20 lacks, takes no proxy
- * option, and does not report why a dial failed.
+ * `@libp2p/websockets` is not used because it dials with the global `WebSocket`, which takes no proxy option, and
+ * does not report why a dial failed.
  */
 export class WebSocketTransport implements Transport {
   readonly [transportSymbol] = true

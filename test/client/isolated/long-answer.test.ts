@@ -6,7 +6,7 @@ import { fetchReplica } from '../../../src/client/transport/connections.js'
 
 it("an attestation can take longer than the default timeout of Node's fetch", async () => {
   void Response.name
-  const key = Symbol.for(`undici.globalDispatcher.${Number.parseInt(process.versions.undici, 10) >= 8 ? 2 : 1}`)
+  const key = Symbol.for('undici.globalDispatcher.2')
   const original = Reflect.get(globalThis, key)
   Reflect.set(globalThis, key, new original.constructor({ headersTimeout: 1 }))
   const server = createServer().listen(0, '127.0.0.1')

@@ -2,6 +2,7 @@ import { execFile, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished, vi } from 'vitest'
@@ -11,12 +12,10 @@ import { temporaryFolder } from '../../cli/support.js'
 import { shortOrLong } from '../../support/search.js'
 
 const at = temporaryFolder()
-const sqlite = process.getBuiltinModule('node:sqlite')
-if (sqlite === undefined) console.warn('skipped: the warehouse example needs node:sqlite, from Node 22.13')
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
 const CALLERS = 20
 
-it.runIf(sqlite)('the warehouse example prints what its README shows, also when it runs again', async () => {
+it('the warehouse example prints what its README shows, also when it runs again', async () => {
   const run = () => promisify(execFile)(process.execPath, ['examples/warehouse/main.mjs', at('example'), '120'])
   const readme = readFileSync('examples/warehouse/README.md', 'utf8')
   expect(readme).toContain(`warehouse 120\n${(await run()).stdout}\`\`\``)
@@ -71,14 +70,14 @@ class Service {
   }
 
   rows(file, sql) {
-    const database = new sqlite.DatabaseSync(at('chaos', this.organization, file))
+    const database = new DatabaseSync(at('chaos', this.organization, file))
     const rows = database.prepare(sql).all()
     database.close()
     return rows
   }
 }
 
-it.runIf(sqlite)(
+it(
   'four services that are killed under load end with identical databases, which hold each acknowledged command once',
   async () => {
     const modules = [resolve('test/examples/warehouse-log.mjs')]

@@ -76,7 +76,7 @@ it("a client's error message lists the host names that do not resolve", async ()
 it('a client uses the custom fetch dispatcher that the application has installed', async () => {
   const { printed, asked } = await run(`${clientOf(['gone.invalid', 'lost.invalid'])}
     new Response()
-    const key = Symbol.for('undici.globalDispatcher.1')
+    const key = Symbol.for('undici.globalDispatcher.2')
     const lookup = (_name, _options, callback) => callback(null, [{ address: '127.0.0.1', family: 4 }])
     globalThis[key] = new globalThis[key].constructor({ connect: { lookup } })
     console.log((await client.status()).host)`)

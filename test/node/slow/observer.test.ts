@@ -232,7 +232,7 @@ it('an observer forwards over HTTP if WebSocket fails, and tries WebSocket again
 
 it("an observer forwards through fetch's dispatcher, so that Node's proxy settings apply", async () => {
   const { url, paths } = await httpProxy()
-  const key = Symbol.for(`undici.globalDispatcher.${Number.parseInt(process.versions.undici, 10) >= 8 ? 2 : 1}`)
+  const key = Symbol.for('undici.globalDispatcher.2')
   const direct = globalThis[key]
   const unreachable = await faultyVoter('identity/revoked')
   globalThis[key] = {

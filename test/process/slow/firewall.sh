@@ -61,7 +61,7 @@ start_nginx() {
   nginx[$1]=$!
 }
 
-export NODE_USE_ENV_PROXY=1 HTTPS_PROXY=http://etalon:invented%2Fp%40ss@$HUB:3128 NO_PROXY=127.0.0.1 NODE_NO_WARNINGS=1
+export NODE_USE_ENV_PROXY=1 HTTPS_PROXY=http://etalon:invented%2Fp%40ss@$HUB:3128 NO_PROXY=127.0.0.1
 export NODE_EXTRA_CA_CERTS=$PWD/fullchain.pem ETALON_GENESIS=genesis.json ETALON_URL=http://127.0.0.1:8001
 at() { ip netns exec site$1 "$NODE" "$CLI" "${@:2}"; }
 quietly() { "$@" >last 2>&1; }

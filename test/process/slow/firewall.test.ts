@@ -9,9 +9,8 @@ import { BUILT, temporaryFolder } from '../../cli/support.js'
 const { NGINX_BIN = '/usr/sbin/nginx', SQUID_ROOT = '', PATH, NODE_COMPILE_CACHE } = process.env
 const canRun =
   [NGINX_BIN, `${SQUID_ROOT}/usr/sbin/squid`].every(existsSync) &&
-  process.allowedNodeEnvironmentFlags.has('--use-env-proxy') &&
   spawnSync('unshare', [...UNSHARE, 'nft', 'add table inet test']).status === 0
-if (!canRun) console.warn('skipped: the firewall test needs nginx, Squid, nftables, user namespaces and Node 24')
+if (!canRun) console.warn('skipped: the firewall test needs nginx, Squid, nftables and user namespaces')
 
 const PAGE = readFileSync('docs/how-to/run-behind-a-firewall.md', 'utf8')
 const shown = (language, nth = 1) => PAGE.split(`\`\`\`${language}\n`)[nth].split('```')[0]

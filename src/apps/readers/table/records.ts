@@ -1,6 +1,6 @@
 import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../../base/errors.js'
-import { encodingOf, fromWindows1252 } from '../../../base/file-text.js'
+import { encodingOf } from '../../../base/file-text.js'
 import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
 import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
@@ -102,7 +102,7 @@ export function tableText(bytes: Uint8Array): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
   } catch {
-    return fromWindows1252(bytes)
+    return new TextDecoder('windows-1252').decode(bytes)
   }
 }
 

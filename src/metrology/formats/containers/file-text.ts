@@ -1,5 +1,5 @@
 import { fromUtf8, toHex } from '../../../base/bytes.js'
-import { encodingOf, type FileEncoding, fromWindows1252, withoutMark } from '../../../base/file-text.js'
+import { encodingOf, type FileEncoding, withoutMark } from '../../../base/file-text.js'
 
 /**
  * Decodes a record file or key file from UTF-8, UTF-16 (with or without a byte order mark) or Windows-1252. A binary
@@ -11,7 +11,7 @@ export function recordFileText(bytes: Uint8Array): string {
   const strict = encoding === 'utf-8' ? fromUtf8(bytes) : undefined
   if (strict !== undefined && !strict.includes('\0')) return withoutMark(strict)
   const isSingleByte = encoding === 'utf-8' && strict === undefined
-  const padded = strict ?? (isSingleByte ? fromWindows1252(bytes) : new TextDecoder(encoding).decode(bytes))
+  const padded = strict ?? new TextDecoder(isSingleByte ? 'windows-1252' : encoding).decode(bytes)
   const text = withoutTrailingNuls(padded)
   if (BINARY.test(text)) return toHex(bytes)
   if (text.length === padded.length) return text
