@@ -9,6 +9,8 @@ export interface Checkout {
   /** Short hash of the commit, or name of the folder. */
   readonly name: string
   readonly root: string
+  /** The Node executable that runs it, if not this one. */
+  readonly node?: string | undefined
 }
 
 /** The checkout of this program, two levels above `dist/bench/report`. */

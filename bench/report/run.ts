@@ -77,8 +77,12 @@ export function runCommand(args: readonly string[]): Promise<object> {
   return resultOf(own, [program(own), ...args])
 }
 
-async function resultOf({ name }: Checkout, args: readonly string[], preload?: URL): Promise<object> {
-  const { status, stdout, stderr } = await run(args, preload)
+async function resultOf(
+  { name, node = process.execPath }: Checkout,
+  args: readonly string[],
+  preload?: URL,
+): Promise<object> {
+  const { status, stdout, stderr } = await run(node, args, preload)
   const last = stdout.trim().split('\n').at(-1) ?? ''
   if (status !== 0 || !last.startsWith('{')) {
     throw new BenchError(`the benchmark of ${name} failed:\n${stderr.slice(-2_000)}`)
@@ -88,13 +92,14 @@ async function resultOf({ name }: Checkout, args: readonly string[], preload?: U
 }
 
 function run(
+  node: string,
   args: readonly string[],
   preload?: URL,
 ): Promise<{ status: number | null; stdout: string; stderr: string }> {
   const { NODE_OPTIONS = '' } = process.env
   const env = { ...process.env, ...(preload && { NODE_OPTIONS: `${NODE_OPTIONS} --import=${preload}` }) }
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn(node, args, { env, stdio: ['ignore', 'pipe', 'pipe'] })
     let [stdout, stderr] = ['', '']
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text

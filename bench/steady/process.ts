@@ -5,7 +5,7 @@ import { hasModule, moduleOf } from './build.js'
 import type { StreamOrder } from './record.js'
 import type { ReplayOrder } from './replay.js'
 
-export type Job = { readonly root: string; readonly stream: string } & (
+export type Job = { readonly root: string; readonly node: string | undefined; readonly stream: string } & (
   | { readonly record: StreamOrder }
   | { readonly replay: ReplayOrder }
 )

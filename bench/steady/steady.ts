@@ -27,6 +27,8 @@ export interface SteadyOptions {
   readonly keep?: string
   /** Folder for the CPU profiles of the last pair. */
   readonly profile?: string
+  /** The Node executable that runs the other version, if not this one. */
+  readonly otherNode?: string
 }
 
 /** The medians of one build. */
@@ -54,11 +56,11 @@ const CALLED_CONTRACTS = ['fuel', 'logbook', 'pki']
 
 /** Runs processes at once on one core, each with its own build's settings. Each continues when all are ready. Returns their output. */
 async function runTogether(jobs: readonly Job[]): Promise<readonly string[]> {
-  const command = ['--cpu-list', lastCore(), process.execPath, PROCESS]
+  const commandOf = ({ node = process.execPath }: Job): string[] => ['--cpu-list', lastCore(), node, PROCESS]
   const env = { MALLOC_ARENA_MAX: '1', ...process.env }
   const flags = await Promise.all(jobs.map(async ({ root }) => (await moduleOf(root, 'cli/v8-flags')).V8_FLAGS ?? []))
   const children = jobs.map((job, index) =>
-    spawn('taskset', [...command, JSON.stringify(job), ...(flags[index] ?? [])], {
+    spawn('taskset', [...commandOf(job), JSON.stringify(job), ...(flags[index] ?? [])], {
       env,
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     }),
@@ -90,7 +92,7 @@ async function runTogether(jobs: readonly Job[]): Promise<readonly string[]> {
 }
 
 /** Returns the folder of a stream in `keep`. Records it with this build, unless an earlier run has. */
-async function streamOf({ root }: Checkout, load: Load, rounds: number, keep: string, say: Say): Promise<string> {
+async function streamOf({ root, node }: Checkout, load: Load, rounds: number, keep: string, say: Say): Promise<string> {
   const { foundingVersions } = await moduleOf(root, 'contracts/index')
   const versions = Object.entries(foundingVersions()).filter(([name]) => CALLED_CONTRACTS.includes(name))
   const record = { ...load, rounds, contracts: Object.fromEntries(versions) }
@@ -99,17 +101,18 @@ async function streamOf({ root }: Checkout, load: Load, rounds: number, keep: st
   if (existsSync(join(stream, 'origin'))) return stream
   say(`${load.name}: recording the stream`)
   rmSync(stream, { recursive: true, force: true })
-  await runTogether([{ root, stream, record }])
+  await runTogether([{ root, node, stream, record }])
   return stream
 }
 
 /** Replays a stream with each build, in a folder that is removed afterwards. */
 async function runPair(builds: readonly Checkout[], stream: string, folder: string, rounds: number, profiles?: string) {
   const warmUpRounds = warmUpOf(rounds)
-  const jobs = builds.map(({ root }, index): Job => {
+  const jobs = builds.map(({ root, node }, index): Job => {
     const name = index === 0 ? 'before' : 'after'
     const profile = profiles && join(profiles, `${name}.cpuprofile`)
-    return { root, stream, replay: { data: join(folder, name), warmUpRounds, rounds: warmUpRounds + rounds, profile } }
+    const replay = { data: join(folder, name), warmUpRounds, rounds: warmUpRounds + rounds, profile }
+    return { root, node, stream, replay }
   })
   const probe = new VerifyProbe()
   const outputs = await runTogether(jobs).finally(() => probe.stop())
@@ -167,7 +170,7 @@ export async function steadyAgainst(
   const folder = mkdtempSync(join(tmpdir(), 'etalon-steady-'))
   try {
     const other = from === undefined ? ownCheckout() : otherCheckout(from, folder, say)
-    return await measureSteady([other, ownCheckout()], load, options, say)
+    return await measureSteady([{ ...other, node: options.otherNode }, ownCheckout()], load, options, say)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
