@@ -17,13 +17,20 @@ PATH="$work/venv/bin:$PATH"
 
 echo '== pip install of the folder, without extras'
 pip install --quiet --no-compile "$work/source"
-python -I -c 'import etalon, etalon.statements, etalon.verify'
+python -I -W error -c 'import etalon, etalon.statements, etalon.verify'
+# The tests must run on the libraries that users get, so no extra may replace one.
+pip freeze --exclude etalon >"$work/constraints.txt"
 
 echo '== the wheel, on which the tests run'
 pip wheel --quiet --no-deps --wheel-dir "$work/wheel" "$work/source"
 pip uninstall --quiet --yes etalon
-pip install --quiet --no-compile "$(echo "$work"/wheel/etalon-*.whl)[examples,dev]"
+pip install --quiet --no-compile --constraint "$work/constraints.txt" "$(echo "$work"/wheel/etalon-*.whl)[examples,dev]"
 python -I -c 'import etalon, importlib.resources as it; assert (it.files(etalon) / "py.typed").is_file()'
+
+echo '== the OpenAPI generator, in its own environment'
+python -m venv --without-pip "$work/generator"
+pip --python "$work/generator" install --quiet --no-compile --group generator
+PATH="$PATH:$work/generator/bin"
 
 echo '== ruff and mypy'
 ruff check --no-cache .

@@ -10,7 +10,7 @@ import httpx
 
 from ._answer_sizes import LONG_ANSWER_BYTES_MAX, plausibly_long
 from ._names import is_unresolved
-from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, T, TokenWithheldError
+from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, TokenWithheldError
 from ._view_discovery import ViewDiscovery
 from .errors import EtalonError
 from .identity import MemberKey, Token, _sign_with
@@ -192,7 +192,7 @@ class Replicas:
         # A single address has had the higher limit already.
         return plausibly_long(answers) if len(self._urls) > 1 else []
 
-    def first(
+    def first[T](
         self,
         path: str,
         accept: Callable[[Answer], Steps[T]],
@@ -242,7 +242,7 @@ class Replicas:
                 errors[answer.url] = error
         raise most_telling(list(errors.values()))
 
-    def proven(self, answer: Answer, verify: Callable[[], T]) -> Steps[T]:
+    def proven[T](self, answer: Answer, verify: Callable[[], T]) -> Steps[T]:
         """Verifies an answer, with the links of further views if it needs them. Raises the error of a failed answer."""
         if answer.error is not None:
             raise answer.error

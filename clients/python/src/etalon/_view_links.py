@@ -18,7 +18,7 @@ PAGE_BYTES_MAX = 4 * 2**20
 LINKS_PER_TIMEOUT = 32
 """Each time this many links are proven, a download gets one more timeout. A full page has more."""
 
-RequestBuilder = Callable[[str, str], Request]
+type RequestBuilder = Callable[[str, str], Request]
 """Takes an address and a path."""
 
 

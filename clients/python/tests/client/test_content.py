@@ -1,6 +1,7 @@
 import base64
 
 import httpx
+import pytest
 from client_support import forward, note, raises
 
 from etalon.verify.transaction import encode_body, encode_transaction, transaction_id
@@ -35,8 +36,9 @@ def test_a_replica_cannot_change_what_the_id_proves(network):
             lying(transaction=forged).content(second)
 
 
-def test_arguments_that_are_not_json_are_kept_as_bytes(network):
-    packed, network_id = b"\xff\x00\x02\x1b\x00\x00\x00", network.genesis.network_id
+@pytest.mark.parametrize("packed", [b"\xff\x00\x02\x1b\x00\x00\x00", b"[" * 129 + b"]" * 129], ids=["binary", "deep"])
+def test_arguments_that_cannot_be_parsed_are_kept_as_bytes(network, packed):
+    network_id = network.genesis.network_id
     call = {"organization": "nmi", "contract": "orders", "method": "append", "args": packed, "valid_until_ms": 1}
     body = encode_body(network_id, **call, nonce=bytes(12), client="embedded", key_type=None, public_key=None)
     answer = {"transaction": base64.b64encode(encode_transaction(body, b"")).decode()}

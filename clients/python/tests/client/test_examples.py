@@ -13,7 +13,9 @@ PACKAGE = Path(__file__).parents[2]
 
 def run(network, *arguments):
     environment = {**os.environ, "ETALON_NETWORK": str(network.folder), "MPLBACKEND": "agg"}
-    done = subprocess.run([sys.executable, *arguments], env=environment, capture_output=True, text=True, timeout=180)
+    done = subprocess.run(
+        [sys.executable, "-W", "error", *arguments], env=environment, capture_output=True, text=True, timeout=180
+    )
     assert done.returncode == 0, done.stderr
     return done.stdout
 

@@ -242,9 +242,11 @@ def test_does_not_walk_a_liars_result(grown, place):
     assert 0 < len(calls) < len(value)
 
 
-def test_a_plain_query_passes_a_result_that_is_nested_too_deeply(grown):
-    depth = sys.getrecursionlimit()
-    grown.faults[0] = lambda _: httpx.Response(200, text=f'{{"height":3,"value":{"[" * depth}{"]" * depth}}}')
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+@pytest.mark.parametrize("depth", [128, 10**6])
+def test_a_plain_query_passes_a_result_that_is_nested_too_deeply(grown, depth, encoding):
+    body = f'{{"height":3,"value":{"[" * depth}{"]" * depth}}}'.encode(encoding)
+    grown.faults[0] = lambda _: httpx.Response(200, content=body)
     assert grown.client().query("c", "q") == ["truth"]
 
 

@@ -79,6 +79,7 @@ def test_reads_secrets_as_editors_save_them(saved, encoding):
         (b"", "keys/invalid"),
         (b"\x80", "keys/invalid"),
         ([], "keys/invalid"),
+        pytest.param({**FILE, "a": json.loads("[" * 128 + "]" * 128)}, "keys/invalid", id="deep"),
         ({**FILE, "seed": "00"}, "keys/invalid"),
         ({**FILE, "seed": "00" * 32}, "keys/invalid"),
         ({**FILE, "keyType": "p256"}, "keys/invalid"),

@@ -1,18 +1,20 @@
 """Uses a replica through a client that openapi-python-client generates from its OpenAPI document."""
 
+import shutil
 import subprocess
-import sys
 import time
 
 import pytest
 from client_support import note
 
+GENERATOR = shutil.which("openapi-python-client")
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="the generator needs Python 3.11")
+
+@pytest.mark.skipif(GENERATOR is None, reason="openapi-python-client is not on the PATH; check.sh installs it")
 def test_a_generated_client_passes_arguments_to_calls_and_queries(network, tmp_path, monkeypatch):
     url = network.urls[0]
     (tmp_path / "config.json").write_text('{"post_hooks": []}')
-    generate = [sys.executable, "-m", "openapi_python_client", "generate", "--url", f"{url}/openapi.json"]
+    generate = [GENERATOR, "generate", "--url", f"{url}/openapi.json"]
     options = ["--meta", "none", "--output-path", "replica_api", "--config", "config.json", "--fail-on-warning"]
     subprocess.run([*generate, *options], cwd=tmp_path, check=True)
     monkeypatch.syspath_prepend(tmp_path)

@@ -117,10 +117,11 @@ def test_a_series_beyond_its_bounds_is_refused() -> None:
         assert verdict_on(text, {}) == "proof/too-large"
 
 
-def test_deep_nesting_is_refused() -> None:
-    assert verdict_on(HONEST.replace('"entries":[', '"entries":[' + "[" * 10**6 + "]" * 10**6, 1), {}).startswith(
-        "proof/"
-    )
+@pytest.mark.parametrize(
+    ("levels", "code"), [(64, "proof/not-proven"), (65, "proof/too-large"), (10**6, "proof/too-large")]
+)
+def test_deep_nesting_is_refused(levels: int, code: str) -> None:
+    assert verdict_on(HONEST.replace("{", f'{{"a":{"[" * (levels - 1)}{"]" * (levels - 1)},', 1), {}) == code
 
 
 @pytest.mark.parametrize("options", [{"fromMs": "today"}, {"toMs": 1.5}, {"billed": 30}, {"register": 180}])

@@ -48,5 +48,3 @@ def reported_as(code: str, special: dict[type[Fault], str] | None = None) -> Ite
         raise UnknownView(code, str(fault)) from None
     except Fault as fault:
         raise EtalonError((special or {}).get(type(fault), code), str(fault)) from None
-    except RecursionError:
-        raise EtalonError(code, "the document is nested too deeply") from None

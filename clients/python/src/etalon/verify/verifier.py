@@ -24,6 +24,7 @@ _RECEIPT_CODES: dict[type[Fault], str] = {
     OtherKind: "receipt/not-a-receipt",
     OtherNetwork: "receipt/other-network",
     NewerFormat: "release/newer",
+    TooLarge: "proof/too-large",
 }
 _PROOF_CODES: dict[type[Fault], str] = {
     OtherKind: "proof/not-a-proof",

@@ -9,7 +9,7 @@ from .sources import Placed, Report, Step, rise, rises_steadily
 
 LATE_MS = 60_000
 
-Bounds = tuple[Decimal, Decimal | None]
+type Bounds = tuple[Decimal, Decimal | None]
 
 
 def increase(values: list[Placed], asked: Period, period: Period, report: Report) -> list[Step] | str:

@@ -6,6 +6,7 @@ from typing import Any
 
 from ..batch import fleet_leaf
 from ..certificate import Chain
+from ..exact_json import TooDeep, check_depth
 from ..faults import Fault, TooLarge, require
 from ..hashing import sha256, tagged
 from ..header import TIME_MS_MAX
@@ -17,6 +18,7 @@ from ..state import State, prove_state_file
 from ..state_tree import check_entry
 from ..text import file_text, length
 
+DEPTH_MAX = 64
 CHARACTERS_MAX = 33_554_432
 CLOSINGS_MAX = 8192
 ENTRIES_MAX = 131_072
@@ -62,10 +64,17 @@ class ProvenSeries:
 
 
 def check_size(file: object) -> None:
-    """Refuses a long file before its JSON is read."""
-    is_long = isinstance(file, str | bytes | bytearray) and 2 * len(file) > CHARACTERS_MAX
-    if is_long and length(file_text(file)) > CHARACTERS_MAX:
+    """Refuses a long or deep file before its JSON is read."""
+    try:
+        text = file_text(file)
+    except Fault:
+        return  # `open_file` reports it.
+    if length(text) > CHARACTERS_MAX:
         raise TooLarge(f"a series has at most {CHARACTERS_MAX} characters")
+    try:
+        check_depth(text, DEPTH_MAX)
+    except TooDeep as excess:
+        raise TooLarge(f"the series has {excess}") from None
 
 
 def as_time(value: object, what: str) -> int:
