@@ -36,7 +36,7 @@ export async function contestSmartBft(
 ): Promise<ContestResult | { readonly skipped: string }> {
   const go = firstLine('go', 'version')
   if (go === undefined) {
-    const skipped = 'SmartBFT needs Go 1.26 or later in the PATH'
+    const skipped = 'SmartBFT needs Go 1.27 or later in the PATH'
     say(`skipped: ${skipped}`)
     return { skipped }
   }

@@ -29,7 +29,7 @@ export function buildSmartBft(programs: string): string {
       stdio: ['ignore', 2, 2],
     })
   } catch {
-    throw new BenchError('SmartBFT could not be built; it needs Go 1.26 or later, and access to a Go module proxy')
+    throw new BenchError('SmartBFT could not be built; it needs Go 1.27 or later, and access to a Go module proxy')
   }
   return /SmartBFT (\S+)/.exec(readFileSync(join(SOURCES, 'go.mod'), 'utf8'))?.[1] ?? 'unknown'
 }

@@ -42,7 +42,7 @@ export function buildChecker(
     execFileSync('go', ['build', '-buildvcs=false', '-o', program], { cwd, stdio: ['ignore', 2, 2] })
   } catch (cause) {
     rmSync(folder, { recursive: true })
-    throw new Error('the linearizability checker could not be built. It needs Go 1.22 or later on the PATH', { cause })
+    throw new Error('the linearizability checker could not be built. It needs Go 1.27 or later on the PATH', { cause })
   }
   return (operations) => {
     const history = join(folder, 'history.jsonl')
