@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import { afterAll, beforeAll, beforeEach, vi } from 'vitest'
 
-/** A folder with bcprov, bcutil and bcpkix, 1.82 or later. `.ci/programs` shows how to get them. */
+/** A folder with bcprov, bcutil and bcpkix, 1.87 or later. `.ci/programs` shows how to get them. */
 export const JARS = process.env.BOUNCY_CASTLE_JARS
 if (JARS === undefined) console.warn('the tests of post-quantum signatures are skipped: BOUNCY_CASTLE_JARS is not set')
 
