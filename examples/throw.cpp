@@ -18,7 +18,7 @@ extern "C" void *__cxa_allocate_exception(std::size_t bytes) noexcept {
   return exception;
 }
 
-extern "C" void __cxa_throw(void *thrown, std::type_info *type, void *(*)(void *)) {
+extern "C" [[noreturn]] void __cxa_throw(void *thrown, std::type_info *type, void *(*)(void *)) {
   if (is_std_exception(type)) std::fprintf(stderr, "C++ exception: %s\n", static_cast<std::exception *>(thrown)->what());
   else std::fprintf(stderr, "C++ exception of the mangled type %s\n", type->name());
   std::abort();

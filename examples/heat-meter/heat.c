@@ -11,16 +11,17 @@
 #include "water.h"
 
 /* EN 1434-1 fixes the pressure at which the heat coefficient is computed. */
-static const double MEGAPASCAL = 1.6;
-static const double CELSIUS_MAX = 180, LITRES_MAX = 1e9;
+constexpr double MEGAPASCAL = 1.6;
+constexpr double CELSIUS_MAX = 180;
+constexpr double LITRES_MAX = 1e9;
 
-static _Noreturn void reject(long line, const char *reason) {
+[[noreturn]] static void reject(long line, const char *reason) {
   fprintf(stderr, "line %ld: %s\n", line, reason);
   exit(1);
 }
 
 /*
- * Returns the value of a top-level key in canonical JSON, which has no spaces, or NULL if the key is absent. It searches
+ * Returns the value of a top-level key in canonical JSON, which has no spaces, or nullptr if the key is absent. It searches
  * by name, because a later version's parameters can appear anywhere among the sorted keys.
  */
 static const char *find_value(const char *json, const char *key) {
@@ -35,13 +36,13 @@ static const char *find_value(const char *json, const char *key) {
     while (*at && *at != '"') at += *at == '\\' && at[1] ? 2 : 1;
     if (!*at) break;
   }
-  return NULL;
+  return nullptr;
 }
 
 /* Exits unless the parameter is an integer, so that no value is ever silently ignored. */
 static long long integer_parameter(const char *json, const char *key) {
   const char *value = find_value(json, key);
-  char *end = NULL;
+  char *end = nullptr;
   const long long number = value ? strtoll(value, &end, 10) : 0;
   if (value && end != value && (*end == ',' || *end == '}')) return number;
   fprintf(stderr, "expected the integer parameter %s\n", key);
@@ -61,7 +62,7 @@ int main(int argc, char **argv) {
     reject(line, "expected the header litres,flow,return");
 
   double total_litres = 0, kilojoules = 0;
-  int is_in_range = 1;
+  bool is_in_range = true;
   while (line++, fgets(text, sizeof text, stdin)) {
     if (text[strspn(text, " \r\n")] == '\0') continue;
     double litres, flow, back;
@@ -74,7 +75,7 @@ int main(int argc, char **argv) {
     const Water hot = water_at(flow, MEGAPASCAL), cold = water_at(back, MEGAPASCAL);
     kilojoules += litres / 1000 / cold.volume * (hot.enthalpy - cold.enthalpy);
     total_litres += litres;
-    if (litres > 0 && flow - back < difference_min) is_in_range = 0;
+    if (litres > 0 && flow - back < difference_min) is_in_range = false;
   }
 
   const double kilowatt_hours = kilojoules / 3600;

@@ -22,7 +22,7 @@ static const struct {
   {32, -41, -0.93537087292458e-25},
 };
 
-static const double GAS_CONSTANT = 0.461526; /* kJ/(kg K) */
+constexpr double GAS_CONSTANT = 0.461526; /* kJ/(kg K) */
 
 Water water_at(double celsius, double megapascal) {
   const double kelvin = celsius + 273.15, pi = megapascal / 16.53, tau = 1386 / kelvin;

@@ -7,6 +7,6 @@ typedef struct {
   double enthalpy; /* kJ/kg */
 } Water;
 
-Water water_at(double celsius, double megapascal);
+[[nodiscard]] Water water_at(double celsius, double megapascal);
 
 #endif

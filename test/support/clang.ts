@@ -1,7 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 
-const runtime = spawnSync('clang-19', ['--target=wasm32-wasi', '-print-libgcc-file-name'], { encoding: 'utf8' })
+export const CLANG_FLAGS = ['--target=wasm32-wasi', '-std=c23']
+
+const runtime = spawnSync('clang-19', [...CLANG_FLAGS, '-print-libgcc-file-name'], { encoding: 'utf8' })
 
 /** Whether this machine can build examples/heat-meter. */
 export const hasClang = runtime.status === 0 && existsSync(runtime.stdout.trim())

@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.js'
-import { hasClang } from '../../support/clang.js'
+import { CLANG_FLAGS, hasClang } from '../../support/clang.js'
 import { wasiProgram } from '../../support/wasi-program.js'
 import { assemble, commandPrinting, commandText } from '../../support/wat.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
@@ -155,9 +155,9 @@ describe('etalon code run with a program', () => {
       int (*volatile next)(int, int);
       int step(int left, int sum) {
         if (left == 0) return sum;
-        __attribute__((musttail)) return next(left - 1, sum + 2);
+        [[clang::musttail]] return next(left - 1, sum + 2);
       }
-      int main(void) {
+      int main() {
       #ifdef __wasm_relaxed_simd__
         volatile v128_t x = wasm_f32x4_splat(2);
         x = wasm_f32x4_relaxed_madd(x, x, x);
@@ -166,7 +166,7 @@ describe('etalon code run with a program', () => {
         printf("{\"values\":[{\"name\":\"sum\",\"value\":\"%d\",\"unit\":\"1\"}],\"checks\":[],\"amounts\":[]}", step(1000000, 0));
       }`
     const runBuilt = (...flags: readonly string[]) => {
-      execFileSync('clang-19', ['--target=wasm32-wasi', '-O2', ...flags, write('sum.c', source), '-o', at('sum.wasm')])
+      execFileSync('clang-19', [...CLANG_FLAGS, '-O2', ...flags, write('sum.c', source), '-o', at('sum.wasm')])
       return runModule(readFileSync(at('sum.wasm')), '1')
     }
     const ran = await runBuilt('-mtail-call')
