@@ -102,6 +102,7 @@ services:
     volumes: ["gateway:/var/lib/etalon", "utility:/var/lib/utility:ro"]
     healthcheck: { disable: true }
   postgres:
+    # A newer major version would not open an existing volume.
     image: postgres:15-bookworm
     profiles: [gateways]
     depends_on:
