@@ -18,8 +18,8 @@ const EXCEPTIONS = [
   'base/time-text.ts',
   // It needs the promise hooks of Node, so that no promise of a contract ends the process.
   'base/foreign-code.ts',
-  // It replaces clocks, random numbers and the environment, to find the contracts that depend on them.
-  'base/surroundings.ts',
+  // They replace clocks, random numbers and the environment, to find the contracts that depend on them.
+  ...['locale', 'machine', 'run', 'source', 'time'].map((name) => `base/surroundings/${name}.ts`),
 ]
 
 const FORBIDDEN: Readonly<Record<string, RegExp>> = {

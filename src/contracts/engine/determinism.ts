@@ -1,4 +1,5 @@
-import { runMuted, runObserved, runShifted, type Source } from '../../base/surroundings.js'
+import { runMuted, runObserved, runShifted } from '../../base/surroundings/run.js'
+import type { Source } from '../../base/surroundings/source.js'
 import type { Outcome } from './run-call.js'
 
 /**
@@ -53,7 +54,7 @@ export class DeterminismCheck {
       // If the outcome varies even between identical runs, the cause must be a source that changes on its own, such as
       // the clock. Skip constant sources, such as the time zone.
       if (!isRepeatable && !source.isUnsteady) continue
-      if (runShifted(source, 1, differs) || runShifted(source, -1, differs)) return source.text
+      if (source.shifts.some((shift) => runShifted(source, shift, differs))) return source.text
     }
     return isRepeatable ? undefined : OUTSIDE_THE_LEDGER
   }

@@ -1,5 +1,5 @@
 import { runForeign } from '../../base/foreign-code.js'
-import { runMuted } from '../../base/surroundings.js'
+import { runMuted } from '../../base/surroundings/run.js'
 import { isSameJson } from '../../protocol/codec/same-json.js'
 import type { Contract, Method, Query } from './contract.js'
 import { isLog } from './define-log.js'
