@@ -580,7 +580,7 @@ export const ERROR_GROUPS = {
       },
       'proof/unsupported-algorithm': {
         title: 'This Node cannot verify a post-quantum time stamp, which may well be valid',
-        remedy: 'Run the command on the newest Node 24, or a later version.',
+        remedy: 'Use a Node with OpenSSL 3.5 or later, such as the build from nodejs.org, outside FIPS mode.',
       },
       'proof/too-large': {
         status: 400,

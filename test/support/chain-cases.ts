@@ -144,6 +144,7 @@ export const LIST_CASES: readonly Case[] = [
   ['a list with SHA-1', 'unknown', 'weak hash SHA-1', (p) => [set(p.issuer, { keys: RSA }), set(p.list, { hash: 'sha1' })], { openssl: 'good', because: 'its security level does not apply to lists' }],
   ['an outdated list', 'unknown', 'says nothing about the time after', (p) => set(p.list, { dueMs: days(-1) })],
   ['a list without nextUpdate', 'unknown', 'says nothing about the time after', (p) => set(p.list, { dueMs: undefined }), { openssl: 'good', because: 'it takes such a list as current forever' }],
+  ['an entry in a list without nextUpdate', 'revoked', 'is revoked as of', (p) => enter(set(p.list, { dueMs: undefined }), p.subject)],
   ['a future list', 'unknown', 'in the future', (p) => set(p.list, { issuedMs: days(1), dueMs: days(2) })],
   ['an entry in an outdated list', 'revoked', 'is revoked as of', (p) => enter(set(p.list, { dueMs: days(-1) }), p.subject), { openssl: 'unknown', because: 'it reads only current lists, although a revocation is final' }],
   ['another distribution point', 'unknown', 'another distribution point', (p) => scope(p.list, point('other.crl'))],

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { openContainer } from '../x509/cms.js'
-import { type SignatureFinding, type SignatureReport, TRUST_NOT_CHECKED } from '../x509/report.js'
+import { type SignatureFinding, type SignatureReport, TRUST_NOT_CHECKED, type TrustFinding } from '../x509/report.js'
 import { judgeTrust, oneLine, type TrustStore } from '../x509/trust.js'
 import { type Certificate, certificateOf } from './certificate.js'
 import { checkXmlSignature } from './signature.js'
@@ -53,9 +53,8 @@ export function reportSignature(
   provenMs: number,
 ): SignatureReport {
   if (finding.state !== 'valid') return finding
-  const { signer, isCertificateSigned, certificates, algorithm, signingMs } = finding
-  const time = { claimedMs: signingMs, provenMs }
-  const trust = store === undefined ? TRUST_NOT_CHECKED : judgeTrust(signer, certificates, store, time)
+  const { signer, isCertificateSigned, algorithm, signingMs } = finding
+  const trust = store === undefined ? TRUST_NOT_CHECKED : trustIn(finding, store, provenMs)
   if (trust.state === 'unsupported') return { state: 'unsupported', why: `in the signer's chain, ${trust.why}` }
   return {
     state: 'valid',
@@ -67,4 +66,21 @@ export function reportSignature(
     signingTime: signingMs === undefined ? null : new Date(signingMs).toISOString(),
     trust,
   }
+}
+
+/**
+ * Judges a signer. The lists in its container can prove a revocation, but never the absence of one, because the signer
+ * chose them.
+ */
+function trustIn(
+  { signer, certificates, lists = [], signingMs }: Extract<SignatureFinding, { state: 'valid' }>,
+  { anchors, revocationLists: given }: TrustStore,
+  provenMs: number,
+): TrustFinding {
+  const judge = (revocationLists: TrustStore['revocationLists']): TrustFinding =>
+    judgeTrust(signer, certificates, { anchors, revocationLists }, { claimedMs: signingMs, provenMs })
+  const trust = judge(given)
+  if (lists.length === 0 || trust.state !== 'trusted') return trust
+  const withEmbedded = judge([...given, ...lists])
+  return withEmbedded.state === 'trusted' ? trust : withEmbedded
 }

@@ -7,9 +7,10 @@ import { compareBytes } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import { DIGESTS, isSignatureOf, signatureSchemeOf } from './algorithms.js'
 import { contentDigestOf } from './content-digest.js'
-import { bytesOf, der, membersOf, TAG } from './der.js'
+import { ASN1_DEPTH_MAX, bytesOf, der, membersOf, TAG } from './der.js'
 import { missingSupportOf, parameterSetOf } from './post-quantum.js'
 import type { SignatureFinding } from './report.js'
+import { parseRevocationList, type RevocationList } from './revocation-list.js'
 import { type CertificateDigest, selectSigner } from './signer.js'
 
 /** Opens signed CMS containers (RFC 5652), which have the extension .p7m and embed the whole signed file. */
@@ -23,6 +24,12 @@ const SIGNING_CERTIFICATES = new Map([
   ['1.2.840.113549.1.9.16.2.47', 'sha256'],
 ])
 const SHA_1 = '1.3.14.3.2.26'
+
+/**
+ * Maximum number of ASN.1 values in a signed container, including its certificates and revocation lists.
+ * @limit values. Beyond the limit: `dcc/bad-container`
+ */
+const VALUES_MAX = 10_000
 
 export interface SignedContainer {
   readonly content: Uint8Array
@@ -50,7 +57,8 @@ export function openContainer(file: Uint8Array): SignedContainer | undefined {
 
 /** @throws Error if the container cannot be read */
 export function openSigned(bytes: Uint8Array): SignedContainer {
-  const { contentType, content: body } = AsnConvert.parse(bytes, ContentInfo)
+  const berOptions = { maxNodes: VALUES_MAX, maxDepth: ASN1_DEPTH_MAX }
+  const { contentType, content: body } = AsnConvert.parse(bytes, ContentInfo, { berOptions })
   if (contentType !== SIGNED_DATA) throw new Error('it contains no signed data')
   const { encapContentInfo, signerInfos } = AsnConvert.parse(body, SignedData)
   const { single, any } = encapContentInfo.eContent ?? {}
@@ -61,7 +69,8 @@ export function openSigned(bytes: Uint8Array): SignedContainer {
   if (signerInfos.length > 1) {
     return { content, signature: { state: 'unsupported', why: 'there is more than one signature' } }
   }
-  const signature = verifySigner(signer, content, certificatesOf(body))
+  const found = verifySigner(signer, content, certificatesOf(body))
+  const signature = found.state === 'valid' ? { ...found, lists: listsOf(body) } : found
   const why = missingSupportOf(signer.signatureAlgorithm.algorithm)
   if (signature.state !== 'valid' || why === undefined) return { content, signature }
   return { content, signature: { state: 'unsupported', why }, presumed: signature }
@@ -81,13 +90,23 @@ export function bundledCertificates(bytes: Uint8Array): readonly X509Certificate
   return signers.length === 0 ? certificatesOf(bytesOf(signedData)) : []
 }
 
-/** Parses the certificates from their original bytes, because re-encoding one could change its digest. */
-function certificatesOf(signedData: ArrayBuffer | Uint8Array): readonly X509Certificate[] {
-  // The certificates are in the member with context-specific tag 0.
+const certificatesOf = (signedData: ArrayBuffer | Uint8Array): readonly X509Certificate[] =>
+  embeddedIn(signedData, 0).map((it) => new X509Certificate(it))
+
+const listsOf = (signedData: ArrayBuffer): readonly RevocationList[] =>
+  embeddedIn(signedData, 1).map(parseRevocationList)
+
+/**
+ * Returns the original bytes of the sequences under a context-specific tag, because re-encoding one could change its
+ * digest.
+ */
+function embeddedIn(signedData: ArrayBuffer | Uint8Array, tag: number): readonly Buffer[] {
   const set = membersOf(fromBER(signedData).result).find(
-    ({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === 0,
+    ({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === tag,
   )
-  return membersOf(set).flatMap((it) => (it instanceof Sequence ? [new X509Certificate(it.valueBeforeDecodeView)] : []))
+  return membersOf(set)
+    .filter((it) => it instanceof Sequence)
+    .map(bytesOf)
 }
 
 /**

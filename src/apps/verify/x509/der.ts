@@ -11,6 +11,12 @@ export const TAG = { integer: 0x02, bits: 0x03, octets: 0x04, sequence: 0x30, se
  */
 const VALUES_MAX = 1_000_000
 
+/**
+ * Maximum nesting depth of an ASN.1 value, such as a signed container, a time stamp or a revocation list.
+ * @limit levels. Beyond the limit: `dcc/bad-container` or `dcc/bad-trust-file`. An evidence record is not valid.
+ */
+export const ASN1_DEPTH_MAX = 100
+
 export function der(tag: number, members: readonly Uint8Array[]): Buffer {
   const length = members.reduce((sum, it) => sum + it.length, 0)
   const digits: number[] = []
@@ -22,7 +28,7 @@ export const oid = (value: string): Buffer => Buffer.from(new ObjectIdentifier({
 
 /** @throws Error unless the bytes are exactly one value */
 export function parse(bytes: Uint8Array): AsnType {
-  const { offset, result } = fromBER(bytes, { maxNodes: VALUES_MAX })
+  const { offset, result } = fromBER(bytes, { maxNodes: VALUES_MAX, maxDepth: ASN1_DEPTH_MAX })
   if (offset !== bytes.length) throw new Error(`it is not a single ASN.1 value${result.error && ` (${result.error})`}`)
   return result
 }

@@ -49,10 +49,11 @@ export function missingSupportOf(id: string): string | undefined {
   const set = parameterSetOf(id)
   if (set === undefined) return undefined
   if (!support.has(set)) support.set(set, canVerify(set))
-  return support.get(set) ? undefined : `${set.keyType.toUpperCase()} is unsupported on Node ${process.versions.node}`
+  if (support.get(set)) return undefined
+  return `${set.keyType.toUpperCase()} is unsupported by this Node's OpenSSL ${process.versions.openssl}`
 }
 
-/** Tries the algorithm, because support depends on both Node and the OpenSSL that it was built with. */
+/** Tries the algorithm, because a Node may use the system's OpenSSL, or only the providers of its configuration. */
 function canVerify({ id, keyType, keyBytes }: ParameterSet): boolean {
   const zeros = der(TAG.sequence, [der(TAG.sequence, [oid(id)]), der(TAG.bits, [Buffer.alloc(1 + keyBytes)])])
   try {

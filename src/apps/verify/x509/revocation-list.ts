@@ -2,6 +2,7 @@ import { AsnConvert } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { fromBER, Integer } from 'asn1js'
 import { isSignatureOf, signatureFlawOf, signatureSchemeOf } from './algorithms.js'
+import { ASN1_DEPTH_MAX } from './der.js'
 import { extensionFlawOf, extensionOf, nameOf, type Profile, pointNamesOf, reasonsOf, serialOf } from './x509.js'
 
 /** Reads a certificate revocation list (RFC 5280, section 5). */
@@ -78,7 +79,8 @@ const KINDS: Readonly<Record<number, Entry['kind']>> = {
 
 /** @throws Error if the list is damaged or too large */
 export function parseRevocationList(der: Uint8Array): RevocationList {
-  const list = AsnConvert.parse(der, asn.CertificateList, { berOptions: { maxNodes: VALUES_MAX } })
+  const berOptions = { maxNodes: VALUES_MAX, maxDepth: ASN1_DEPTH_MAX }
+  const list = AsnConvert.parse(der, asn.CertificateList, { berOptions })
   const { tbsCertList: body, signatureAlgorithm } = list
   const all = body.crlExtensions ?? []
   const stated = extensionOf(all, asn.id_ce_issuingDistributionPoint, asn.IssuingDistributionPoint)

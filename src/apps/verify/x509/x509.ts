@@ -1,10 +1,16 @@
 import type { X509Certificate } from 'node:crypto'
-import { AsnConvert } from '@peculiar/asn1-schema'
+import { AsnConvert, AsnProp, AsnPropTypes } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { keyFlawOf, signatureFlawOf } from './algorithms.js'
 import { parameterSetOf } from './post-quantum.js'
 
 /** Reads the fields of an X.509 certificate that path validation needs (RFC 5280, section 4). */
+
+// The library's schema matches no valid X.400 address, which would make a certificate or token that has one unreadable.
+AsnProp({ type: AsnPropTypes.Any, context: 3, implicit: true, repeated: 'sequence' })(
+  asn.GeneralName.prototype,
+  'x400Address',
+)
 
 export interface Profile {
   readonly x509: X509Certificate

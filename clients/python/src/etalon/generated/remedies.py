@@ -372,7 +372,7 @@ REMEDIES: dict[str, str] = {
     "proof/other-network": "Use the genesis file of the network that the proof names.",
     "proof/too-large": "For a series, ask for one that covers a shorter period. Otherwise, ask the sender for the original file.",
     "proof/too-old": "Write a new one with `etalon meter proof`.",
-    "proof/unsupported-algorithm": "Run the command on the newest Node 24, or a later version.",
+    "proof/unsupported-algorithm": "Use a Node with OpenSSL 3.5 or later, such as the build from nodejs.org, outside FIPS mode.",
     "read/behind": "Retry after the given time, or use another replica.",
     "read/overtaken": "Retry the query. If it fails again, make it read less.",
     "receipt/not-a-receipt": "Pass a receipt, a proof, an export, signed meter records or a calibration certificate.",
