@@ -1,5 +1,5 @@
 import { EtalonError } from './errors.js'
-import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from './json-limits.js'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } from './json-limits.js'
 
 /** Limits on the JSON in files that come from another party, such as proofs and exports. */
 
@@ -23,6 +23,7 @@ export const FILE_JSON: JsonLimits = {
   valuesMax: FILE_VALUES_MAX,
   lengthPerValue: 16,
   exemptLengthMax: SHORT_JSON_LENGTH_MAX,
+  exemptDepthMax: VALUE_DEPTH_MAX,
 }
 
 /**

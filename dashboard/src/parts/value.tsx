@@ -1,3 +1,4 @@
+import { isTooDeep, SHOWN_DEPTH_MAX } from '../../../src/base/json-limits.js'
 import { formatPpm, formatTime, short } from '../format.js'
 import { typesetUnit } from '../units.js'
 import { Scroll } from './scroll.js'
@@ -23,6 +24,7 @@ export function Value({ value, name = '' }: { readonly value: unknown; readonly 
   if (typeof value === 'string' && name === 'unit') return <span title={value}>{typesetUnit(value) || 1}</span>
   if (typeof value === 'string' && value.length > 48) return <code title={value}>{short(value)}</code>
   if (typeof value !== 'object') return <>{String(value)}</>
+  if (isTooDeep(value, SHOWN_DEPTH_MAX)) return <span class="note">more than {SHOWN_DEPTH_MAX} levels</span>
   if (!Array.isArray(value)) return <Fields record={value as Record<string, unknown>} />
   if (value.length === 0) return <span class="note">–</span>
   if (value.every((item) => typeof item === 'object' && item !== null && !Array.isArray(item))) {

@@ -1,4 +1,5 @@
 import { parseExactJson } from '../../base/exact-json.js'
+import { isTooDeep } from '../../base/json-limits.js'
 import { captureRecords } from '../../metrology/formats/containers/capture.js'
 import {
   CONTAINER_DEPTH_MAX,
@@ -136,7 +137,8 @@ function* linesOf(text: string): Generator<string> {
 export function parseJson(text: string): unknown {
   if (messageExcess(text) !== undefined) return undefined
   try {
-    return parseExactJson(text)
+    const value = parseExactJson(text)
+    return isTooDeep(value) ? undefined : value
   } catch {
     return undefined
   }

@@ -49,8 +49,7 @@ export function unpack(delivery: Delivery): readonly Unpacked[] {
     const records = recordsOf(delivery)
     return records.length > 1 && exceedsLabels(records) ? [{ delivery, read: { problem: LABELS_TOO_LONG } }] : records
   } catch (error) {
-    // Catch all errors. Otherwise one bad delivery, such as JSON that is nested too deeply, would block all later ones
-    // forever.
+    // Catch all errors. Otherwise one bad delivery would block all later ones forever.
     return [{ delivery, read: { problem: `it cannot be read: ${(error as Error).message}` } }]
   }
 }

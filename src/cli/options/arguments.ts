@@ -1,6 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { fileText } from '../../base/file-text.js'
+import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
 import { usage } from '../output.js'
 
@@ -28,6 +29,7 @@ export function parseArguments(json: string, source: string): Readonly<Record<st
   } catch (error) {
     throw badArguments(`${source}: ${error instanceof Error ? error.message : 'not JSON'}`)
   }
+  if (isTooDeep(value)) throw badArguments(`${source}: more than ${VALUE_DEPTH_MAX} levels of JSON`)
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>
   throw badArguments(`${source}: expected a JSON object`)
 }

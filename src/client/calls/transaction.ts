@@ -65,10 +65,14 @@ export function jsonOf(args: unknown): string {
   return text
 }
 
-function isFiniteValue(value: unknown): boolean {
-  if (typeof value === 'number') return Number.isFinite(value)
-  if (typeof value !== 'object' || value === null) return value !== undefined
-  return Object.values(value).every((it) => it === undefined || isFiniteValue(it))
+/** Visits what `JSON.stringify` visits, because `argumentsText` has counted only those levels. */
+function isFiniteValue(args: unknown): boolean {
+  let holds = args !== undefined
+  JSON.stringify(args, (_, value: unknown) => {
+    if (typeof value === 'number' && !Number.isFinite(value)) holds = false
+    return value
+  })
+  return holds
 }
 
 /**

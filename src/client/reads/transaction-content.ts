@@ -1,5 +1,6 @@
 import { fromBase64, fromUtf8 } from '../../base/bytes.js'
 import { parseExactJson } from '../../base/exact-json.js'
+import { isTooDeep } from '../../base/json-limits.js'
 import { type CodecContext, decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
 import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.js'
 import { unproven } from './state-answer.js'
@@ -18,7 +19,7 @@ export interface TransactionContent {
   /** The contract's version at the call's height. It is unproven, and absent if the replica gives none. */
   readonly version?: string
   readonly method: string
-  /** `null` if the arguments are not JSON that can be read exactly. */
+  /** `null` if the arguments are not JSON that can be read exactly, or have more than 1,024 levels. */
   readonly args: unknown
   /** The arguments as bytes, if `args` cannot hold them. A log's packed commands are such bytes. */
   readonly rawArgs?: Uint8Array
@@ -53,8 +54,10 @@ export function readContent(context: CodecContext, id: Digest, answer: unknown):
 
 function argumentsOf(bytes: Uint8Array): Pick<TransactionContent, 'args' | 'rawArgs'> {
   try {
-    return { args: parseExactJson(fromUtf8(bytes) ?? '') }
+    const args = parseExactJson(fromUtf8(bytes) ?? '')
+    if (!isTooDeep(args)) return { args }
   } catch {
-    return { args: null, rawArgs: bytes }
+    // They are not JSON.
   }
+  return { args: null, rawArgs: bytes }
 }

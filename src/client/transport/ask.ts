@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
 import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import { errorOf, type FailedAttempt, lackedToken } from './attempts.js'
@@ -34,6 +35,7 @@ export async function askReplica(
   } catch {
     throw unexpected(`${url} did not answer with JSON (HTTP status ${status})`)
   }
+  if (isTooDeep(document)) throw unexpected(`${url} answered with more than ${VALUE_DEPTH_MAX} levels of JSON`)
   if (ok) return document
   const { code, detail, remedy } = (document ?? {}) as Readonly<Record<string, unknown>>
   if (typeof code !== 'string' || typeof detail !== 'string') throw unexpected(`${url} answered HTTP status ${status}`)

@@ -1,5 +1,6 @@
 import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
+import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 import { ALL_BLOCKS } from '../../protocol/codec/signed-read.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import type { Identity } from '../calls/transaction.js'
@@ -346,5 +347,6 @@ const PASSING: ReadonlySet<string> = new Set([
 export function readJson(text: string): Record<string, unknown> {
   const document: unknown = JSON.parse(text)
   if (typeof document !== 'object' || document === null) throw unproven('the response is not a JSON object')
+  if (isTooDeep(document)) throw unproven(`the response has more than ${VALUE_DEPTH_MAX} levels of JSON`)
   return document as Record<string, unknown>
 }

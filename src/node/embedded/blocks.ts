@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { fromUtf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
+import { isTooDeep } from '../../base/json-limits.js'
 import { receiptContent } from '../../client/calls/verified-receipt.js'
 import type { Runtime } from '../../contracts/index.js'
 import { openBody } from '../../protocol/chain/index.js'
@@ -119,13 +120,15 @@ function readBlock(modules: BlockModules, height: Height, only: string | undefin
 }
 
 /**
- * Parses a call's arguments, or copies them if they are not JSON. A log's commands are packed as bytes, and a faulty
+ * Parses a call's arguments, or copies them if they are not JSON or too deep. A log's commands are packed as bytes, and a faulty
  * replica can get arbitrary bytes into a block.
  */
 function argsOf(bytes: Uint8Array): Pick<FinalCall, 'args' | 'rawArgs'> {
   try {
-    return { args: JSON.parse(fromUtf8(bytes) ?? '') }
+    const args: unknown = JSON.parse(fromUtf8(bytes) ?? '')
+    if (!isTooDeep(args)) return { args }
   } catch {
-    return { args: null, rawArgs: new Uint8Array(bytes) }
+    // They are not JSON.
   }
+  return { args: null, rawArgs: new Uint8Array(bytes) }
 }

@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { isTooDeep } from '../../base/json-limits.js'
 import { LIMITS } from '../types/index.js'
 
 /**
@@ -18,14 +19,10 @@ export function nestingProblem(args: unknown): string | undefined {
 
 /**
  * Returns the arguments of a call or query as JSON.
- * @throws EtalonError `client/bad-arguments` if they are too deep for `JSON.stringify`
+ * @throws EtalonError `client/bad-arguments` if they are circular, or too deep to serialize
  */
 export function argumentsText(args: unknown): string {
-  try {
-    return JSON.stringify(args)
-  } catch (error) {
-    const problem = error instanceof RangeError ? nestingProblem(args) : undefined
-    if (problem === undefined) throw error
-    throw new EtalonError('client/bad-arguments', problem, { remedy: 'Use fewer levels of lists and objects.' })
-  }
+  if (!isTooDeep(args)) return JSON.stringify(args)
+  const problem = nestingProblem(args) ?? 'the arguments are circular, or nested too deeply'
+  throw new EtalonError('client/bad-arguments', problem, { remedy: 'Use fewer levels of lists and objects.' })
 }

@@ -1,4 +1,4 @@
-import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../base/json-limits.js'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 
 /**
  * Base limit on the number of JSON values in the view links received from a replica. One more value is allowed for
@@ -18,6 +18,7 @@ const LINK_DEPTH_MAX = 64
 
 const LINKS_JSON: JsonLimits = {
   depthMax: LINK_DEPTH_MAX,
+  exemptDepthMax: VALUE_DEPTH_MAX,
   valuesMax: LINK_VALUES_MAX,
   lengthPerValue: VALUE_BYTES_MIN,
   exemptLengthMax: SHORT_JSON_LENGTH_MAX,

@@ -68,6 +68,12 @@ it('the error for arguments that would overflow the stack states their nesting d
   expect((await expectProblem(await call(text), 400, 'api/invalid-request')).detail).toContain(depth)
 })
 
+it('a short query with deep arguments is refused for its depth', async () => {
+  const text = `${'{"0":'.repeat(10_000)}0${'}'.repeat(10_000)}`
+  const response = await post(`${node.url}/v1/query/identity/organizations`, text)
+  expect([response.status, (await response.json()).detail]).toEqual([422, expect.stringContaining('8 levels')])
+})
+
 it.each([
   ['64 levels', `${'['.repeat(40_000)}${']'.repeat(40_000)}`],
   ['65536 values', `[${'0,'.repeat(65_536)}0]`],

@@ -1,4 +1,5 @@
 import { fromHex, toBase64 } from '../../../base/bytes.js'
+import { isTooDeep } from '../../../base/json-limits.js'
 import { CUSTOMER_LENGTH, edl40Bytes, SERVER_ID_LENGTH } from '../frozen/records/edl40.js'
 import type { Found } from './found.js'
 
@@ -33,11 +34,8 @@ export function chargeItRecord(entry: Members): Found | undefined {
 }
 
 function snapshotRecord(entry: Members): Found {
-  try {
-    return [{ format: 'bsm', text: JSON.stringify(entry), publicKey: undefined }]
-  } catch {
-    return [{ problem: 'a signed value of chargeIT is nested too deeply' }]
-  }
+  if (isTooDeep(entry)) return [{ problem: 'a signed value of chargeIT is nested too deeply' }]
+  return [{ format: 'bsm', text: JSON.stringify(entry), publicKey: undefined }]
 }
 
 const element = (name: string, bytes: Uint8Array): string => `<${name} encoding="base64">${toBase64(bytes)}</${name}>`
