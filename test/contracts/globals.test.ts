@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, vi } from 'vitest'
 import { defineContract, TestNetwork } from '../../src/contracts/index.js'
 
 /** Classifies every global of Node: either it reads nothing from the machine, or the determinism check stops its use. */
@@ -44,6 +44,10 @@ const zoned = instant.toZonedDateTimeISO('UTC')
 const years = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' })
 const kept = new WeakRef(years)
 const nothing = () => undefined
+
+// Reading `localStorage` without a file prints a warning.
+const warning = vi.spyOn(process, 'emitWarning').mockImplementation(nothing)
+afterAll(() => warning.mockRestore())
 
 /** Handlers by the global that they use. Most give the same result twice, so that only a shifted run reveals them. */
 const READS: Record<string, [cause: string, handler: () => unknown][]> = {
