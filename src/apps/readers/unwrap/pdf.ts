@@ -8,6 +8,12 @@ import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refu
  */
 const PDF_OBJECTS_MAX = 1_000_000
 
+/**
+ * Maximum nesting depth of a PDF document's page tree.
+ * @limit levels. Beyond the limit: The file is rejected.
+ */
+const PAGE_TREE_DEPTH_MAX = 1_000
+
 interface Attached {
   readonly parts: readonly Part[]
   /** Whether the PDF document itself is digitally signed. */
@@ -53,6 +59,7 @@ const PATHS = ['Names', 'EmbeddedFiles', 'Kids', 'AF', 'Pages', 'Annots', 'FS', 
 
 function attachedTo(pdf: PDF, budget: Budget): Attached {
   const resolve = (ref: PdfRef): PdfObject | null => pdf.getObject(ref)
+  checkPageTree(pdf.getCatalog().get('Pages', resolve), resolve)
   const parts = new Map<PdfStream, Part>()
   let isSigned = false
   // The loop also visits the objects that it adds to the set, and visits each object only once.
@@ -72,6 +79,23 @@ function attachedTo(pdf: PDF, budget: Budget): Attached {
     if (parts.size > PARTS_MAX) throw overLimit(PARTS_MAX, 'attachments')
   }
   return { parts: [...parts.values()], isSigned }
+}
+
+/**
+ * Counts the levels of the page tree, in the order in which the library has walked it. The library recurses, and if its
+ * stack overflows it silently drops an object, with the attachments below it.
+ */
+function checkPageTree(root: PdfObject | undefined, resolve: (ref: PdfRef) => PdfObject | null): void {
+  const visited = new Set<PdfDict>()
+  const pending = [{ node: root, depth: 1 }]
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const { node, depth } = next
+    if (!(node instanceof PdfDict) || visited.has(node) || node.getName('Type')?.value !== 'Pages') continue
+    if (depth > PAGE_TREE_DEPTH_MAX) throw overLimit(PAGE_TREE_DEPTH_MAX, 'levels in its page tree')
+    visited.add(node)
+    const kids = node.getArray('Kids', resolve)
+    for (let i = (kids?.length ?? 0) - 1; i >= 0; i--) pending.push({ node: kids?.at(i, resolve), depth: depth + 1 })
+  }
 }
 
 const { getDecodedData } = PdfStream.prototype
