@@ -74,6 +74,8 @@ searches() {
   export ETALON_MUTATIONS="$work/mutations.json"
   step 'searches at their full size'
   node scripts/run.mjs searches
+  step 'post-quantum stamps with an OpenSSL that lacks their algorithms'
+  NODE_OPTIONS="--import $PWD/test/support/without-post-quantum.mjs" npm test -- test/apps/timestamp/slow/post-quantum.test.ts
   step 'the Python verifier on the same mutations'
   clients/python/check.sh
 }
