@@ -18,6 +18,7 @@ export const RELEASES = [
   '5a07349',
   '7b6623d',
   '86d0d8d',
+  'f575f63',
 ]
 
 /**

@@ -1,3 +1,4 @@
+import { rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
 import { newKey } from '../../contracts/pki-support.js'
 import type { Call, Driver } from '../driver.js'
 import { call, enact, keyAt } from '../generate/network.js'
@@ -48,23 +49,52 @@ async function fullHistory(driver: Driver): Promise<void> {
   await driver.block([reserve('watch', { key: 1 }), ...AUTHORITIES.map((from) => on('resume', from, { reason }))])
 }
 
-async function olderInstruments(driver: Driver): Promise<void> {
+/** Switches to a version of pki, by default the one of the genesis. */
+async function switchTo(driver: Driver, version = driver.genesis.contracts?.pki): Promise<void> {
   const { BUILT_IN_CONTRACTS, codeHashOf, suite } = driver.build
-  async function switchTo(version = driver.genesis.contracts?.pki): Promise<void> {
-    const found = BUILT_IN_CONTRACTS.find((it) => it.name === 'pki' && it.version === version)
-    await enact(driver, {
-      kind: 'contract',
-      contract: 'pki',
-      version,
-      code: found && codeHashOf(found, suite),
-      from: 0,
-    })
-    driver.height += 100
-  }
-  await switchTo('2.2.0')
+  const found = BUILT_IN_CONTRACTS.find((it) => it.name === 'pki' && it.version === version)
+  await enact(driver, { kind: 'contract', contract: 'pki', version, code: found && codeHashOf(found, suite), from: 0 })
+  driver.height += 100
+}
+
+/** Each method is the first to change an instrument of 2.1.0, which has neither a link nor a listed serial number. */
+async function firstChanges(driver: Driver): Promise<void> {
+  const terms = { approval, type: 'recalled type' }
+  await switchTo(driver, '2.1.0')
+  await driver.must(
+    ...enliven('earlier', keyOf(1), terms),
+    ...enliven('held', keyOf(2), terms),
+    on('suspend', 'body', { instrument: 'held', reason: 'r' }),
+    ...enliven('proposed', keyOf(3), terms).slice(0, 1),
+  )
+  await switchTo(driver)
+  const old = (method: string, from: string, args: object = {}): Call =>
+    on(method, from, { instrument: 'earlier', ...args })
+  const coSignature = keyOf(1).sign(rotationStatement('earlier', keyOf(4).key))
+  const calls = [
+    old('addKey', 'maker', { ...newKey('earlier', keyOf(4)), usages: ['tls'] }),
+    old('rotate', 'maker', { ...newKey('earlier', keyOf(4)), coSignature }),
+    old('emergencyRotate', 'inmetro', { ...newKey('earlier', keyOf(4), 'inmetro'), reason: 'r', invalidSinceMs: 0 }),
+    old('revoke', 'inmetro', { reason: 'r', invalidSinceMs: 0 }),
+    old('retire', 'maker'),
+    old('breakSeal', 'maker', { reason: 'r' }),
+    old('renewSeal', 'body', { seals: ['S'] }),
+    old('setVerification', 'body', { untilMs: 2 * driver.timeMs }),
+    old('transfer', 'inmetro', { operator: 'grid' }),
+    old('correctSerial', 'body', { serial: 'S-2', reason: 'r' }),
+    old('correctEndorsement', 'ptb', { sinceMs: 7, reason: 'r' }),
+    reserve('watch', { instrument: 'earlier' }),
+    on('resume', 'body', { instrument: 'held' }),
+    on('endorse', 'ptb', { instrument: 'proposed' }),
+  ]
+  for (const it of calls) await driver.aside(() => driver.must(it))
+}
+
+async function olderInstruments(driver: Driver): Promise<void> {
+  await switchTo(driver, '2.2.0')
   await driver.must(...enliven('unlinked', keyOf(1), { approval, type: 'recalled type' }))
   await driver.must(...enliven('unnamed', keyOf(2), { type: 'recalled type' }))
-  await switchTo()
+  await switchTo(driver)
   for (const it of [{}, { limit: 1 }, { after: 'recalled' }, { approval: 'none' }])
     await driver.ask('pki.byApproval', { approval, ...it })
   await driver.tryEach([on('exchange', 'maker', { successor: 'unlinked', sinceMs: driver.timeMs })])
@@ -77,5 +107,6 @@ export async function pkiRecall(driver: Driver): Promise<void> {
     call('pki.approveType', 'ptb', { approval, type, manufacturer: 'maker', documentHash: 'ab'.repeat(32) }),
     ...enliven('recalled', keyOf(0), { approval, type }),
   )
-  for (const part of [surveillance, reservations, fullHistory, olderInstruments]) await driver.aside(() => part(driver))
+  for (const part of [surveillance, reservations, fullHistory, olderInstruments, firstChanges])
+    await driver.aside(() => part(driver))
 }

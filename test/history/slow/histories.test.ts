@@ -16,6 +16,7 @@ const PINNED: Readonly<Record<string, string>> = {
   'fuel@1.0.0': '88ae084528eec6d8cdcad909c6781d610b60ee45950276cdf678876e0406c17d',
   'fuel@1.1.0': 'a154a793ec574cf698bd03e7a3dc137f162e1e4ad4575cf457e6ce8c0918cb1f',
   'fuel@1.2.0': '52c204696d29693b39951af5022aa4e6d7ee5a3c3fb9066d4b10c053f3cc1d35',
+  'fuel@1.3.0': '008d361ec3285ea81346bd3b6cbe66c009830d5d8159449d0351a22087f875d7',
   'governance@2.2.0': '02dcd1a6b41fecb38b1cf352c3a51560791906bbb1db8b154d7218da0aac7d26',
   'governance@2.3.0': '5dab588a0b1b0d4098e2c93196d9dd5b75299a7e6dfe3c288afaaad410b1fe09',
   'governance@2.4.0': 'bb2732835725a0a804f9b6a4035eda850b8143e3e225721f542bc4e9ce8496cb',
@@ -30,6 +31,7 @@ const PINNED: Readonly<Record<string, string>> = {
   'pki@2.0.0': 'e3529eddb77cb4de122a6bed4fa894755582eb2ca582124c5e8e7f52a36329ab',
   'pki@2.1.0': '2c609e0f81325cbb18e150614b9420092cb4833fd7f139b1a9e8302a916dbc6f',
   'pki@2.2.0': '46c03393555e472f0ce1c87db51754ca0e10204459dca561f3b40fcae0925c97',
+  'pki@2.3.0': '61301903ff6f8bd522e72452c63b76486a2060c0a9141ae0540361c51648abd2',
   'privacy@1.0.0': 'b836040d870255583ef8cb91f8e7f2c6e5bceca85a576a53a85e0013fc5f9d5a',
   'runtime@1e5742b': '0934907bc0f6d59ab809b4d52bcc10171dda63eed2b0d54a104b3cd671a14f91',
 }
@@ -153,6 +155,17 @@ describe('the recorded histories', () => {
   it('cover every survey `standing` that is new in fuel 1.2.0', () => {
     const standings = new Set(eventsOf('fuel@1.2.0', 'fuel/surveyed').map(({ standing }) => standing))
     expect([...standings]).toEqual(expect.arrayContaining(['expired', 'before-sale', 'older', 'thinner', 'copy']))
+  })
+
+  it('include the reserved suspensions that pki 2.3.0 added', () => {
+    expect(eventsOf('pki@2.3.0', 'pki/suspended').map(({ reserved }) => reserved)).toContain(true)
+  })
+
+  it('cover every verdict on a pump in fuel 1.3.0', () => {
+    const verdicts = eventsOf('fuel@1.3.0', 'fuel/pumps-judged').flatMap(({ outlook }) =>
+      outlook.map((it) => it.verdict),
+    )
+    expect(new Set(verdicts)).toEqual(new Set(['suspect', 'lead', 'inconclusive']))
   })
 
   it('include a switch from fuel 1.0.0, which has no surveys, to 1.1.0', () => {
