@@ -56,3 +56,48 @@ export async function inventClub(load, folder) {
   }
   writeFileSync(join(folder, 'register.csv'), registerText(stations, true))
 }
+
+/** The characters of Windows-1252 that the statements below use, and that Latin-1 lacks. */
+const WINDOWS_1252 = { '€': '\x80', Š: '\x8a', '–': '\x96' }
+
+/** @type {(text: string) => Buffer} */
+const toWindows1252 = (text) => Buffer.from([...text].map((it) => WINDOWS_1252[it] ?? it).join(''), 'latin1')
+
+const GERMAN_TITLES =
+  'Kennzeichen;Datum;Station ID;Tankstelle;Adresse;Ort;Produkt;Menge;Füllstand vorher;Füllstand nachher;Kilometerstand;Zapfsäule;Betrag (€)'
+
+/** Joins two rows of one refuel, as a German spreadsheet saves them. @type {(level: string, odometer: string) => string} */
+function germanRow(level, odometer) {
+  const [vehicle, , time, id, name, address, city, product, litres, before, after, pump] = level.trimEnd().split(',')
+  const date = time.replace(/^(\d+)-(\d+)-(\d+)/, '$3.$2.$1')
+  const [amount, ...numbers] = [(1.7 * litres).toFixed(2), litres, before, after].map((it) => it.replace('.', ','))
+  return [vehicle, date, id, name, address, city, product, ...numbers, odometer.split(',')[9], pump, amount].join(';')
+}
+
+/**
+ * Returns a register of eight stations in UTF-8, and the statements of two fleets in Windows-1252 with semicolons. Only
+ * pump 2 of the station SHORT delivers too little. The level sensors saturate, and the rows also have odometers.
+ * @param {(path: string) => Promise<any>} load imports a module in dist/src of the build
+ * @returns {Promise<{ register: string, statements: Buffer[] }>}
+ */
+export async function inventPumps(load) {
+  const { inventStations, registerText, statementLines } = await load('apps/demo/statements.js')
+  const { Random } = await load('base/random.js')
+  const stations = inventStations(new Random(3), 8, 0.003).map((it, i) => ({
+    ...it,
+    name: `Škoda–Hof Süd ${i + 1}`,
+    address: `Mühlstraße ${i + 1}`,
+    city: 'Beispielhöhe',
+  }))
+  const fleet = { vehicles: 24, refuels: 40, ...lastSixMonths(), noise: 0.01, habit: 0.002, saturates: true }
+  const shortPump = (station, _timeMs, _vehicle, pump) => (pump === 2 ? shortage(station) : 0)
+  const statements = ['C', 'D'].map((name, seed) => {
+    // The same seed gives the same refuels for each method.
+    const [levels, odometers] = ['level', 'odometer'].map((method) => {
+      const own = { ...fleet, name, method, shortage: shortPump, pump: twoPumps() }
+      return [...statementLines(new Random(4 + seed), stations, own)].slice(1)
+    })
+    return toWindows1252([GERMAN_TITLES, ...levels.map((row, i) => germanRow(row, odometers[i])), ''].join('\r\n'))
+  })
+  return { register: registerText(stations), statements }
+}

@@ -1,20 +1,24 @@
 // Reads the interface of a build, released or current, from its compiled modules and from a running replica.
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
-import { register } from 'node:module'
+import { readFileSync, realpathSync } from 'node:fs'
+import { registerHooks } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { moduleIn } from '../module-in.mjs'
 import { formatFacts, inputFacts, outputFacts } from './facts.mjs'
 import { observe } from './observe.mjs'
 import { printExports } from './print-types.mjs'
 
-/** Releases do not export the schema of the config. */
-const exportConfigSchema = (config) => `export async function load(url, context, next) {
-  const loaded = await next(url, context)
-  if (url !== ${JSON.stringify(pathToFileURL(realpathSync(config)).href)}) return loaded
-  return { ...loaded, source: loaded.source + '\\nexport { ConfigSchema as SCHEMA_FOR_SNAPSHOT }' }
-}`
+/** Builds do not export the schema of the config. @param {string} config path of the compiled module */
+function exportConfigSchema(config) {
+  const configUrl = pathToFileURL(realpathSync(config)).href
+  registerHooks({
+    load(url, context, next) {
+      const loaded = next(url, context)
+      if (url !== configUrl) return loaded
+      return { ...loaded, source: `${loaded.source}\nexport { ConfigSchema as SCHEMA_FOR_SNAPSHOT }` }
+    },
+  })
+}
 
 /** @param {import('commander').Command} command @param {string} name */
 function* commandFacts(command, name) {
@@ -44,10 +48,10 @@ function* routeFacts({ paths, components }) {
   for (const [name, schema] of Object.entries(components?.schemas ?? {})) yield* outputFacts(name, schema)
   for (const [path, methods] of Object.entries(paths)) {
     for (const [method, { operationId, parameters = [], requestBody, responses }] of Object.entries(methods)) {
-      const route = `${method.toUpperCase()} ${path.replace('{*}', '{key}')}`
+      const route = `${method.toUpperCase()} ${path}`
       yield [route, [...(operationId === undefined ? [] : [`id=${operationId}`]), ...Object.keys(responses)]]
       for (const { in: place, name, schema, required } of parameters) {
-        yield* inputFacts(`${route} ${place}=${name.replace('*', 'key')}`, schema, required && place !== 'path')
+        yield* inputFacts(`${route} ${place}=${name}`, schema, required && place !== 'path')
       }
       for (const [type, { schema }] of Object.entries(requestBody?.content ?? {}))
         yield* inputFacts(`${route} body=${type}`, resolved(schema), false)
@@ -71,22 +75,12 @@ function* metricFacts(text, registry) {
   if (text.includes('etalon_nodejs_eventloop_lag_seconds')) yield ['etalon_nodejs_*', []]
 }
 
-/** @param {string} build @param {(path: string) => Promise<any>} load @param {readonly { refusals: object }[]} contracts */
-async function errorFacts(build, load, contracts) {
-  const refusals = contracts.flatMap(({ refusals }) => Object.keys(refusals))
-  // The first release lists its codes only on a page, which one of its tests keeps complete.
-  const page = () => [
-    ...readFileSync(join(build, 'docs/errors.md'), 'utf8').matchAll(/^\| `([a-z0-9-]+\/[a-z0-9-]+)` \|/gm),
-  ]
-  const catalogue = (await load('base/error-catalogue.js'))?.ERRORS
-  const { RUNTIME_REFUSALS = {} } = (await load('contracts/engine/describe.js')) ?? {}
-  const codes =
-    catalogue === undefined ? page().map(([, code]) => code) : Object.keys({ ...catalogue, ...RUNTIME_REFUSALS })
-  const { API_PROBLEMS = catalogue } = await load('node/api/problems.js')
-  return [...codes, ...refusals].map((code) => [
-    code,
-    API_PROBLEMS[code]?.status === undefined ? [] : [`status=${API_PROBLEMS[code].status}`],
-  ])
+/** @param {(path: string) => Promise<any>} load @param {readonly { refusals: object }[]} contracts */
+async function errorFacts(load, contracts) {
+  const { ERRORS } = await load('base/error-catalogue.js')
+  const { RUNTIME_REFUSALS } = await load('contracts/engine/describe.js')
+  const codes = [ERRORS, RUNTIME_REFUSALS, ...contracts.map(({ refusals }) => refusals)].flatMap(Object.keys)
+  return codes.map((code) => [code, ERRORS[code]?.status === undefined ? [] : [`status=${ERRORS[code].status}`]])
 }
 
 /** @param {{ name: string, label?: string }} family */
@@ -116,18 +110,14 @@ function describePython(sources) {
 }
 
 /**
- * Returns the texts of a snapshot by their names. A part that the build lacks has no name, and one that this machine
- * cannot read has no text. Call it once in a process.
+ * Returns the texts of a snapshot by their names. A part that this machine cannot read has no text. Call it once in a
+ * process.
  * @param {string} build folder with package.json, dist/ and node_modules/
  * @returns {Promise<Record<string, string | undefined>>}
  */
 export async function describeBuild(build) {
-  const hook = exportConfigSchema(moduleIn(build, 'node/config/config.js'))
-  register(`data:text/javascript,${encodeURIComponent(hook)}`)
-  const load = async (path) => {
-    const file = moduleIn(build, path)
-    return existsSync(file) ? await import(pathToFileURL(file).href) : undefined
-  }
+  exportConfigSchema(join(build, 'dist/src/node/config/config.js'))
+  const load = (path) => import(pathToFileURL(join(build, 'dist/src', path)).href)
   const { exports, bin } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8'))
   const values = []
   for (const [entry, { default: path }] of Object.entries(exports)) {
@@ -137,12 +127,8 @@ export async function describeBuild(build) {
     )
   }
   const { BUILT_IN_CONTRACTS } = await load('contracts/index.js')
-  const has = (path) => existsSync(moduleIn(build, path))
-  const main = has('apps/gateway/') ? join(build, 'dist/src/cli/main.js') : undefined
-  const { openApi, metrics, answers, gateway } = await observe(load, main)
-  // The first release passes an object in which commands leave their exit status. Later ones take the names to load.
-  const { createProgram, COMMANDS } = await load('cli/program.js')
-  const program = await createProgram(COMMANDS === undefined ? {} : undefined)
+  const { openApi, metrics, answers, gateway } = await observe(load, join(build, 'dist/src/cli/main.js'))
+  const program = await (await load('cli/program.js')).createProgram()
   return {
     types: printExports(build, BUILT_IN_CONTRACTS),
     values: formatFacts(values),
@@ -150,14 +136,12 @@ export async function describeBuild(build) {
     openapi: formatFacts(routeFacts(openApi)),
     answers: formatFacts(answers),
     config: formatFacts(inputFacts('config', (await load('node/config/config.js')).SCHEMA_FOR_SNAPSHOT, false)),
-    errors: formatFacts(await errorFacts(build, load, BUILT_IN_CONTRACTS)),
-    metrics: formatFacts(metricFacts(metrics, (await load('node/api/metrics.js'))?.metricsOf({}).registry)),
-    ...(gateway && { gateway: formatFacts([...gateway.facts, ...metricFacts(gateway.metrics)]) }),
-    ...(gateway?.openApi && { 'gateway-openapi': formatFacts(routeFacts(gateway.openApi)) }),
-    ...(has('apps/export/tables/') && { tables: formatFacts(await tableFacts(load)) }),
-    ...(has('apps/timestamp/') && {
-      timestamp: formatFacts((await load('apps/timestamp/metrics.js')).TIMESTAMP_METRICS.map(familyFact)),
-    }),
-    ...(existsSync(join(build, 'clients/python')) && { python: describePython(join(build, 'clients/python/src')) }),
+    errors: formatFacts(await errorFacts(load, BUILT_IN_CONTRACTS)),
+    metrics: formatFacts(metricFacts(metrics, (await load('node/api/metrics.js')).metricsOf({}).registry)),
+    gateway: formatFacts([...gateway.facts, ...metricFacts(gateway.metrics)]),
+    'gateway-openapi': formatFacts(routeFacts(gateway.openApi)),
+    tables: formatFacts(await tableFacts(load)),
+    timestamp: formatFacts((await load('apps/timestamp/metrics.js')).TIMESTAMP_METRICS.map(familyFact)),
+    python: describePython(join(build, 'clients/python/src')),
   }
 }

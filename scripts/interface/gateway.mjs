@@ -32,10 +32,6 @@ const REQUESTS = `
 200 POST /v1/aside/retry?code=records/bad-signature
 200 DELETE /v1/aside?code=records/bad-signature
 202 POST /v1/records?wait=false unreadable
-`
-
-/** Requests that follow in builds with archives. */
-const ARCHIVE_REQUESTS = `
 200 POST /v1/instruments/meter-17/records afterGap
 200 GET /v1/instruments/meter-17/records/9/proof
 200 GET /v1/findings?instrument=meter-17&code=counter-gap
@@ -54,10 +50,10 @@ const ARCHIVE_REQUESTS = `
 /** What a gateway answers while it is still at work. */
 const EARLY_STATUSES = [202, 409, 503]
 
-/** @param {string} url of a gateway @param {Record<string, string>} bodies @param {string} lines */
-async function* answerFacts(url, bodies, lines) {
+/** @param {string} url of a gateway @param {Record<string, string>} bodies */
+async function* answerFacts(url, bodies) {
   let id = ''
-  for (const line of lines.split('\n').filter(Boolean)) {
+  for (const line of REQUESTS.split('\n').filter(Boolean)) {
     const [expected, method, path, body] = line.split(' ')
     const send = () => fetch(url + path.replace('ID', id).replace('NOW', Date.now()), { method, body: bodies[body] })
     let response = await send()
@@ -78,10 +74,10 @@ async function* answerFacts(url, bodies, lines) {
  * Needs the network, the variables and the files that `observe` has made in the working folder.
  * @param {string} main the compiled command line
  * @param {readonly string[]} records of meter-17 with the counters 7 and 9
- * @param {(url: string) => Promise<void>} [withArchive] runs at the end, in builds with archives
- * @returns {Promise<{ facts: [string, string[]][], metrics: string, openApi?: object }>}
+ * @param {(url: string) => Promise<void>} beside runs at the end, while the gateway answers
+ * @returns {Promise<{ facts: [string, string[]][], metrics: string, openApi: object }>}
  */
-export async function observeGateway(main, [record, afterGap], withArchive) {
+export async function observeGateway(main, [record, afterGap], beside) {
   const args = 'gateway --data gateway --wait 0s --port 0 --key utility/admin.key.json --json'.split(' ')
   const hook = `data:text/javascript,${encodeURIComponent(PRINT_ROUTES)}`
   const child = spawn(process.execPath, ['--import', hook, main, ...args], { stdio: ['ignore', 'pipe', 'ignore'] })
@@ -95,12 +91,10 @@ export async function observeGateway(main, [record, afterGap], withArchive) {
       }
       if (printed.url === undefined) throw new Error(`the gateway did not start: ${line}`)
       const bodies = { good: record, forged: record.replace('"message":"', '$&1'), unreadable: 'no record', afterGap }
-      const lines = REQUESTS + (withArchive === undefined ? '' : ARCHIVE_REQUESTS)
-      for await (const fact of answerFacts(printed.url, bodies, lines)) facts.push(fact)
-      await withArchive?.(printed.url)
+      for await (const fact of answerFacts(printed.url, bodies)) facts.push(fact)
+      await beside(printed.url)
       const metrics = await (await fetch(`${printed.url}/metrics`)).text()
-      const described = await fetch(`${printed.url}/openapi.json`)
-      const openApi = described.ok ? await described.json() : undefined
+      const openApi = await (await fetch(`${printed.url}/openapi.json`)).json()
       return { facts: [...facts, ...shapeFacts('etalon gateway', printed)], metrics, openApi }
     }
     throw new Error('the gateway ended without a word')

@@ -1,13 +1,13 @@
 // Runs a network of one replica with a build, and notes the members of its JSON answers. OpenAPI describes only some of
 // them, and nothing describes the output of `--json`.
 import { execFileSync } from 'node:child_process'
-import { generateKeyPairSync } from 'node:crypto'
+import { generateKeyPairSync, sign } from 'node:crypto'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { inventClub, inventSurveys, SHORT } from '../fuel-statements.mjs'
+import { inventClub, inventPumps, inventSurveys, SHORT } from '../fuel-statements.mjs'
 import { tallySource } from '../tally-source.mjs'
 import { observeBenchmark } from './benchmark.mjs'
 import { shapeFacts } from './facts.mjs'
@@ -32,6 +32,7 @@ const COMMANDS = `
 tx submit: logbook append {"category":"note","subject":"a","payload":"b"} --out receipt.json as:maker
 verify: receipt.json
 genesis: genesis.json
+--version:
 status:
 query: governance view {}
 state: identity/none
@@ -46,6 +47,8 @@ org show: maker --members
 org did: maker:anna
 org audit: identity
 org propose admit: lab/public.json as:maker
+status --wait: 1m
+why:
 org vote: 0 --approve as:nmi
 org proposals:
 log append: note meter-17 sealed as:maker
@@ -80,10 +83,6 @@ privacy seal: report {"error":"1"} --to maker/admin --envelope report.json as:no
 privacy unseal: report.json --secret recipient.json
 privacy disclose: report.json --secret recipient.json --field error --out error.json
 privacy verify-disclosure: error.json
-`
-
-/** Command lines that follow in builds with a gateway. */
-const LATER_COMMANDS = `
 meter list:
 meter readings: meter-17
 meter import: meters.csv --type meter as:maker
@@ -94,8 +93,8 @@ export verify: blocks.jsonl
 export --format: parquet --out tables
 `
 
-/** Returns the command lines that run beside the gateway, in builds with archives. @param {string} url of the gateway */
-const archiveCommands = (url) => `
+/** Returns the command lines that run beside the gateway. @param {string} url of the gateway */
+const gatewayCommands = (url) => `
 meter series: meter-17 --from 2020-01-01T00:00:00Z --to ${new Date().toISOString()} --gateway ${url} --out series.json
 verify series.json:
 gateway backup: --data gateway --out gateway-backup
@@ -106,15 +105,11 @@ meter correct-serial: meter-17 --serial S-17 --reason misread as:notified
 meter correct-endorsement: meter-17 --since 2020-01-01T00:00:00Z --reason misread as:notified
 meter transfer: meter-18 --to utility as:nmi
 meter exchange: meter-17 --successor meter-18 --at ${new Date().toISOString()} as:utility
-`
-
-/** Returns the command lines that follow in builds with billing runs. @param {string} url of the gateway */
-const billCommands = (url) => `
 verify series.json --billed: 1kWh exit:1
 meter bills: bills.csv --gateway ${url} --out bills exit:1
 `
 
-/** Command lines of builds with surveys. The second fleet turns the lead into a suspect. */
+/** Command lines for surveys. The second fleet turns the lead into a suspect. */
 const SURVEY_COMMANDS = `
 fuel survey: level.csv
 fuel import --dry-run: register.csv --region sp as:nmi
@@ -150,7 +145,7 @@ export default defineAlgorithm({
 })
 `
 
-/** Command lines that 0.5.0 added: deployed code, switches, takeovers, and keys from an OCPP log. */
+/** Command lines for deployed code, switches, takeovers, and keys from an OCPP log. */
 const CODE_COMMANDS = `
 code build contract.js: --out tally.js
 org propose code: tally.js as:maker
@@ -181,7 +176,7 @@ measure reevaluate weighed.json: {"gram":700}
 meter import --prepare: prepared.csv ocpp.log
 `
 
-/** Command lines that 0.6.0 added: offline runs, programs, clubs and observers. */
+/** Command lines for offline runs, programs, clubs and observers. */
 const PROGRAM_COMMANDS = `
 code run net-mass.js: gross.json --parameters tare.json
 measure propose --vector: gross.json --source algorithm.js --code net-mass.js balance 1.0.0 @tare.json --certificate DE-3 as:maker
@@ -201,7 +196,7 @@ org vote 7: --approve as:nmi
 org list --json:
 `
 
-/** Command lines that 0.7.0 added: device parameters, withdrawals, fresh queries and smart meter exports. */
+/** Command lines for device parameters, withdrawals, fresh queries and smart meter exports. */
 const DEVICE_COMMANDS = `
 measure propose --device-parameters: {"tareGram":{"minimum":0,"maximum":500}} --device-values tare.json --vector gross.json --source algorithm.js --code net-mass.js platform 1.0.0 {} --certificate DE-4 as:maker
 measure show platform: 1.0.0
@@ -217,7 +212,7 @@ query --fresh: governance view {}
 verify home/export.xml: --billed 26kWh exit:1
 `
 
-/** Command lines that 0.8.0 added: calibrations from a counter, the instrument behind a result, and safe stops. */
+/** Command lines for calibrations from a counter, the instrument behind a result, and safe stops. */
 const COUNTER_COMMANDS = `
 measure propose platform-2: 1.0.0 {} --device-parameters {"tareGram":{"minimum":0,"maximum":500}} --device-values tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-5 as:maker
 measure approve platform-2: 1.0.0 --code net-mass.js as:notified
@@ -232,6 +227,51 @@ verify --proof: scale.json late.json
 status --safe-to-stop: exit:1
 `
 
+/** Command lines for device values that were corrected after a result, or that a version ignores. */
+const CORRECTION_COMMANDS = `
+measure calibrate --reason: correction --from-counter 2 ramp 1.0.0 {"tareGram":205} as:notified
+measure propose platform-2 2.0.0: @tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-6 as:maker
+measure approve platform-2 2.0.0: --code net-mass.js as:notified
+measure reevaluate --json: late.json
+measure identify ramp:
+meter show scale-1:
+`
+
+/** Command lines for a recalled type, reserved suspensions, and a change of firmware. */
+const RECALL_COMMANDS = `
+meter approve-type: T-1 tare.json --type charger --manufacturer maker as:notified
+meter propose --approval: T-1 charger-1 --type charger --instrument-key charger.pem --operator utility as:maker
+meter endorse charger-1: --since 2020-01-01T00:00:00Z as:notified
+meter set-verification charger-1: --until 2999-01-01T00:00:00Z as:notified
+meter anchor charger-1: @1.ocmf as:utility
+meter anchor charger-1: @2.ocmf as:utility
+meter withdraw-type: T-1 --reason faulty as:notified
+meter readings charger-1: as:nmi
+meter verify charger-1: @2.ocmf
+meter list --approval: T-1
+meter suspend --reserved: charger-1 --reason recall as:notified
+meter suspend --reserved: charger-1 --reason dispute as:nmi
+meter resume: charger-1 --reason repaired as:notified
+meter show charger-1:
+meter status charger-1: exit:1
+meter proof charger-1: --out charger.json
+meter check charger.json: exit:1
+`
+
+/** Command lines for one short pump, which two fleets report and an inspection clears. */
+const PUMP_COMMANDS = `
+fuel survey pumps-0.csv:
+fuel import pumps.csv: --region stadt as:nmi
+fuel report pumps-0.csv: --region stadt --matches pump-matches-0.csv --submit --out pumps-0.json as:nmi
+fuel report pumps-1.csv: --region stadt --matches pump-matches-1.csv --submit --out pumps-1.json as:utility
+fuel repeat pumps-0.json: pumps-0.csv
+fuel ranking stadt:
+fuel verdict stadt/${SHORT}: --out pump.json
+verify pump.json:
+fuel inspect --pump: 2 stadt/${SHORT} --passed as:nmi
+fuel verdict stadt/${SHORT}:
+`
+
 const SMART_METER = fileURLToPath(new URL('../../examples/smart-meter.mjs', import.meta.url))
 /** Has an observer's evidence, which takes a faulty quorum to produce. */
 const OBSERVED = fileURLToPath(new URL('../../test/fixtures/5a07349/observed', import.meta.url))
@@ -243,12 +283,14 @@ const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 const ROUTES = ['status', 'health', 'genesis', 'views', 'evidence', 'blocks/latest', 'state/identity/none']
 
 /** Members that depend on the moment, on the machine, or on random keys. */
-const VARYING = ['scrub', 'diskFreeBytes', 'other']
+const VARYING = ['scrub', 'diskFreeBytes', 'nextKey', 'other']
 
 /** @param {string} text */
 const parse = (text) =>
   JSON.parse(text, (name, value) => {
     if (VARYING.includes(name)) return undefined
+    // Only a build from an unmodified checkout has a commit.
+    if (name === 'build' && value?.hash !== undefined) delete value.commit
     // The status counts bytes by organization, and their names are data.
     return name === 'added' && value?.bytes !== undefined ? { ...value, bytes: {} } : value
   })
@@ -283,8 +325,8 @@ async function commandAnswers(run, lines) {
   return answers
 }
 
-/** @param {string} url of a replica @param {(args: string[]) => Promise<number | undefined>} run @param {string} lines */
-async function answersOf(url, run, lines) {
+/** @param {string} url of a replica @param {(args: string[]) => Promise<number | undefined>} run */
+async function answersOf(url, run) {
   Object.assign(process.env, { ETALON_URL: url, ETALON_GENESIS: 'genesis.json' })
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
   writeFileSync('meter.pem', privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 })
@@ -293,7 +335,7 @@ async function answersOf(url, run, lines) {
     format: 'der',
   })
   writeFileSync('meters.csv', `instrument,public-key\nmeter-18,${other.toString('base64')}\n`)
-  const answers = await commandAnswers(run, lines)
+  const answers = await commandAnswers(run, COMMANDS)
   answers.push(...shapeFacts('receipt file', parse(readFileSync('receipt.json', 'utf8'))))
   for (const route of [...ROUTES, 'nothing']) {
     answers.push(...shapeFacts(`GET /v1/${route}`, parse(await (await fetch(`${url}/v1/${route}`)).text())))
@@ -302,7 +344,7 @@ async function answersOf(url, run, lines) {
   answers.push(
     ...shapeFacts('GET /v1/contracts', {
       ...description,
-      contracts: contracts?.filter(({ name }) => name === 'logbook'),
+      contracts: contracts.filter(({ name }) => name === 'logbook'),
     }),
   )
   const events = (await fetch(`${url}/v1/events?from=1`)).body.pipeThrough(new TextDecoderStream())
@@ -356,6 +398,28 @@ function deviceAnswers(run) {
   return commandAnswers(run, DEVICE_COMMANDS)
 }
 
+/** @param {(args: string[]) => Promise<number | undefined>} run */
+function recallAnswers(run) {
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
+  writeFileSync('charger.pem', privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 })
+  for (const counter of [1, 2]) {
+    const TM = `2025-01-0${counter}T12:00:00,000+0000 S`
+    const RD = [{ TM, TX: 'B', RV: counter, RI: '1-0:1.8.0', RU: 'kWh', ST: 'G' }]
+    const payload = JSON.stringify({ FV: '1.0', GS: 'C-1', MS: 'C-1', MF: `1.${counter}`, PG: `T${counter}`, RD })
+    const SD = sign('sha256', Buffer.from(payload), privateKey).toString('hex')
+    writeFileSync(`${counter}.ocmf`, `OCMF|${payload}|${JSON.stringify({ SD })}`)
+  }
+  return commandAnswers(run, RECALL_COMMANDS)
+}
+
+/** @param {(args: string[]) => Promise<number | undefined>} run @param {(path: string) => Promise<any>} load */
+async function pumpAnswers(run, load) {
+  const { register, statements } = await inventPumps(load)
+  writeFileSync('pumps.csv', register)
+  for (const [i, statement] of statements.entries()) writeFileSync(`pumps-${i}.csv`, statement)
+  return commandAnswers(run, PUMP_COMMANDS)
+}
+
 /**
  * Starts the admitted observer, and notes what it and its voter say about it.
  * @param {string} voterUrl @param {(path: string) => Promise<any>} load
@@ -400,8 +464,8 @@ async function awaitHistoryWarning(node) {
 
 /**
  * @param {(path: string) => Promise<any>} load imports a module of the build
- * @param {string | undefined} main the compiled command line, if the build has a gateway
- * @returns {Promise<{ openApi: object, metrics: string, answers: [string, string[]][], gateway?: object }>}
+ * @param {string} main the compiled command line
+ * @returns {Promise<{ openApi: object, metrics: string, answers: [string, string[]][], gateway: object }>}
  */
 export async function observe(load, main) {
   const { createLogger, createNode, LocalCluster, readConfig } = await load('index.js')
@@ -410,33 +474,25 @@ export async function observe(load, main) {
   let node
   try {
     process.chdir(folder)
-    const hasPrograms = (await load('node/attestation/service.js')) !== undefined
     // On a busy machine, a program can exceed the default time limit.
-    const config = { verifyWorkers: 0, ...(hasPrograms && { attestation: { timeMsMax: WAIT_MS_MAX } }) }
+    const config = { verifyWorkers: 0, attestation: { timeMsMax: WAIT_MS_MAX } }
     await LocalCluster.prepare({ folder, replicas: 1, organizations: 4, config })
     node = await createNode(readConfig('nmi/config.json'), { logger: createLogger('error') })
-    const answers = await answersOf(node.url, run, COMMANDS + (main === undefined ? '' : LATER_COMMANDS))
+    const answers = await answersOf(node.url, run)
     const metrics = await (await fetch(`${node.url}/metrics`)).text()
     const signed = async (counter) => {
-      const sign = `meter sign meter-17 44 --format etalon-1 --counter ${counter} --instrument-key meter.pem`
-      return JSON.stringify(await answerOf(run, sign.split(' ')))
+      const line = `meter sign meter-17 44 --format etalon-1 --counter ${counter} --instrument-key meter.pem`
+      return JSON.stringify(await answerOf(run, line.split(' ')))
     }
-    const hasBills = (await load('apps/meters/bills/run.js')) !== undefined
     writeFileSync('bills.csv', 'meter,from,to,billed\nmeter-17,2020-01-01T00:00:00Z,2020-02-01T00:00:00Z,1\n')
-    const beside = (url) => archiveCommands(url) + (hasBills ? billCommands(url) : '')
-    const withArchive =
-      (await load('apps/gateway/archive/close.js')) &&
-      (async (url) => void answers.push(...(await commandAnswers(run, beside(url)))))
-    const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
-    if (await load('apps/surveys/report.js')) answers.push(...(await surveyAnswers(run, load)))
-    if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
-    if (hasPrograms) answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
-    if (await load('contracts/measuring/v1-3/contract.js')) answers.push(...(await deviceAnswers(run)))
-    if (await load('contracts/measuring/v1-4/contract.js')) {
-      await awaitHistoryWarning(node)
-      answers.push(...(await commandAnswers(run, COUNTER_COMMANDS)))
-    }
-    if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
+    const beside = async (url) => void answers.push(...(await commandAnswers(run, gatewayCommands(url))))
+    const gateway = await observeGateway(main, [await signed(7), await signed(9)], beside)
+    answers.push(...(await surveyAnswers(run, load)), ...(await codeAnswers(run)))
+    answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
+    answers.push(...(await deviceAnswers(run)))
+    await awaitHistoryWarning(node)
+    answers.push(...(await commandAnswers(run, COUNTER_COMMANDS + CORRECTION_COMMANDS)))
+    answers.push(...(await recallAnswers(run)), ...(await pumpAnswers(run, load)), ...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {
     await node?.stop()

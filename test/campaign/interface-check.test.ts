@@ -2,17 +2,21 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { RELEASE } from '../../src/base/release.js'
 import { compare, hasPython } from '../support/compare-interface.js'
-import {
-  ALL_PLANTS,
-  CHANGES,
-  CHANGES_OF_0_4,
-  CHANGES_OF_0_5,
-  LATER_CHANGES,
-  PYTHON_CHANGES,
-} from '../support/interface-plants.js'
+import { ALL_PLANTS, CHANGES, PYTHON_CHANGES } from '../support/interface-plants.js'
 
 /** The comparison of interface.test.ts must find changes that are planted in a copy of the compiled program. */
+
+const [ACCEPTED, GONE] = ['errors keys/too-open: is missing', 'commands etalon status: is missing']
+const CHANGELOG = `## ${RELEASE}
+
+### Upgrading
+
+- An error code and a command have new names. **To upgrade:** use those.
+  <!-- breaks: ${ACCEPTED} -->
+  <!-- breaks: ${GONE} -->
+`
 
 describe('the interface compatibility check', () => {
   const build = mkdtempSync(join(tmpdir(), 'etalon-planted-'))
@@ -22,6 +26,7 @@ describe('the interface compatibility check', () => {
     cpSync('dist/src', join(build, 'dist/src'), { recursive: true, filter: (path) => !path.endsWith('.map') })
     cpSync('clients/python/src', join(build, 'clients/python/src'), { recursive: true })
     cpSync('package.json', join(build, 'package.json'))
+    writeFileSync(join(build, 'CHANGELOG.md'), CHANGELOG)
     // The agents of `bench run` start from the bundle, and deployed code needs the engine.
     for (const path of ['node_modules', 'dist/bundle', 'dist/kernel', 'dist/sandbox'])
       symlinkSync(resolve(path), join(build, path))
@@ -39,26 +44,23 @@ describe('the interface compatibility check', () => {
 
   afterAll(() => rmSync(build, { recursive: true }))
 
-  it.each(Object.entries(CHANGES))('detects %s', (_, [, , , finding]) => {
-    expect(findings).toContain(`1e5742b ${finding}`)
-  })
+  it.each(Object.entries(CHANGES).filter(([, [, , , finding]]) => finding !== ACCEPTED))(
+    'detects %s',
+    (_, [, , , finding]) => {
+      expect(findings).toContain(finding)
+    },
+  )
 
-  it.each(Object.entries(LATER_CHANGES))('detects %s', (_, [, , , finding]) => {
-    expect(findings).toContain(`33160e8 ${finding}`)
-  })
-
-  it.each(Object.entries(CHANGES_OF_0_4))('detects %s', (_, [, , , finding]) => {
-    expect(findings).toContain(`26fc2e1 ${finding}`)
-  })
-
-  it.each(Object.entries(CHANGES_OF_0_5))('detects %s', (_, [, , , finding]) => {
-    expect(findings).toContain(`7129efe ${finding}`)
+  it('accepts a break whose upgrade step is in the changelog, and rejects an entry for a break that does not exist', () => {
+    expect(findings.filter((it) => it.endsWith(ACCEPTED) || it.endsWith(GONE))).toEqual([
+      `CHANGELOG.md lists a break that does not exist: ${GONE}`,
+    ])
   })
 
   it.skipIf(!hasPython).each(Object.entries(PYTHON_CHANGES))(
     'detects %s in the Python client',
     (_, [, , , finding]) => {
-      expect(findings).toContain(`33160e8 python ${finding}`)
+      expect(findings).toContain(`python ${finding}`)
     },
   )
 

@@ -7,12 +7,12 @@ import { ALL_PLANTS } from '../support/interface-plants.js'
 if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 
 describe('the public interface', () => {
-  it('includes everything that earlier releases offered, apart from the listed exceptions', () => {
+  it('includes everything that the newest release offered, unless the changelog gives an upgrade step', () => {
     expect(compare()).toEqual({ status: 0, stderr: '', findings: [] })
   })
 
   it('cannot be recorded again for a release that already has a snapshot', () => {
-    expect(compare('--record', '1e5742b')).toMatchObject({
+    expect(compare('--record')).toMatchObject({
       status: 1,
       findings: [expect.stringContaining('never recorded again')],
     })

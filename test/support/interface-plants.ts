@@ -1,7 +1,7 @@
 /** The changes that campaign/interface-check.test.ts plants in a copy of the compiled program. */
 
 /**
- * A change of a compiled file, and what the check must find in comparison with a release. An addition has no
+ * A change of a compiled file, and what the check must find in comparison with the newest release. An addition has no
  * finding.
  */
 type Plant = readonly [file: string, from: string | RegExp, to: string, finding?: string]
@@ -65,7 +65,7 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     '$& readonly why: string;',
     'types GovernanceMethods.vote(args).why: is now required',
   ],
-  'a removed command': ['cli/program.js', /^ {8}why: \{/m, 'explain: {', 'commands etalon why: is missing'],
+  'a removed command': ['cli/program.js', /^ {8}doctor: \{/m, 'examine: {', 'commands etalon doctor: is missing'],
   'a removed flag': [
     'cli/commands/org/propose.js',
     "'--with-replica'",
@@ -150,10 +150,6 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     "labelNames: ['file']",
     'metrics etalon_certificate_expiry_seconds: has lost label=certificate',
   ],
-}
-
-/** Changes of what release 0.2.0 added. */
-export const LATER_CHANGES: Readonly<Record<string, Plant>> = {
   'a removed route of the gateway': [
     'apps/gateway/http/aside.js',
     'app.delete(',
@@ -196,10 +192,6 @@ export const LATER_CHANGES: Readonly<Record<string, Plant>> = {
     "'etalon_feed_tip'",
     'tables metric etalon_feed_height: is missing',
   ],
-}
-
-/** Changes of what release 0.4.0 added. */
-export const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
   'a removed member of a survey': [
     'cli/commands/fuel/survey.js',
     'detectable: sensitivityOf',
@@ -218,9 +210,6 @@ export const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
     "'dropEntry'",
     'gateway-openapi DELETE /v1/aside/{number}: has lost id=discardEntry',
   ],
-}
-
-export const CHANGES_OF_0_5: Readonly<Record<string, Plant>> = {
   'a removed export for algorithms': [
     'contracts/index.js',
     /\brunAlgorithm\b/,
@@ -232,6 +221,12 @@ export const CHANGES_OF_0_5: Readonly<Record<string, Plant>> = {
     'added: added?.()',
     'grown: added?.()',
     'answers GET /v1/status: has lost .added=object',
+  ],
+  "a removed member of a type approval's list": [
+    'cli/commands/meter/list-approval.js',
+    'count: all.length',
+    'total: all.length',
+    'answers etalon meter list --approval: has lost .count=number',
   ],
 }
 
@@ -307,5 +302,5 @@ const ADDITIONS: readonly Plant[] = [
 
 export const ALL_PLANTS: readonly Plant[] = [
   ...ADDITIONS,
-  ...[CHANGES, LATER_CHANGES, CHANGES_OF_0_4, CHANGES_OF_0_5, PYTHON_CHANGES].flatMap((it) => Object.values(it)),
+  ...[CHANGES, PYTHON_CHANGES].flatMap((it) => Object.values(it)),
 ]
