@@ -12,13 +12,15 @@ import { archives, bills, timestamps } from './fixtures/archives.mjs'
 import { codeFiles, deployExamples, lifeOfCode } from './fixtures/code.mjs'
 import { damage } from './fixtures/damage.mjs'
 import { gap } from './fixtures/gap.mjs'
+import { log } from './fixtures/log.mjs'
 import { observers } from './fixtures/observers.mjs'
 import { profile } from './fixtures/profile.mjs'
 import { calibrations, expiredVerification, programs } from './fixtures/programs.mjs'
+import { recall } from './fixtures/recall.mjs'
 import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
-import { club, surveys } from './fixtures/surveys.mjs'
+import { club, pumps, surveys } from './fixtures/surveys.mjs'
 import { RELEASES, releasedBuild } from './releases.mjs'
 
 /** @typedef {(studio: Studio) => Promise<void>} Step */
@@ -218,15 +220,25 @@ async function record7b6623d(studio, measuring = [() => calibrations(studio, FOU
   await record5a07349(studio, measuring)
 }
 
-/** Adds a network with a damaged ledger, a calibration from a counter, and a result with a finding. @type {Step} */
-async function record86d0d8d(studio) {
+/**
+ * Adds a network with a damaged ledger, a calibration from a counter, and a result with a finding.
+ * @param {Studio} studio @param {Step[]} added what a later release records besides
+ */
+async function record86d0d8d(studio, added = []) {
   await found(studio, 4)
   await damage(studio, FOUR, await appender(studio))
   studio.remove('network')
   await record7b6623d(studio, [
     () => calibrations(studio, FOUR, ' --from-counter 3'),
     () => expiredVerification(studio, FOUR),
+    ...added,
   ])
+}
+
+/** Adds a network with a log of commands, surveys of pumps in Windows-1252, and a recalled type. @type {Step} */
+async function recordF575f63(studio) {
+  await log(studio)
+  await record86d0d8d(studio, [pumps, recall])
 }
 
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
@@ -303,6 +315,7 @@ const record = {
   '5a07349': record5a07349,
   '7b6623d': record7b6623d,
   '86d0d8d': record86d0d8d,
+  f575f63: recordF575f63,
 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))

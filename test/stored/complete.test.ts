@@ -1,20 +1,18 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { RELEASES, releasesSince } from '../../scripts/releases.mjs'
 
 /**
- * What every release must have recorded, by the first release that has it. A new kind of snapshot or of stored file gets
- * a line here when it is released.
+ * What every release must have recorded, by the first release that has it. A new kind of stored file gets a line
+ * here when it is released.
  */
 const KINDS = [
   {
     since: '138621a',
-    snapshots: ['answers', 'commands', 'config', 'errors', 'metrics', 'openapi', 'types', 'values'],
     stored: ['network/nmi/data/ledger', 'receipts/pki.json', 'files/batch-record.json', 'printed/genesis.json'],
   },
   {
     since: '1e5742b',
-    snapshots: [],
     stored: [
       'crashed/nmi/data/wal',
       'backup/manifest.json',
@@ -25,7 +23,6 @@ const KINDS = [
   },
   {
     since: '33160e8',
-    snapshots: ['gateway', 'python', 'tables'],
     stored: [
       'files/fleet-record.json',
       'gateway/batch/data/store',
@@ -37,7 +34,6 @@ const KINDS = [
   },
   {
     since: 'f2da1a4',
-    snapshots: ['timestamp'],
     stored: [
       'files/exchanged.proof.json',
       'archives/folder/data/store',
@@ -51,7 +47,6 @@ const KINDS = [
   },
   {
     since: '26fc2e1',
-    snapshots: ['gateway-openapi'],
     stored: [
       'surveys/nmi/report.json',
       'surveys/nmi/matches.csv',
@@ -65,7 +60,6 @@ const KINDS = [
   },
   {
     since: '7129efe',
-    snapshots: [],
     stored: [
       'code/weights-1.0.0.js',
       'code/weights-1.1.0.js',
@@ -79,7 +73,6 @@ const KINDS = [
   },
   {
     since: '5a07349',
-    snapshots: [],
     stored: [
       'programs/heat.json.data/program.wasm',
       'programs/fare.json',
@@ -93,7 +86,6 @@ const KINDS = [
   },
   {
     since: '7b6623d',
-    snapshots: [],
     stored: [
       'gap/network/utility/data/ledger',
       'gap/filled/ledger',
@@ -105,7 +97,6 @@ const KINDS = [
   },
   {
     since: '86d0d8d',
-    snapshots: [],
     stored: [
       'damaged/network/utility/data/ledger/DAMAGE',
       'damaged/interrupted/ledger/contents/damaged-tables',
@@ -115,15 +106,27 @@ const KINDS = [
       'tables/parquet/measuring_findings',
     ],
   },
+  {
+    since: 'f575f63',
+    stored: [
+      'log/network/nmi/data/ledger',
+      'pumps/nmi/statement.csv',
+      'pumps/suspect.json',
+      'recall/recalled-1.json',
+      'tables/parquet/instrument_approvals',
+      'tables/parquet/instrument_suspensions',
+      'tables/parquet/pump_inspections',
+      'tables/parquet/pump_results',
+      'tables/parquet/pump_verdicts',
+      'tables/parquet/station_credits',
+    ],
+  },
 ]
 
 describe('every release', () => {
-  it.each(RELEASES)('has its interface snapshots and stored files: %s', (release) => {
-    const paths = KINDS.filter(({ since }) => releasesSince(since).includes(release)).flatMap(
-      ({ snapshots, stored }) => [
-        ...snapshots.map((name) => `test/fixtures/interface/${release}/${name}.txt`),
-        ...stored.map((path) => `test/fixtures/${release}/${path}`),
-      ],
+  it.each(RELEASES)('has its stored files: %s', (release) => {
+    const paths = KINDS.filter(({ since }) => releasesSince(since).includes(release)).flatMap(({ stored }) =>
+      stored.map((path) => `test/fixtures/${release}/${path}`),
     )
     expect(paths.filter((path) => !existsSync(path))).toEqual([])
   })
@@ -134,4 +137,12 @@ describe('every release', () => {
     expect(named).toContain(RELEASES[0])
     expect(RELEASES).toEqual(expect.arrayContaining(named))
   })
+})
+
+it('only the newest release has a snapshot of its interface, with every part', () => {
+  const newest = RELEASES.at(-1)
+  const parts =
+    'answers commands config errors gateway-openapi gateway metrics openapi python tables timestamp types values'
+  expect(readdirSync('test/fixtures/interface').sort()).toEqual(['README.md', newest].sort())
+  expect(readdirSync(`test/fixtures/interface/${newest}`).sort()).toEqual(parts.split(' ').map((it) => `${it}.txt`))
 })

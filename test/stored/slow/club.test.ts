@@ -8,7 +8,7 @@ const copy = fixtureCopies()
 
 describe.each(releasesSince('5a07349'))('the fuel club files of release %s', (release) => {
   const at = copy(release)
-  const calculation = { '5a07349': 2, '7b6623d': 3 }[release] ?? 4
+  const calculation = { '5a07349': 2, '7b6623d': 3, '86d0d8d': 4 }[release] ?? 5
 
   it('produce the same CSV file when `fuel pool` merges them again', async () => {
     // The release was given relative paths.

@@ -18,8 +18,8 @@ interface Runs {
   readonly taximeter: readonly { readonly trip: object; readonly run: object }[]
 }
 
-/** The files of 7b6623d have the same format as those of 86d0d8d, so only the campaigns run them. */
-const OPENED = releasesSince('7129efe').filter((release) => isLong || release !== '7b6623d')
+/** These files have the same format as those of f575f63, so only the campaigns run them. */
+const OPENED = releasesSince('7129efe').filter((release) => isLong || !['7b6623d', '86d0d8d'].includes(release))
 
 describe.each(OPENED)('the code files of %s', (release) => {
   const at = copy(release)

@@ -21,8 +21,10 @@ function startObserver(at: Place, folder: string) {
   return startNode({ ...config, api: { ...config.api, port: 0 } }, { logger: silent })
 }
 
-/** These files have the same format as those of 86d0d8d, so only the campaigns open them. */
-const OPENED = releasesSince('5a07349').filter((release) => isLong || !['5a07349', '7b6623d'].includes(release))
+/** These files have the same format as those of f575f63, so only the campaigns open them. */
+const OPENED = releasesSince('5a07349').filter(
+  (release) => isLong || !['5a07349', '7b6623d', '86d0d8d'].includes(release),
+)
 
 describe.each(OPENED)('the observers of %s', (release) => {
   it('wrote ledgers that still verify, and forwarded a transaction whose receipt still verifies', async () => {

@@ -42,8 +42,8 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
   })
 })
 
-/** The profile of 7b6623d is that of 86d0d8d, so only the campaigns check its recording. */
-const PROFILES = releasesSince('7b6623d').filter((release) => isLong || release !== '7b6623d')
+/** These releases have the same profile as f575f63, so only the campaigns check their recordings. */
+const PROFILES = releasesSince('7b6623d').filter((release) => isLong || !['7b6623d', '86d0d8d'].includes(release))
 
 describe.each(PROFILES)('WebAssembly profile 1, as recorded by %s,', (release) => {
   const at = copy(release)
@@ -62,7 +62,8 @@ describe.each(PROFILES)('WebAssembly profile 1, as recorded by %s,', (release) =
   })
 })
 
-it.each(releasesSince('7b6623d'))(
+/** 86d0d8d recorded the same calibrations as f575f63, so only the campaigns resume its network. */
+it.each(releasesSince('7b6623d').filter((release) => isLong || release !== '86d0d8d'))(
   'the recalibrated instrument of %s keeps its calibration log and values, and still rejects a counter that was already used',
   async (release) => {
     const at = copy(release)

@@ -20,7 +20,7 @@ describe.each(RELEASES)('the fuel surveys of %s', (release) => {
   it.each(FLEETS)('give the same results for the fuel card statement of %s', async (fleet) => {
     const at = copy(release)
     const { files: _files, ...printed } = jsonOf(at(`printed/survey-${fleet}.json`))
-    const calculation = releasesSince('86d0d8d').includes(release) ? 4 : release === '7b6623d' ? 3 : 1
+    const calculation = releasesSince('f575f63').includes(release) ? 5 : ({ '7b6623d': 3, '86d0d8d': 4 }[release] ?? 1)
     const { exit, json } = await etalon(at, `fuel survey /surveys/${fleet}/statement.csv --calculation ${calculation}`)
     expect([exit, json]).toMatchObject([0, printed])
     expect(json.stations).toContainEqual(expect.objectContaining({ station: '1004', verdict: 'lead' }))
