@@ -99,7 +99,7 @@ const KINDS = [
     since: '86d0d8d',
     stored: [
       'damaged/network/utility/data/ledger/DAMAGE',
-      'damaged/interrupted/ledger/contents/damaged-tables',
+      'damaged/interrupted/ledger/DAMAGE',
       'network/nmi/data/ledger/SCRUB',
       'programs/expired.json',
       'tables/parquet/measuring_calibration_counters',
@@ -109,6 +109,8 @@ const KINDS = [
   {
     since: 'f575f63',
     stored: [
+      'damaged/interrupted/ledger/contents/lost',
+      'damaged/network/utility/data/ledger/contents/lost',
       'log/network/nmi/data/ledger',
       'pumps/nmi/statement.csv',
       'pumps/suspect.json',

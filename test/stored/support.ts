@@ -43,9 +43,9 @@ export const jsonOf = (path: string): Record<string, unknown> => JSON.parse(text
 
 /**
  * Adapts what `measure reevaluate` printed online to an offline run, in which the key's legal verdict names the height
- * of the receipt's proof. Releases before 0.8.0 printed no verdicts.
+ * of the receipt's proof. Only a replica knows `deviceValuesNow`. Releases before 0.8.0 printed no verdicts.
  */
-export function judgedOffline(printed: Record<string, unknown>): Record<string, unknown> {
+export function judgedOffline({ deviceValuesNow: _, ...printed }: Record<string, unknown>): Record<string, unknown> {
   const verdicts = printed.verdicts as { readonly legal: object; readonly knownAtHeight: number } | undefined
   if (verdicts === undefined) return printed
   return { ...printed, verdicts: { ...verdicts, legal: { ...verdicts.legal, knownAtHeight: verdicts.knownAtHeight } } }

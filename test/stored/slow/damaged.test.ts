@@ -1,4 +1,5 @@
 import { cpSync, rmSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { EtalonClient } from '../../../src/client/index.js'
@@ -9,7 +10,6 @@ import { readConfig } from '../../../src/node/config/config.js'
 import { startNode } from '../../../src/node/create-node.js'
 import { eventually } from '../../support/eventually.js'
 import { silent } from '../../support/in-process.js'
-import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { changeJson, etalon, fixtureCopies, jsonOf, type Place } from '../support.js'
 
@@ -25,10 +25,7 @@ function lostBlock(at: Place): readonly object[] {
   return [{ from: height, to: height }]
 }
 
-/** The ledgers of 86d0d8d have the same format as those of f575f63, so only the campaigns open them. */
-const OPENED = releasesSince('86d0d8d').filter((release) => isLong || release !== '86d0d8d')
-
-describe.each(OPENED)("release %s's ledger with a replaced table and damage marks", (release) => {
+describe.each(releasesSince('86d0d8d'))("release %s's ledger with a replaced table and damage marks", (release) => {
   it('still lists the lost block, in the status of a replica without peers and in `ledger verify`', async () => {
     const at = copy(release)
     // Read the marks themselves, because a start would find so recent a loss again without them.
@@ -36,9 +33,12 @@ describe.each(OPENED)("release %s's ledger with a replaced table and damage mark
     const { api } = jsonOf(at(CONFIG)) as { api: object }
     changeJson(at(CONFIG), { listen: [], api: { ...api, port: 0 } })
     const node = await startNode(readConfig(at(CONFIG)), { logger: silent })
-    const { history } = node.replica.status()
+    const damaged = () => node.replica.status().history.damaged
+    // Since 0.9.0, a repair keeps the damaged file. Each start reads it, and marks its blocks until they are verified.
+    if (release !== '86d0d8d') await eventually(() => isDeepStrictEqual(damaged(), lostBlock(at)), 'the verification')
+    const listed = damaged()
     await node.stop()
-    expect(history.damaged).toEqual(lostBlock(at))
+    expect(listed).toEqual(lostBlock(at))
     const verified = await etalon(at, `ledger verify --config /${CONFIG}`)
     expect(verified).toMatchObject({ exit: 1, json: jsonOf(at('printed/ledger-damaged.json')) })
   })
