@@ -40,20 +40,12 @@ function membersOf({ properties, required = [] }, name, definitions) {
   })
 }
 
-/** Python 3.10 has no `NotRequired`, and a member such as `from` cannot be written in a class. */
+/** A member such as `from` cannot be written in a class. */
 function typedDict(schema, name, definitions) {
-  const members = membersOf(schema, name, definitions)
-  const define = (as, isRequired) => {
-    const own = members.filter((it) => it.isRequired === isRequired).map((it) => `${quoted(it.member)}: ${it.type}`)
-    return `${as} = TypedDict("${as}", {${own.join(', ')}}${isRequired ? '' : ', total=False'})\n`
-  }
-  const kinds = new Set(members.map((it) => it.isRequired))
-  const [required, optional] = [`_${name}Required`, `_${name}Optional`]
-  definitions.push(
-    kinds.size < 2
-      ? define(name, kinds.has(true))
-      : `${define(required, true)}${define(optional, false)}class ${name}(${required}, ${optional}): ...\n`,
+  const members = membersOf(schema, name, definitions).map(
+    ({ member, type, isRequired }) => `${quoted(member)}: ${isRequired ? type : `NotRequired[${type}]`}`,
   )
+  definitions.push(`${name} = TypedDict("${name}", {${members.join(', ')}})\n`)
   return name
 }
 
@@ -88,7 +80,7 @@ export function contractsModule() {
 
 from collections.abc import Callable, Sequence
 from decimal import Decimal
-from typing import Any, Generic, Literal, TypedDict, TypeVar
+from typing import Any, Generic, Literal, NotRequired, TypedDict, TypeVar
 
 Submitted = TypeVar("Submitted")
 Answered = TypeVar("Answered")

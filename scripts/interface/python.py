@@ -124,10 +124,12 @@ def facts(subject, module, node, hidden=()):
         yield from function_facts(subject, module, node)
     elif isinstance(node, ast.Call) and ast.unparse(node.func) == "TypedDict":
         yield subject, ["class"]
-        # The only keyword is `total=False`.
-        required = [] if node.keywords else ["required"]
-        for key, annotation in zip(node.args[1].keys, node.args[1].values):
-            yield f"{subject} .{key.value}", required + typed("accepts", module, annotation)
+        for key, annotation in zip(node.args[1].keys, node.args[1].values, strict=True):
+            is_marked = ast.unparse(annotation).startswith("NotRequired[")
+            # The only keyword is `total=False`, which 0.9.0 uses.
+            required = [] if is_marked or node.keywords else ["required"]
+            accepts = typed("accepts", module, annotation.slice if is_marked else annotation)
+            yield f"{subject} .{key.value}", required + accepts
     else:
         yield subject, []
 

@@ -3,31 +3,21 @@
 
 from collections.abc import Callable, Sequence
 from decimal import Decimal
-from typing import Any, Generic, Literal, TypedDict, TypeVar
+from typing import Any, Generic, Literal, NotRequired, TypedDict, TypeVar
 
 Submitted = TypeVar("Submitted")
 Answered = TypeVar("Answered")
 
-_FuelListStationsStationsRequired = TypedDict("_FuelListStationsStationsRequired", {"id": str, "name": str})
-_FuelListStationsStationsOptional = TypedDict("_FuelListStationsStationsOptional", {"address": str, "city": str, "area": str, "taxId": str, "closed": bool, "newOwner": bool}, total=False)
-class FuelListStationsStations(_FuelListStationsStationsRequired, _FuelListStationsStationsOptional): ...
+FuelListStationsStations = TypedDict("FuelListStationsStations", {"id": str, "name": str, "address": NotRequired[str], "city": NotRequired[str], "area": NotRequired[str], "taxId": NotRequired[str], "closed": NotRequired[bool], "newOwner": NotRequired[bool]})
 FuelReportSurveyResultsRecent = TypedDict("FuelReportSurveyResultsRecent", {"deviationPpm": int, "uncertaintyPpm": int})
-_FuelReportSurveyResultsPumpsRequired = TypedDict("_FuelReportSurveyResultsPumpsRequired", {"pump": str, "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
-_FuelReportSurveyResultsPumpsOptional = TypedDict("_FuelReportSurveyResultsPumpsOptional", {"uncreditedPpm": int, "from": str}, total=False)
-class FuelReportSurveyResultsPumps(_FuelReportSurveyResultsPumpsRequired, _FuelReportSurveyResultsPumpsOptional): ...
-_FuelReportSurveyResultsRequired = TypedDict("_FuelReportSurveyResultsRequired", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
-_FuelReportSurveyResultsOptional = TypedDict("_FuelReportSurveyResultsOptional", {"from": str, "to": str, "recent": FuelReportSurveyResultsRecent, "uncreditedPpm": int, "pumps": Sequence[FuelReportSurveyResultsPumps]}, total=False)
-class FuelReportSurveyResults(_FuelReportSurveyResultsRequired, _FuelReportSurveyResultsOptional): ...
+FuelReportSurveyResultsPumps = TypedDict("FuelReportSurveyResultsPumps", {"pump": str, "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int, "uncreditedPpm": NotRequired[int], "from": NotRequired[str]})
+FuelReportSurveyResults = TypedDict("FuelReportSurveyResults", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int, "from": NotRequired[str], "to": NotRequired[str], "recent": NotRequired[FuelReportSurveyResultsRecent], "uncreditedPpm": NotRequired[int], "pumps": NotRequired[Sequence[FuelReportSurveyResultsPumps]]})
 GovernanceProposeChangesAdd = TypedDict("GovernanceProposeChangesAdd", {"kind": Literal["add"], "organization": str, "consensusKey": str, "peerId": str, "addresses": Sequence[str]})
 GovernanceProposeChangesRemove = TypedDict("GovernanceProposeChangesRemove", {"kind": Literal["remove"], "replica": int})
 GovernanceProposeChangesRotate = TypedDict("GovernanceProposeChangesRotate", {"kind": Literal["rotate"], "replica": int, "consensusKey": str})
-_GovernanceProposeChangesBoundsRequired = TypedDict("_GovernanceProposeChangesBoundsRequired", {"kind": Literal["bounds"]})
-_GovernanceProposeChangesBoundsOptional = TypedDict("_GovernanceProposeChangesBoundsOptional", {"transactionsMax": int, "bytesMax": int, "costMax": int}, total=False)
-class GovernanceProposeChangesBounds(_GovernanceProposeChangesBoundsRequired, _GovernanceProposeChangesBoundsOptional): ...
+GovernanceProposeChangesBounds = TypedDict("GovernanceProposeChangesBounds", {"kind": Literal["bounds"], "transactionsMax": NotRequired[int], "bytesMax": NotRequired[int], "costMax": NotRequired[int]})
 GovernanceProposeChangesAdmitAdmin = TypedDict("GovernanceProposeChangesAdmitAdmin", {"name": str, "keyType": Literal["ed25519", "p256"], "publicKey": str})
-_GovernanceProposeChangesAdmitRequired = TypedDict("_GovernanceProposeChangesAdmitRequired", {"kind": Literal["admit"], "organization": str, "name": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]], "admin": GovernanceProposeChangesAdmitAdmin})
-_GovernanceProposeChangesAdmitOptional = TypedDict("_GovernanceProposeChangesAdmitOptional", {"possession": str}, total=False)
-class GovernanceProposeChangesAdmit(_GovernanceProposeChangesAdmitRequired, _GovernanceProposeChangesAdmitOptional): ...
+GovernanceProposeChangesAdmit = TypedDict("GovernanceProposeChangesAdmit", {"kind": Literal["admit"], "organization": str, "name": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]], "admin": GovernanceProposeChangesAdmitAdmin, "possession": NotRequired[str]})
 GovernanceProposeChangesExpel = TypedDict("GovernanceProposeChangesExpel", {"kind": Literal["expel"], "organization": str})
 GovernanceProposeChangesRoles = TypedDict("GovernanceProposeChangesRoles", {"kind": Literal["roles"], "organization": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]]})
 GovernanceProposeChangesParameters = TypedDict("GovernanceProposeChangesParameters", {"kind": Literal["parameters"], "contract": str, "values": str})
@@ -38,9 +28,7 @@ GovernanceProposeChangesCancelSwitch = TypedDict("GovernanceProposeChangesCancel
 GovernanceProposeChangesReplaceAdminAdmin = TypedDict("GovernanceProposeChangesReplaceAdminAdmin", {"name": str, "keyType": Literal["ed25519", "p256"], "publicKey": str})
 GovernanceProposeChangesReplaceAdmin = TypedDict("GovernanceProposeChangesReplaceAdmin", {"kind": Literal["replace-admin"], "organization": str, "admin": GovernanceProposeChangesReplaceAdminAdmin, "possession": str, "delayMs": int})
 GovernanceProposeChangesKeepAdmins = TypedDict("GovernanceProposeChangesKeepAdmins", {"kind": Literal["keep-admins"], "organization": str})
-_LogbookRecordQuantitiesRequired = TypedDict("_LogbookRecordQuantitiesRequired", {"name": str, "value": Decimal | str, "unit": str})
-_LogbookRecordQuantitiesOptional = TypedDict("_LogbookRecordQuantitiesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
-class LogbookRecordQuantities(_LogbookRecordQuantitiesRequired, _LogbookRecordQuantitiesOptional): ...
+LogbookRecordQuantities = TypedDict("LogbookRecordQuantities", {"name": str, "value": Decimal | str, "unit": str, "uncertainty": NotRequired[Decimal | str], "coverageFactor": NotRequired[Decimal | str], "coverageProbability": NotRequired[Decimal | str], "distribution": NotRequired[str]})
 LogbookRegisterDccItemsIdentifications = TypedDict("LogbookRegisterDccItemsIdentifications", {"issuer": str, "value": str})
 LogbookRegisterDccItems = TypedDict("LogbookRegisterDccItems", {"name": str, "identifications": Sequence[LogbookRegisterDccItemsIdentifications]})
 LogbookRegisterDccPerformed = TypedDict("LogbookRegisterDccPerformed", {"begin": str, "end": str})
@@ -51,44 +39,34 @@ MeasuringProposeParametersEnergyTariffs = TypedDict("MeasuringProposeParametersE
 MeasuringProposeParametersEnergyBands = TypedDict("MeasuringProposeParametersEnergyBands", {"days": Literal["workday", "weekend"], "fromMinute": int, "tariff": str})
 MeasuringProposeParametersEnergyOffsets = TypedDict("MeasuringProposeParametersEnergyOffsets", {"fromMs": int, "minutes": int})
 MeasuringProposeParametersEnergy = TypedDict("MeasuringProposeParametersEnergy", {"currency": str, "tariffs": Sequence[MeasuringProposeParametersEnergyTariffs], "bands": Sequence[MeasuringProposeParametersEnergyBands], "offsets": Sequence[MeasuringProposeParametersEnergyOffsets], "energyUncertaintyPpm": int})
-MeasuringProposeParameters = TypedDict("MeasuringProposeParameters", {"speed": MeasuringProposeParametersSpeed, "brake": MeasuringProposeParametersBrake, "energy": MeasuringProposeParametersEnergy}, total=False)
+MeasuringProposeParameters = TypedDict("MeasuringProposeParameters", {"speed": NotRequired[MeasuringProposeParametersSpeed], "brake": NotRequired[MeasuringProposeParametersBrake], "energy": NotRequired[MeasuringProposeParametersEnergy]})
 MeasuringApproveDeviceParameters = TypedDict("MeasuringApproveDeviceParameters", {"name": str, "minimum": int, "maximum": int})
 MeasuringMeasureInputsSpeedPassages = TypedDict("MeasuringMeasureInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
 MeasuringMeasureInputsSpeedReference = TypedDict("MeasuringMeasureInputsSpeedReference", {"centiKilometrePerHour": int})
-_MeasuringMeasureInputsSpeedRequired = TypedDict("_MeasuringMeasureInputsSpeedRequired", {"passages": Sequence[MeasuringMeasureInputsSpeedPassages]})
-_MeasuringMeasureInputsSpeedOptional = TypedDict("_MeasuringMeasureInputsSpeedOptional", {"reference": MeasuringMeasureInputsSpeedReference}, total=False)
-class MeasuringMeasureInputsSpeed(_MeasuringMeasureInputsSpeedRequired, _MeasuringMeasureInputsSpeedOptional): ...
+MeasuringMeasureInputsSpeed = TypedDict("MeasuringMeasureInputsSpeed", {"passages": Sequence[MeasuringMeasureInputsSpeedPassages], "reference": NotRequired[MeasuringMeasureInputsSpeedReference]})
 MeasuringMeasureInputsBrakeAxles = TypedDict("MeasuringMeasureInputsBrakeAxles", {"leftForceNewton": int, "rightForceNewton": int, "weightNewton": int})
 MeasuringMeasureInputsBrakeParking = TypedDict("MeasuringMeasureInputsBrakeParking", {"leftForceNewton": int, "rightForceNewton": int})
 MeasuringMeasureInputsBrake = TypedDict("MeasuringMeasureInputsBrake", {"axles": Sequence[MeasuringMeasureInputsBrakeAxles], "parking": MeasuringMeasureInputsBrakeParking})
 MeasuringMeasureInputsEnergy = TypedDict("MeasuringMeasureInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
-MeasuringMeasureInputs = TypedDict("MeasuringMeasureInputs", {"speed": MeasuringMeasureInputsSpeed, "brake": MeasuringMeasureInputsBrake, "energy": MeasuringMeasureInputsEnergy}, total=False)
+MeasuringMeasureInputs = TypedDict("MeasuringMeasureInputs", {"speed": NotRequired[MeasuringMeasureInputsSpeed], "brake": NotRequired[MeasuringMeasureInputsBrake], "energy": NotRequired[MeasuringMeasureInputsEnergy]})
 MeasuringMeasureSignedInputsSpeedPassages = TypedDict("MeasuringMeasureSignedInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
 MeasuringMeasureSignedInputsSpeedReference = TypedDict("MeasuringMeasureSignedInputsSpeedReference", {"centiKilometrePerHour": int})
-_MeasuringMeasureSignedInputsSpeedRequired = TypedDict("_MeasuringMeasureSignedInputsSpeedRequired", {"passages": Sequence[MeasuringMeasureSignedInputsSpeedPassages]})
-_MeasuringMeasureSignedInputsSpeedOptional = TypedDict("_MeasuringMeasureSignedInputsSpeedOptional", {"reference": MeasuringMeasureSignedInputsSpeedReference}, total=False)
-class MeasuringMeasureSignedInputsSpeed(_MeasuringMeasureSignedInputsSpeedRequired, _MeasuringMeasureSignedInputsSpeedOptional): ...
+MeasuringMeasureSignedInputsSpeed = TypedDict("MeasuringMeasureSignedInputsSpeed", {"passages": Sequence[MeasuringMeasureSignedInputsSpeedPassages], "reference": NotRequired[MeasuringMeasureSignedInputsSpeedReference]})
 MeasuringMeasureSignedInputsBrakeAxles = TypedDict("MeasuringMeasureSignedInputsBrakeAxles", {"leftForceNewton": int, "rightForceNewton": int, "weightNewton": int})
 MeasuringMeasureSignedInputsBrakeParking = TypedDict("MeasuringMeasureSignedInputsBrakeParking", {"leftForceNewton": int, "rightForceNewton": int})
 MeasuringMeasureSignedInputsBrake = TypedDict("MeasuringMeasureSignedInputsBrake", {"axles": Sequence[MeasuringMeasureSignedInputsBrakeAxles], "parking": MeasuringMeasureSignedInputsBrakeParking})
 MeasuringMeasureSignedInputsEnergy = TypedDict("MeasuringMeasureSignedInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
-MeasuringMeasureSignedInputs = TypedDict("MeasuringMeasureSignedInputs", {"speed": MeasuringMeasureSignedInputsSpeed, "brake": MeasuringMeasureSignedInputsBrake, "energy": MeasuringMeasureSignedInputsEnergy}, total=False)
+MeasuringMeasureSignedInputs = TypedDict("MeasuringMeasureSignedInputs", {"speed": NotRequired[MeasuringMeasureSignedInputsSpeed], "brake": NotRequired[MeasuringMeasureSignedInputsBrake], "energy": NotRequired[MeasuringMeasureSignedInputsEnergy]})
 MeasuringMeasureSignedSigned = TypedDict("MeasuringMeasureSignedSigned", {"counter": int, "signature": str})
 MeasuringMeasureCodeSigned = TypedDict("MeasuringMeasureCodeSigned", {"counter": int, "signature": str})
-_MeasuringProposeProgramVectorsResultValuesRequired = TypedDict("_MeasuringProposeProgramVectorsResultValuesRequired", {"name": str, "value": Decimal | str, "unit": str})
-_MeasuringProposeProgramVectorsResultValuesOptional = TypedDict("_MeasuringProposeProgramVectorsResultValuesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
-class MeasuringProposeProgramVectorsResultValues(_MeasuringProposeProgramVectorsResultValuesRequired, _MeasuringProposeProgramVectorsResultValuesOptional): ...
+MeasuringProposeProgramVectorsResultValues = TypedDict("MeasuringProposeProgramVectorsResultValues", {"name": str, "value": Decimal | str, "unit": str, "uncertainty": NotRequired[Decimal | str], "coverageFactor": NotRequired[Decimal | str], "coverageProbability": NotRequired[Decimal | str], "distribution": NotRequired[str]})
 MeasuringProposeProgramVectorsResultChecks = TypedDict("MeasuringProposeProgramVectorsResultChecks", {"rule": str, "demand": str, "holds": bool})
 MeasuringProposeProgramVectorsResultAmounts = TypedDict("MeasuringProposeProgramVectorsResultAmounts", {"name": str, "amount": str, "currency": str})
 MeasuringProposeProgramVectorsResult = TypedDict("MeasuringProposeProgramVectorsResult", {"values": Sequence[MeasuringProposeProgramVectorsResultValues], "checks": Sequence[MeasuringProposeProgramVectorsResultChecks], "amounts": Sequence[MeasuringProposeProgramVectorsResultAmounts]})
-_MeasuringProposeProgramVectorsRequired = TypedDict("_MeasuringProposeProgramVectorsRequired", {"rawData": str, "result": MeasuringProposeProgramVectorsResult})
-_MeasuringProposeProgramVectorsOptional = TypedDict("_MeasuringProposeProgramVectorsOptional", {"deviceValues": str}, total=False)
-class MeasuringProposeProgramVectors(_MeasuringProposeProgramVectorsRequired, _MeasuringProposeProgramVectorsOptional): ...
+MeasuringProposeProgramVectors = TypedDict("MeasuringProposeProgramVectors", {"rawData": str, "result": MeasuringProposeProgramVectorsResult, "deviceValues": NotRequired[str]})
 MeasuringProposeProgramDeviceParameters = TypedDict("MeasuringProposeProgramDeviceParameters", {"name": str, "minimum": int, "maximum": int})
 MeasuringMeasureAttestedSigned = TypedDict("MeasuringMeasureAttestedSigned", {"counter": int, "signature": str})
-_MeasuringMeasureAttestedAttestedResultValuesRequired = TypedDict("_MeasuringMeasureAttestedAttestedResultValuesRequired", {"name": str, "value": Decimal | str, "unit": str})
-_MeasuringMeasureAttestedAttestedResultValuesOptional = TypedDict("_MeasuringMeasureAttestedAttestedResultValuesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
-class MeasuringMeasureAttestedAttestedResultValues(_MeasuringMeasureAttestedAttestedResultValuesRequired, _MeasuringMeasureAttestedAttestedResultValuesOptional): ...
+MeasuringMeasureAttestedAttestedResultValues = TypedDict("MeasuringMeasureAttestedAttestedResultValues", {"name": str, "value": Decimal | str, "unit": str, "uncertainty": NotRequired[Decimal | str], "coverageFactor": NotRequired[Decimal | str], "coverageProbability": NotRequired[Decimal | str], "distribution": NotRequired[str]})
 MeasuringMeasureAttestedAttestedResultChecks = TypedDict("MeasuringMeasureAttestedAttestedResultChecks", {"rule": str, "demand": str, "holds": bool})
 MeasuringMeasureAttestedAttestedResultAmounts = TypedDict("MeasuringMeasureAttestedAttestedResultAmounts", {"name": str, "amount": str, "currency": str})
 MeasuringMeasureAttestedAttestedResult = TypedDict("MeasuringMeasureAttestedAttestedResult", {"values": Sequence[MeasuringMeasureAttestedAttestedResultValues], "checks": Sequence[MeasuringMeasureAttestedAttestedResultChecks], "amounts": Sequence[MeasuringMeasureAttestedAttestedResultAmounts]})
@@ -96,26 +74,16 @@ MeasuringMeasureAttestedAttestedSignatures = TypedDict("MeasuringMeasureAttested
 MeasuringMeasureAttestedAttested = TypedDict("MeasuringMeasureAttestedAttested", {"view": int, "result": MeasuringMeasureAttestedAttestedResult, "signatures": Sequence[MeasuringMeasureAttestedAttestedSignatures]})
 MeasuringReevaluateInputsSpeedPassages = TypedDict("MeasuringReevaluateInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
 MeasuringReevaluateInputsSpeedReference = TypedDict("MeasuringReevaluateInputsSpeedReference", {"centiKilometrePerHour": int})
-_MeasuringReevaluateInputsSpeedRequired = TypedDict("_MeasuringReevaluateInputsSpeedRequired", {"passages": Sequence[MeasuringReevaluateInputsSpeedPassages]})
-_MeasuringReevaluateInputsSpeedOptional = TypedDict("_MeasuringReevaluateInputsSpeedOptional", {"reference": MeasuringReevaluateInputsSpeedReference}, total=False)
-class MeasuringReevaluateInputsSpeed(_MeasuringReevaluateInputsSpeedRequired, _MeasuringReevaluateInputsSpeedOptional): ...
+MeasuringReevaluateInputsSpeed = TypedDict("MeasuringReevaluateInputsSpeed", {"passages": Sequence[MeasuringReevaluateInputsSpeedPassages], "reference": NotRequired[MeasuringReevaluateInputsSpeedReference]})
 MeasuringReevaluateInputsBrakeAxles = TypedDict("MeasuringReevaluateInputsBrakeAxles", {"leftForceNewton": int, "rightForceNewton": int, "weightNewton": int})
 MeasuringReevaluateInputsBrakeParking = TypedDict("MeasuringReevaluateInputsBrakeParking", {"leftForceNewton": int, "rightForceNewton": int})
 MeasuringReevaluateInputsBrake = TypedDict("MeasuringReevaluateInputsBrake", {"axles": Sequence[MeasuringReevaluateInputsBrakeAxles], "parking": MeasuringReevaluateInputsBrakeParking})
 MeasuringReevaluateInputsEnergy = TypedDict("MeasuringReevaluateInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
-MeasuringReevaluateInputs = TypedDict("MeasuringReevaluateInputs", {"speed": MeasuringReevaluateInputsSpeed, "brake": MeasuringReevaluateInputsBrake, "energy": MeasuringReevaluateInputsEnergy}, total=False)
-_PkiProposeRecordRequired = TypedDict("_PkiProposeRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
-_PkiProposeRecordOptional = TypedDict("_PkiProposeRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
-class PkiProposeRecord(_PkiProposeRecordRequired, _PkiProposeRecordOptional): ...
-_PkiAddKeyRecordRequired = TypedDict("_PkiAddKeyRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
-_PkiAddKeyRecordOptional = TypedDict("_PkiAddKeyRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
-class PkiAddKeyRecord(_PkiAddKeyRecordRequired, _PkiAddKeyRecordOptional): ...
-_PkiRotateRecordRequired = TypedDict("_PkiRotateRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
-_PkiRotateRecordOptional = TypedDict("_PkiRotateRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
-class PkiRotateRecord(_PkiRotateRecordRequired, _PkiRotateRecordOptional): ...
-_PkiEmergencyRotateRecordRequired = TypedDict("_PkiEmergencyRotateRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
-_PkiEmergencyRotateRecordOptional = TypedDict("_PkiEmergencyRotateRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
-class PkiEmergencyRotateRecord(_PkiEmergencyRotateRecordRequired, _PkiEmergencyRotateRecordOptional): ...
+MeasuringReevaluateInputs = TypedDict("MeasuringReevaluateInputs", {"speed": NotRequired[MeasuringReevaluateInputsSpeed], "brake": NotRequired[MeasuringReevaluateInputsBrake], "energy": NotRequired[MeasuringReevaluateInputsEnergy]})
+PkiProposeRecord = TypedDict("PkiProposeRecord", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str, "signature": NotRequired[str], "counter": NotRequired[int], "timeMs": NotRequired[int], "clock": NotRequired[Literal["unknown", "informative", "relative", "synchronized"]]})
+PkiAddKeyRecord = TypedDict("PkiAddKeyRecord", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str, "signature": NotRequired[str], "counter": NotRequired[int], "timeMs": NotRequired[int], "clock": NotRequired[Literal["unknown", "informative", "relative", "synchronized"]]})
+PkiRotateRecord = TypedDict("PkiRotateRecord", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str, "signature": NotRequired[str], "counter": NotRequired[int], "timeMs": NotRequired[int], "clock": NotRequired[Literal["unknown", "informative", "relative", "synchronized"]]})
+PkiEmergencyRotateRecord = TypedDict("PkiEmergencyRotateRecord", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str, "signature": NotRequired[str], "counter": NotRequired[int], "timeMs": NotRequired[int], "clock": NotRequired[Literal["unknown", "informative", "relative", "synchronized"]]})
 PrivacyPublishRecipients = TypedDict("PrivacyPublishRecipients", {"organization": str, "member": str, "version": int})
 
 
