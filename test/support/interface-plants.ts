@@ -45,7 +45,7 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     'replica/interface.d.ts',
     'readonly waiting:',
     'readonly waiting?:',
-    'types ReplicaStatus.waiting: may now be absent',
+    'types NodeStatus.waiting: may now be absent',
   ],
   'a result that became nullable': [
     'node/interface.d.ts',
@@ -63,7 +63,7 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     'contracts/generated/calls.d.ts',
     /readonly approve: boolean;/,
     '$& readonly why: string;',
-    'types GovernanceMethods.vote(args).why: is now required',
+    'types governanceSubmit.vote(args).why: is now required',
   ],
   'a removed command': ['cli/program.js', /^ {8}doctor: \{/m, 'examine: {', 'commands etalon doctor: is missing'],
   'a removed flag': [
