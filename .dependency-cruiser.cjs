@@ -132,8 +132,14 @@ module.exports = {
     {
       name: 'only-the-stores-know-level',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(ledger|apps/gateway/store)/|^src/apps/timestamp/folder' },
+      from: { path: '^src/', pathNot: '^src/(ledger|apps/gateway/store)/' },
       to: { path: 'node_modules/(level|classic-level|memory-level|abstract-level)/' },
+    },
+    {
+      name: 'one-function-opens-leveldb',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/ledger/level/open-level\\.ts$' },
+      to: { path: 'node_modules/(level|classic-level)/', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'only-its-input-knows-mqtt',

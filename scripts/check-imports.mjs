@@ -45,6 +45,7 @@ const PLANTED = [
   ['replica/intake', "import 'src/replica/sync/index.js'", 'replica/intake-knows-only-subsystems-below'],
   ['replica/sync', "import 'src/replica/execution/executor.js'", 'replica/execution-is-used-through-its-index'],
   ['p2p', "import 'level'", 'only-the-stores-know-level'],
+  ['apps/gateway/store', "import 'level'", 'one-function-opens-leveldb'],
   ['client', "import 'src/replica/index.js'", 'the-client-knows-nothing-of-the-node'],
   ['contracts/engine', "import 'src/contracts/identity/records.js'", 'the-engine-knows-no-contract'],
   ['client', "import 'src/contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],

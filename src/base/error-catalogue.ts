@@ -257,7 +257,7 @@ export const ERROR_GROUPS = {
     intro: 'Reported when a replica starts or stops, and by `etalon ledger verify`.',
     errors: {
       'ledger/locked': {
-        title: 'Another process has the data folder open',
+        title: 'The data folder is already open, in this or another process',
         remedy: 'This replica is probably already running: stop that process first. Never start a copy of its folder.',
       },
       'ledger/unavailable': {

@@ -15,6 +15,8 @@ import { metaKey } from './keyspaces.js'
 import { LevelLedger } from './ledger.js'
 import { formatRow, readFormat, refuseOlderFolder } from './ledger-format.js'
 import { type Database, SYNCED } from './level/database.js'
+import { lockLedger } from './level/open-database.js'
+import type { StoreLock } from './level/store-lock.js'
 import { type Databases, type LedgerLocation, reading, type Storage, storageOf } from './level/storage.js'
 import { finishAdoption, interruptedAdoption } from './snapshots/adopt-snapshot.js'
 import { type JournalSizes, PageJournal, putPages } from './state/page-journal.js'
@@ -56,13 +58,22 @@ export type LedgerOptions = LedgerLocation & {
 }
 
 /**
+ * Locks a ledger's folder, for a caller that changes files before it calls `openLedger`. A refusal changes nothing.
+ * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `release/old-protocol`
+ */
+export async function claimLedger(path: string): Promise<StoreLock> {
+  await refuseOlderFolder(path)
+  return await lockLedger(path)
+}
+
+/**
  * Opens a ledger, or creates it with its genesis, and checks its newest blocks.
  * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `ledger/other-network`,
  *   `ledger/other-genesis`, `ledger/corrupt`, `ledger/write-failed`, `release/old-protocol`
  */
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
-  if ('path' in options) await refuseOlderFolder(options.path)
-  const storage = storageOf(options, options.logger)
+  const location = 'path' in options ? { ...options, lock: options.lock ?? (await claimLedger(options.path)) } : options
+  const storage = storageOf(location, options.logger)
   let databases: Databases | undefined
   try {
     const opened = await reading(() => storage.open(readFormat))
@@ -113,7 +124,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const format = readFormat(database)
   const marked = await storage.network()
   if (format === undefined) {
-    if (marked !== undefined)
+    if (marked !== undefined && databases.mayBeReverted !== true)
       throw corrupt('its folder holds the ledger of a network, but LevelDB finds no data in it.')
     await writing(createGenesis(databases, options))
   } else {
@@ -146,6 +157,11 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   await writing(blocks.contents.clearBelow(extent.lowest))
   for (const { name, why } of databases.replaced) logger?.warn({ table: name, problem: why }, 'damaged table replaced')
   const { height } = tip.header
+  if (databases.hole !== undefined) {
+    const { log, why } = databases.hole
+    const detail = `the log ${log} is damaged, so the ledger continues from block ${height}: ${why}`
+    databases.marks.markBlock(height + 1, detail)
+  }
   logger?.info({ height, hash: tip.hash }, format ? 'ledger opened' : 'ledger created')
   const cache = treeCacheBytesMax === undefined ? {} : { treeCacheBytesMax }
   const sync = options.sync ?? true

@@ -1,4 +1,6 @@
+import { join } from 'node:path'
 import type { Runtime } from '../contracts/index.js'
+import { claimLedger } from '../ledger/index.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { ReplicaInfo } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
@@ -41,11 +43,14 @@ export interface NodeParts extends Node {
 export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise<NodeParts> {
   const setup = await prepare(given, tuned)
   const { config, context, options } = setup
-  createDataFolder(config.data)
-  const run = await beginRun(config.data, options.logger)
   const opened: Closable[] = []
+  let run: Run | undefined
   try {
-    const storage = await openStorage(setup, run, opened)
+    createDataFolder(config.data)
+    const lock = await claimLedger(join(config.data, 'ledger'))
+    opened.push({ close: async () => lock.release() })
+    run = await beginRun(config.data, options.logger)
+    const storage = await openStorage(setup, lock, run, opened)
     const claim = await claimIdentity(setup, storage)
     const adapters = { ...storage, ...claim, ...createPeerNetwork(setup, storage.ledger, claim.privateKey) }
     const assembly = await assembleReplica(setup, adapters, opened)
@@ -55,7 +60,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
   } catch (error) {
     for (const module of opened.reverse()) await module.close().catch(() => undefined)
     await setup.watchdog.close()
-    if (!run.followsCrash) run.end()
+    if (run?.followsCrash === false) run.end()
     throw error
   }
 }

@@ -22,6 +22,7 @@ const BLOCKING = {
   ],
   'node/keys/key-ring.ts': [],
   // Before a replica starts, and after it has stopped
+  'ledger/level/damaged-logs.ts': [],
   'ledger/level/kept-logs.ts': [],
   'ledger/tables/table-repair.ts': [],
   'node/create-node.ts': [],

@@ -57,7 +57,7 @@ export async function importLedger(config: NodeConfig, folder: string, say: Say)
   const source = await openSource(config, folder, genesisBlock(config.genesisDocument, runtime).sealed)
   try {
     createPrivateFolder(config.data)
-    const ledger = await openConfiguredLedger(config, { runtime, checksAll: true })
+    const ledger = await openConfiguredLedger(config, { runtime, checksAll: true, canRefetch: true })
     const before = blocksOf(ledger)
     let repaired: HeightRanges = []
     const onRepaired = (blocks: HeightRanges): void => {

@@ -4,7 +4,7 @@ import { isDamage } from '../../base/damage.js'
 import { isDiskFull } from '../../base/disk-full.js'
 import { EtalonError } from '../../base/errors.js'
 import { MIB } from '../../base/units.js'
-import { bytesToOpen, freeContents, openLedgerCopy, refuseLocked, withoutReserve } from '../../ledger/index.js'
+import { bytesToOpen, freeContents, openLedgerCopy, refuseOpenLedger, withoutReserve } from '../../ledger/index.js'
 import type { NodeConfig } from '../../node/config/config.js'
 import { networkOf } from '../../node/config/network-id.js'
 import { diskOf } from '../../node/machine/disk.js'
@@ -36,7 +36,7 @@ export interface Pruned {
 export async function pruneStopped(config: NodeConfig, keep: number): Promise<Pruned> {
   const { data, genesisDocument: genesis } = config
   const path = join(data, 'ledger')
-  await refuseLocked(path, path)
+  refuseOpenLedger(path)
   try {
     return await withoutReserve(join(data, 'wal'), reserveBytesOf(genesis), async () => {
       await makeRoom(config, keep).catch((error: unknown) => {

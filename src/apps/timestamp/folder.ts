@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { lockStore, type StoreLock } from '../../ledger/level/store-lock.js'
 import { replaceFile } from '../../platform/replace-file.js'
 import { canonicalText, parseGenesis } from '../../protocol/codec/genesis.js'
 import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
@@ -149,17 +150,13 @@ export class StampFolder {
     for (const files of [this.segments, this.rounds]) mkdirSync(files.path, { recursive: true })
   }
 
-  /**
-   * Makes this process the only writer. An empty LevelDB serves as the lock, because the operating system releases its
-   * lock even after a kill.
-   * @throws EtalonError `timestamp/locked`
-   */
-  async lock(): Promise<{ close(): Promise<void> }> {
-    const lock = new (await import('level')).Level(join(this.path, 'lock'))
-    await lock.open().catch(({ cause }: { readonly cause?: Error }) => {
-      throw new EtalonError('timestamp/locked', `cannot lock ${this.path}: ${cause?.message}`)
-    })
-    return lock
+  /** Makes this process the only writer. @throws EtalonError `timestamp/locked` */
+  lock(): StoreLock {
+    try {
+      return lockStore(join(this.path, 'lock'))
+    } catch (cause) {
+      throw new EtalonError('timestamp/locked', `cannot lock ${this.path}: ${(cause as Error).message}`, { cause })
+    }
   }
 }
 

@@ -18,11 +18,11 @@ export const encrypt = command('encrypt')
     const isChange = isEncrypted(stored)
     if (isChange && newPassphraseFile === undefined && !asksForPassphrase())
       throw new EtalonError('keys/encrypted', `${path} is already encrypted`)
-    await refuseRunning(path)
+    refuseRunning(path)
     if (isChange) say(`${path} is encrypted; changing its passphrase`)
     const encrypted = encryptSecret(JSON.stringify(readSecretFile(path)), readNewPassphrase(newPassphraseFile))
     // Check again, because the passphrase prompts may have been open for a long time.
-    await refuseRunning(path)
+    refuseRunning(path)
     if (JSON.stringify(parseSecret(path)) !== JSON.stringify(stored))
       throw new EtalonError('keys/invalid', `${path} was changed in the meantime`, { remedy: 'Run the command again.' })
     // Resolve the path first, because replacing a symbolic link itself would leave its target unencrypted.
@@ -36,9 +36,9 @@ export const encrypt = command('encrypt')
  * Refuses to continue if the replica is running, because the replica does not know the new passphrase, and so could no
  * longer rewrite its key file.
  */
-async function refuseRunning(path: string): Promise<void> {
+function refuseRunning(path: string): void {
   const data = lastDataFolder(path)
-  if (data === undefined || !(await isLedgerOpen(join(data, 'ledger')))) return
+  if (data === undefined || !isLedgerOpen(join(data, 'ledger'))) return
   throw new EtalonError('ledger/locked', `the replica that uses ${path} is running`, {
     remedy: 'Stop the replica, run this command again, and start it with the new passphrase.',
   })

@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { linkFile } from '../../platform/files.js'
 import { CHECKPOINTS_FOLDER, tableLink } from '../level/checkpoint.js'
-import { refuseLocked, unavailable } from '../level/open-level.js'
+import { DAMAGED_LOG } from '../level/damaged-logs.js'
+import { openingError, refuseOpenLedger } from '../level/open-database.js'
 import { type Databases, type FolderOptions, reading, storageOf } from '../level/storage.js'
+import { LEVEL_LOCK_FILE, LOCK_FILE } from '../level/store-lock.js'
 import { isKeptName, KEPT_FOLDERS } from '../tables/kept-files.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 
@@ -21,13 +23,14 @@ export interface LinkedCopy {
 
 /**
  * Creates a temporary copy of a ledger that LevelDB can open without modifying the original. Opening a database
- * rewrites its folder, and deletes a log even if it was only partly readable.
+ * rewrites its folder.
  *
- * Table files are large, so they are linked rather than copied. The lock file is linked too if it is writable, so that
- * the copy cannot be opened while a replica is running.
- * @throws EtalonError `ledger/unavailable`
+ * Table files are large, so they are linked rather than copied. The lock files are linked too if they are writable, so
+ * that no replica starts while the copy is open.
+ * @throws EtalonError `ledger/locked`, `ledger/unavailable`
  */
 export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
+  refuseOpenLedger(ledger)
   const path = mkdtempSync(join(parent, 'etalon-verify-'))
   const remove = () => rmSync(path, { recursive: true, force: true })
   try {
@@ -35,7 +38,7 @@ export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
     return { path, remove }
   } catch (cause) {
     remove()
-    throw unavailable(ledger, cause)
+    throw openingError(ledger, cause)
   }
 }
 
@@ -55,25 +58,8 @@ export async function openCopy(
 }
 
 /**
- * Returns whether another process has a ledger open. Returns false if the lock file is not writable, because the lock
- * cannot be tested then. The check changes nothing in the ledger's folder.
- */
-export async function isLedgerOpen(ledger: string): Promise<boolean> {
-  const path = mkdtempSync(join(tmpdir(), 'etalon-lock-'))
-  try {
-    linkLock(resolve(ledger, 'LOCK'), join(path, 'LOCK'))
-    return await refuseLocked(path, ledger).then(
-      () => false,
-      () => true,
-    )
-  } finally {
-    rmSync(path, { recursive: true, force: true })
-  }
-}
-
-/**
- * Links the lock file, unless it is read-only, as in an archive. LevelDB needs a writable lock file, and creates a new
- * one in the copy if there is no link.
+ * Links a lock file, unless it is read-only, as in an archive. A lock needs a writable file, so the copy then gets its
+ * own.
  */
 function linkLock(file: string, link: string): void {
   try {
@@ -90,7 +76,7 @@ function linkFolder(from: string, to: string): void {
     const file = resolve(from, name)
     const table = tableLink(name)
     if (table !== undefined) linkFile(file, join(to, table))
-    else if (name === 'LOCK') linkLock(file, join(to, name))
+    else if (name === LOCK_FILE || name === LEVEL_LOCK_FILE) linkLock(file, join(to, name))
     else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
     else if (KEPT_FOLDERS.includes(name)) linkKept(file, join(to, name))
     else if (name !== CHECKPOINTS_FOLDER && !SKIPPED_FILES.test(name)) copyFileSync(file, join(to, name))
@@ -100,5 +86,6 @@ function linkFolder(from: string, to: string): void {
 /** Links the files that repairs have kept, so that the copy recovers the same blocks as a start would. */
 function linkKept(from: string, to: string): void {
   mkdirSync(to)
-  for (const name of readdirSync(from).filter(isKeptName)) linkFile(resolve(from, name), join(to, name))
+  const names = readdirSync(from).filter((name) => isKeptName(name) || DAMAGED_LOG.test(name))
+  for (const name of names) linkFile(resolve(from, name), join(to, name))
 }

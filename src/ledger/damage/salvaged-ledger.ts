@@ -40,6 +40,8 @@ export interface SalvagedLedger {
    * @param sealed used in place of the block's header if that header is lost
    */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
+  /** Returns a block's body if only its header is lost. */
+  bodyAlone(height: Height): Uint8Array | undefined
   close(): Promise<void>
 }
 
@@ -104,6 +106,8 @@ async function salvage(
         }
       )
     },
+    bodyAlone: (height) =>
+      unlessDamaged(() => blocks.header(height)) ? undefined : unlessDamaged(() => blocks.contents.get(height))?.body,
     close: databases.close,
   }
 }

@@ -6,7 +6,7 @@ import { ContentStore } from '../blocks/content-store.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import { LOG, tableLink } from './checkpoint.js'
 import type { Database } from './database.js'
-import { openLossless } from './open-level.js'
+import { lockLedger, openDatabase } from './open-database.js'
 import { CONTENT_OPTIONS, reclaim } from './storage.js'
 
 /** Frees the disk space of old blocks in a closed ledger. It opens only the contents, which need little room. */
@@ -28,15 +28,17 @@ export function bytesToOpen(ledger: string): number {
 /**
  * Returns the space of the pruned blocks below a height to the file system, however little it is.
  * @param early blocks that are about to be pruned, and whose contents are deleted now. They count as damaged until then
- * @throws EtalonError `ledger/locked`, `ledger/unavailable`
+ * @throws EtalonError `ledger/locked`, `ledger/corrupt`, `ledger/unavailable`
  */
 export async function freeContents(ledger: string, below: number, early: HeightRanges = []): Promise<void> {
   const folder = join(ledger, CONTENTS_FOLDER)
-  const contents: Database = await openLossless(folder, folder, CONTENT_OPTIONS)
+  const lock = await lockLedger(ledger)
+  let contents: Database | undefined
   try {
+    contents = await openDatabase(folder, folder, { level: CONTENT_OPTIONS, lock })
     for (const { from, to } of early) await new ContentStore(contents).remove(from, to + 1)
     await reclaim(contents, below, 0)
   } finally {
-    await contents.close()
+    await Promise.resolve(contents?.close()).finally(lock.release)
   }
 }

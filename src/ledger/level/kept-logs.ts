@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncFolderOf } from '../../platform/files.js'
 import { LOG } from './checkpoint.js'
@@ -13,7 +13,7 @@ export const KEPT_LOG = /^[0-9]+\.log\.kept$/
 const IGNORED_ERROR = /ignoring error.*?(IO error: .*)/i
 
 /**
- * Protects the logs of a database, which hold its newest writes, while LevelDB opens it (ADR 23). LevelDB ignores a
+ * Protects the logs of a database, which hold its newest writes, while LevelDB opens it (ADR 24). LevelDB ignores a
  * read error in a log, and then deletes the log. Each log therefore has a second name until LevelDB has read it.
  *
  * Invariant: a log is put back only if the database has no later write, which replaying the log would undo.
@@ -25,18 +25,13 @@ export class KeptLogs {
     this.#folder = folder
   }
 
-  get isEmpty(): boolean {
-    return this.#numbers(KEPT_LOG).length === 0
-  }
-
-  /** Keeps the logs that LevelDB will replay. @throws Error if one of them cannot be read */
+  /** Keeps the logs that LevelDB will replay. */
   keep(): void {
     const first = usableManifest(this.#folder)?.logNumber ?? 0
     const kept = this.#numbers(KEPT_LOG)
     for (const number of this.#numbers(LOG)) {
       if (number < first || kept.includes(number)) continue
-      // Read it all, so that a lasting error is reported before LevelDB turns a part of the log into another table.
-      if (readFileSync(this.#log(number)).length > 0) linkOrCopy(this.#log(number), this.#kept(number))
+      if (statSync(this.#log(number)).size > 0) linkOrCopy(this.#log(number), this.#kept(number))
     }
   }
 
@@ -63,10 +58,10 @@ export class KeptLogs {
    * replaying them all again gives the same result as replaying them once. The database must be closed.
    */
   putBack(): void {
-    const manifest = usableManifest(this.#folder)
+    const kept = this.#numbers(KEPT_LOG)
+    const manifest = kept.length === 0 ? undefined : usableManifest(this.#folder)
     if (manifest === undefined) return
     const live = this.#numbers(LOG).filter((number) => number >= manifest.logNumber)
-    const kept = this.#numbers(KEPT_LOG)
     const done = kept.filter((number) => !live.includes(number))
     const lastIn = (paths: readonly string[]): number =>
       Math.max(0, ...paths.map((path) => lastSequenceIn(readFileSync(path))))

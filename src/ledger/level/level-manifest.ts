@@ -5,7 +5,7 @@ import { corrupt } from '../corrupt.js'
 import { ByteCursor } from '../tables/byte-cursor.js'
 import { userKey } from '../tables/table-format.js'
 import { isMissing } from './keep-file.js'
-import { recordsOf } from './log-records.js'
+import { readLog } from './log-records.js'
 
 export interface KeyBounds {
   readonly smallest: Buffer
@@ -54,7 +54,7 @@ const REMOVED_TABLE = 6
 const ADDED_TABLE = 7
 
 /**
- * Reads the manifest of a database that may be open in another process. Checksums are left to LevelDB.
+ * Reads the manifest of a database that may be open in another process. Like LevelDB, it ignores a torn last record.
  * @throws EtalonError `ledger/corrupt`, or an error of the file system
  */
 export function readManifest(folder: string): LevelManifest {
@@ -62,15 +62,17 @@ export function readManifest(folder: string): LevelManifest {
   if (!/^MANIFEST-[0-9]+$/.test(name)) throw corrupt(`${join(folder, 'CURRENT')} does not name a manifest.`)
   const bytes = readFileSync(join(folder, name))
   const version: Version = { tables: new Map(), bounds: new Map(), logNumber: 0, lastSequence: 0 }
-  for (const record of recordsOf(bytes)) {
+  const { before, after, badAt } = readLog(bytes)
+  if (after.length > 0) throw corrupt(`${join(folder, name)} has a bad record at byte ${badAt}.`)
+  for (const record of before) {
     if (!applyEdit(record, version)) throw corrupt(`${join(folder, name)} is not a LevelDB manifest.`)
   }
   return { name, bytes, ...version }
 }
 
 /**
- * Like `readManifest`, but returns `undefined` if there is no database yet or its manifest is damaged, which LevelDB
- * reports itself when it opens. A read error says nothing about the manifest, so it is thrown.
+ * Like `readManifest`, but returns `undefined` if there is no database yet or its manifest is damaged, which
+ * `openLevel` reports. A read error says nothing about the manifest, so it is thrown.
  */
 export function usableManifest(folder: string): LevelManifest | undefined {
   try {

@@ -1,43 +1,122 @@
 import { mkdir, readdir } from 'node:fs/promises'
 import { type DatabaseOptions, Level } from 'level'
 import { isDamage } from '../../base/damage.js'
-import { EtalonError } from '../../base/errors.js'
-import { corrupt } from '../corrupt.js'
+import type { Logger } from '../../protocol/ports.js'
 import { tableLink } from './checkpoint.js'
-import type { Database } from './database.js'
+import { checkLogs, damagedLogsOf, type HolePolicy } from './damaged-logs.js'
 import { isMissing } from './keep-file.js'
 import { KeptLogs } from './kept-logs.js'
-
-type LevelOptions = DatabaseOptions<Buffer, Buffer>
+import { readManifest } from './level-manifest.js'
+import { isStoreError, StoreError } from './store-error.js'
+import { lockStore, type StoreLock } from './store-lock.js'
 
 /** Attempts to open a database before an error that may have passed is reported. */
 const OPEN_ATTEMPTS_MAX = 2
 
+export interface OpenOptions<K, V> {
+  /** LevelDB's own options. By default, a database is created only in a folder that has none. */
+  readonly level: DatabaseOptions<K, V>
+  /** A lock that the caller holds on this folder or its parent. By default, the folder is locked while it is open. */
+  readonly lock?: StoreLock
+  readonly holes?: HolePolicy | undefined
+  /**
+   * Runs LevelDB's repair if the database is damaged. That can bring back deleted and overwritten rows, which is
+   * harmless for block contents, but must never happen to state.
+   */
+  readonly repair?: { before?(error: StoreError): Promise<void>; after?(): void } | undefined
+  readonly logger?: Pick<Logger, 'warn'> | undefined
+}
+
 /**
- * Opens a LevelDB database.
- * @param name the folder name to show in errors
- * @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable`
+ * Opens a LevelDB database. Nothing else may, because LevelDB alone loses writes after a read error, a damaged log or a
+ * second attempt to open it (ADR 24).
+ * @throws StoreError, or an error of the file system or of LevelDB
  */
-export async function openLevel(path: string, name: string, options: LevelOptions): Promise<Database> {
-  const files = await orUnavailable(name, () => filesOf(path))
+export async function openLevel<K, V>(path: string, options: OpenOptions<K, V>): Promise<Level<K, V>> {
+  const ownLock = options.lock === undefined ? lockStore(path) : undefined
+  try {
+    const database = await openOrRepair(path, options)
+    database.once('closed', () => ownLock?.release())
+    return database
+  } catch (error) {
+    ownLock?.release()
+    throw error
+  }
+}
+
+async function openOrRepair<K, V>(path: string, options: OpenOptions<K, V>): Promise<Level<K, V>> {
+  const { repair } = options
+  try {
+    return await openLossless(path, options)
+  } catch (error) {
+    if (repair === undefined || !isStoreError(error, 'damaged')) throw error
+    await repair.before?.(error)
+    // The repair ignores read errors in the logs too. The failed open has kept them, so the next one replays them.
+    await (Level as unknown as { repair(path: string): Promise<void> }).repair(path).catch(() => Promise.reject(error))
+    repair.after?.()
+    return await openLossless(path, options)
+  }
+}
+
+/** Opens a database without losing the writes in a log that is damaged, or that LevelDB fails to read. */
+async function openLossless<K, V>(path: string, { level, holes, logger }: OpenOptions<K, V>): Promise<Level<K, V>> {
+  const logs = new KeptLogs(path)
+  await filesOf(path)
+  for (let attempt = 1; ; attempt++) {
+    const isLast = attempt === OPEN_ATTEMPTS_MAX
+    logs.putBack()
+    const { gap, torn } = await checkLogs(path, holes)
+    const kept = damagedLogsOf(path)
+    logs.keep()
+    let database: Level<K, V> | undefined
+    try {
+      if (gap !== undefined) throw new StoreError('damaged', `the writes before the log ${gap} are missing`)
+      database = await openFiles(path, level)
+      const problem = logs.problem(!isLast)
+      if (problem !== undefined) throw new Error(`LevelDB did not read its newest writes: ${problem}`)
+      logs.release()
+      if (torn !== undefined) logger?.warn({ folder: path, log: torn }, 'discarded a torn write at the end of a log')
+      if (kept.length > 0) logger?.warn({ files: kept.join(', ') }, 'damaged logs are kept until you delete them')
+      return database
+    } catch (error) {
+      // Retry after a skipped log, and after apparent damage: LevelDB reports missing tables if it fails to list the
+      // folder. Its other errors are reported as they are.
+      const mayBeMisread = database !== undefined || isStoreError(error, 'damaged')
+      if (database !== undefined) {
+        await database.close()
+        logs.putBack()
+      }
+      if (isLast || !mayBeMisread) throw error
+    }
+  }
+}
+
+async function openFiles<K, V>(path: string, options: DatabaseOptions<K, V>): Promise<Level<K, V>> {
+  const files = await filesOf(path)
   // If LevelDB does not find `CURRENT`, even because of a passing error, it creates a new database and deletes the
   // tables. So it may create one only in a folder that is known to have none.
   const isNew = !files.includes('CURRENT')
-  if (isNew && files.some((file) => tableLink(file) !== undefined)) {
-    throw corrupt(`${name} has LevelDB tables, but its CURRENT file is missing.`)
-  }
-  const database = new Level<Buffer, Buffer>(path, {
-    createIfMissing: isNew,
-    ...options,
-    keyEncoding: 'buffer',
-    valueEncoding: 'buffer',
+  if (isNew && files.some((file) => tableLink(file) !== undefined))
+    throw new StoreError('damaged', 'it has LevelDB tables, but its CURRENT file is missing')
+  if (!isNew) checkManifest(path)
+  const database = new Level<K, V>(path, { ...options, createIfMissing: isNew && options.createIfMissing !== false })
+  await database.open().catch((error: Error) => {
+    const cause = (error.cause ?? error) as NodeJS.ErrnoException
+    if (cause.code === 'LEVEL_LOCKED') throw new StoreError('locked', `${path} is in use`, cause)
+    throw cause.code === 'LEVEL_CORRUPTION' ? new StoreError('damaged', cause.message, cause) : cause
   })
+  return database
+}
+
+/** LevelDB would skip zeros in the manifest without an error, and then delete the tables that were listed there. */
+function checkManifest(path: string): void {
   try {
-    await database.open()
+    readManifest(path)
   } catch (error) {
-    throw openingError(name, error)
+    if (isDamage(error)) throw new StoreError('damaged', 'its manifest is damaged', error)
+    // LevelDB reports a missing file itself.
+    if (!isMissing(error)) throw error
   }
-  return database as unknown as Database
 }
 
 /** Lists a folder, and creates it if it is missing. It is then listed again, in case it was missing only briefly. */
@@ -48,102 +127,5 @@ async function filesOf(path: string): Promise<readonly string[]> {
     if (!isMissing(error)) throw error
     await mkdir(path, { recursive: true })
     return await readdir(path)
-  }
-}
-
-/**
- * Like `openLevel`, but never loses the writes in a log that LevelDB fails to read. Use it for every database that is
- * the only copy of its data.
- */
-export function openLossless(path: string, name: string, options: LevelOptions): Promise<Database> {
-  return orUnavailable(name, async () => {
-    const logs = new KeptLogs(path)
-    await filesOf(path)
-    for (let attempt = 1; ; attempt++) {
-      const isLast = attempt === OPEN_ATTEMPTS_MAX
-      if (!logs.isEmpty) {
-        await refuseLocked(path, name)
-        logs.putBack()
-      }
-      logs.keep()
-      try {
-        return await checkedForLogs(await openLevel(path, name, options), logs, !isLast)
-      } catch (error) {
-        if (error instanceof EtalonError && error.code === 'ledger/locked') logs.release()
-        // Retry after a skipped log, and after apparent damage: LevelDB reports missing tables if it fails to list the
-        // folder. Its other errors are reported as they are.
-        const mayBeMisread = isDamage(error) || !(error instanceof EtalonError)
-        if (isLast || !mayBeMisread) throw error
-      }
-    }
-  })
-}
-
-/** Returns a database that was just opened if it has read its logs. Otherwise, closes it and puts them back. */
-async function checkedForLogs(database: Database, logs: KeptLogs, needsProof: boolean): Promise<Database> {
-  try {
-    const problem = logs.problem(needsProof)
-    if (problem !== undefined) throw new Error(`LevelDB did not read its newest writes: ${problem}`)
-    logs.release()
-    return database
-  } catch (error) {
-    await database.close()
-    logs.putBack()
-    throw error
-  }
-}
-
-/**
- * Opens a database, and runs LevelDB's repair if it is damaged. The repair can bring back deleted and overwritten rows.
- * That is harmless for block contents, which never change, but must never happen to a replica's state.
- */
-export async function openRepairing(
-  path: string,
-  name: string,
-  options: LevelOptions,
-  hooks?: { before(error: EtalonError): Promise<void>; after(): void },
-): Promise<Database> {
-  try {
-    return await openLossless(path, name, options)
-  } catch (error) {
-    if (!isDamage(error)) throw error
-    await hooks?.before(error)
-    // The repair ignores read errors in the logs too. The failed open has kept them, so the next one replays them.
-    await (Level as unknown as { repair(path: string): Promise<void> }).repair(path).catch(() => Promise.reject(error))
-    await orUnavailable(name, async () => hooks?.after())
-    return await openLossless(path, name, options)
-  }
-}
-
-/**
- * Throws if another process has the database open. With `errorIfExists`, LevelDB tests the lock and then fails without
- * reading any table.
- * @throws EtalonError `ledger/locked`
- */
-export async function refuseLocked(path: string, name: string): Promise<void> {
-  await openLevel(path, name, { createIfMissing: false, errorIfExists: true }).catch((error: EtalonError) => {
-    if (error.code === 'ledger/locked') throw error
-  })
-}
-
-function openingError(path: string, error: unknown): EtalonError {
-  const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-  const code = (cause as { readonly code?: unknown }).code
-  if (code === 'LEVEL_LOCKED') {
-    return new EtalonError('ledger/locked', `The data folder ${path} is open in another process.`, { cause })
-  }
-  if (code === 'LEVEL_CORRUPTION') return corrupt(`LevelDB cannot read ${path}: ${String(cause)}.`, cause)
-  return unavailable(path, cause)
-}
-
-export const unavailable = (path: string, cause: unknown): EtalonError =>
-  new EtalonError('ledger/unavailable', `The data folder ${path} cannot be opened: ${String(cause)}.`, { cause })
-
-/** Runs a task on a ledger's files, and reports an error of the file system as `ledger/unavailable`. */
-export async function orUnavailable<T>(path: string, task: () => Promise<T>): Promise<T> {
-  try {
-    return await task()
-  } catch (error) {
-    throw error instanceof EtalonError ? error : unavailable(path, error)
   }
 }

@@ -11,14 +11,17 @@ import { ANY_BLOCK, ANY_TABLE, DamageMarks } from '../damage/marks.js'
 import { MonitoredNotes } from '../damage/monitored-notes.js'
 import { notesIn, notesOf } from '../damage/notes.js'
 import { heightRange } from '../keyspaces.js'
+import { restoreLoggedHeaders } from '../damage/logged-headers.js'
 import { KeptTables } from '../tables/kept-tables.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import type { TableLoss } from '../tables/table-loss.js'
 import { TableRepair } from '../tables/table-repair.js'
 import { TableWatch } from '../tables/table-watch.js'
 import { type Checkpoint, Checkpoints } from './checkpoint.js'
+import { damagedLogsOf, type HolePolicy, type LogHole } from './damaged-logs.js'
 import { type BothDatabases, type Database, freeze } from './database.js'
-import { openLevel, openLossless, openRepairing, orUnavailable, refuseLocked, unavailable } from './open-level.js'
+import { lockLedger, openDatabase, openingError, orUnavailable } from './open-database.js'
+import type { StoreLock } from './store-lock.js'
 
 /** The open storage of a ledger. */
 export interface Databases extends BothDatabases {
@@ -30,6 +33,10 @@ export interface Databases extends BothDatabases {
   readonly kept?: KeptTables
   /** The damaged tables that were replaced while opening the ledger. */
   readonly replaced: readonly TableLoss[]
+  /** The hole before which the main database continues, if opening it has found one. */
+  readonly hole?: LogHole | undefined
+  /** Whether the main database may lack any number of its newest writes, because it has continued before a hole. */
+  readonly mayBeReverted?: boolean
   /** Takes a checkpoint of the main database. @throws Error if the disk fails */
   checkpoint(): Checkpoint
   /**
@@ -54,10 +61,17 @@ export interface FolderOptions {
    */
   readonly checksAll?: boolean
   /**
-   * Allows LevelDB's repair on the main database, which can bring back old rows. That is safe only for a copy whose
-   * reader ignores the state and verifies every block.
+   * Allows LevelDB's repair on the main database, and replays its logs past a hole. Both can bring back old rows, which
+   * is safe only for a copy whose reader ignores the state and verifies every block.
    */
   readonly isUntrusted?: boolean
+  /**
+   * Whether the newest blocks can be fetched or imported again. If so, the ledger continues from before a hole in the
+   * main database's log. Otherwise it does not open.
+   */
+  readonly canRefetch?: boolean
+  /** The result of `claimLedger`, if the caller has called it. Closing the ledger releases it. */
+  readonly lock?: StoreLock
 }
 
 /**
@@ -158,7 +172,15 @@ function givenStorage(database: Database, logger?: Logger): Storage {
 function diskStorage(path: string, options: FolderOptions, logger?: Logger): Storage {
   const marker = join(path, MARKER_FILE)
   return {
-    open: (check) => openFolder(path, options, logger, check),
+    async open(check) {
+      const lock = options.lock ?? (await lockLedger(path, options.copyOf))
+      try {
+        return await openFolder(path, { ...options, lock }, logger, check)
+      } catch (error) {
+        lock.release()
+        throw error
+      }
+    },
     network: () => markedNetwork(path),
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
@@ -170,11 +192,11 @@ function diskStorage(path: string, options: FolderOptions, logger?: Logger): Sto
 
 async function openFolder(
   path: string,
-  options: FolderOptions,
+  options: FolderOptions & { readonly lock: StoreLock },
   logger: Logger | undefined,
   check?: (main: Database) => void,
 ): Promise<Databases> {
-  const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false } = options
+  const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false, canRefetch = false, lock } = options
   assert(copyOf !== undefined || !isUntrusted, 'only a temporary copy may have its main database repaired')
   const name = copyOf ?? path
   const maxOpenFiles = Math.floor(openFilesMax / 2)
@@ -182,30 +204,43 @@ async function openFolder(
   const marks = new DamageMarks(notes)
   const kept = new KeptTables(path, marks, logger)
   const repair = new TableRepair(path, marks, { checksAll, isCopy: copyOf !== undefined })
-  await orUnavailable(name, () => repair.replaceTables('', () => refuseLocked(path, name)))
-  const main = await (isUntrusted ? openRepairing : openLossless)(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
-  const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
+  await orUnavailable(name, () => repair.replaceTables(''))
+  let hole: LogHole | undefined
+  const onHole = (found: LogHole): void => {
+    hole = found
+  }
+  const holes: HolePolicy = isUntrusted ? { laterWrites: 'replay' } : { laterWrites: 'drop', onHole }
+  const main = await openDatabase(path, name, {
+    level: { ...MAIN_OPTIONS, maxOpenFiles },
+    holes: isUntrusted || canRefetch ? holes : undefined,
+    repair: isUntrusted ? {} : undefined,
+    lock,
+    logger,
+  })
+  const checkpoints = new Checkpoints(path, (folder) => openDatabase(folder, folder, { level: CHECKPOINT_OPTIONS }))
   let contents: Database | undefined
-  // Close the main database last, because its lock protects the whole ledger.
   const closeBoth = (): Promise<void> =>
     marks
       .trySave()
       .then(() => contents?.close())
       .finally(() => main.close())
+      .finally(lock.release)
   try {
     check?.(main)
     await orUnavailable(name, () => checkpoints.clear())
     const hasLostContents = existsSync(join(path, MARKER_FILE)) && !existsSync(join(path, CONTENTS_FOLDER, 'CURRENT'))
     if (hasLostContents) marks.mark(ANY_BLOCK, corrupt('the database of block contents is missing.').message)
     await orUnavailable(name, () => repair.replaceTables(CONTENTS_FOLDER))
-    contents = await openRepairing(
-      join(path, CONTENTS_FOLDER),
-      join(name, CONTENTS_FOLDER),
-      { ...CONTENT_OPTIONS, maxOpenFiles },
-      { before: (error) => repair.noteRebuilt(error), after: () => repair.keepUnlisted() },
-    )
+    contents = await openDatabase(join(path, CONTENTS_FOLDER), join(name, CONTENTS_FOLDER), {
+      level: { ...CONTENT_OPTIONS, maxOpenFiles },
+      holes: { laterWrites: 'replay', onHole: (found) => repair.noteHole(found) },
+      repair: { before: (error) => repair.noteRebuilt(openingError(name, error)), after: () => repair.keepUnlisted() },
+      lock,
+      logger,
+    })
     const both = { main, contents }
     await orUnavailable(name, () => kept.recover(both))
+    if (isUntrusted) await orUnavailable(name, () => restoreLoggedHeaders(path, both))
     marks.clearTables()
     return {
       ...both,
@@ -214,6 +249,8 @@ async function openFolder(
       tables: new TableWatch(path, marks),
       kept,
       replaced: repair.replaced,
+      hole,
+      mayBeReverted: canRefetch && damagedLogsOf(path).length > 0,
       checkpoint: () => checkpoints.take(),
       reclaim: (below) => reclaim(both.contents, below),
       close() {
@@ -252,7 +289,7 @@ export async function markedNetwork(path: string): Promise<Digest | undefined> {
   const marker = join(path, MARKER_FILE)
   const text = await readFile(marker, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined
-    throw unavailable(path, error)
+    throw openingError(path, error)
   })
   if (text === undefined || /^[0-9a-f]{64}\n$/.test(text)) return text?.trimEnd()
   throw new EtalonError('ledger/corrupt', `The ledger is damaged: ${marker} does not contain a network id.`, {

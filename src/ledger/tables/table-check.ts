@@ -3,7 +3,7 @@ import { isOwnFile } from '../../platform/private-files.js'
 import type { HeightRanges } from '../../protocol/types/index.js'
 import { DamageMarks } from '../damage/marks.js'
 import { notesIn } from '../damage/notes.js'
-import { orUnavailable } from '../level/open-level.js'
+import { orUnavailable } from '../level/open-database.js'
 import { allTables, pathOf } from './table-list.js'
 import { findDamage } from './table-loss.js'
 

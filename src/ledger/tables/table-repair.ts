@@ -8,6 +8,7 @@ import type { HeightRanges } from '../../protocol/types/index.js'
 import { corrupt } from '../corrupt.js'
 import { ANY_BLOCK, type DamageMarks } from '../damage/marks.js'
 import { tableLink } from '../level/checkpoint.js'
+import type { LogHole } from '../level/damaged-logs.js'
 import { isMissing, linkOrCopy } from '../level/keep-file.js'
 import { KEPT_FOLDER, keptFilesOf, keptPath, namesIn } from './kept-files.js'
 import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } from './table-list.js'
@@ -57,12 +58,11 @@ export class TableRepair {
   }
 
   /**
-   * Finds and replaces one database's damaged tables. Call it before the database opens.
-   * @param beforeChange throws if another process has the database open
+   * Finds and replaces one database's damaged tables. Call it with the ledger's lock, before the database opens.
    * @throws EtalonError `ledger/corrupt` if state is lost, `ledger/unavailable` if it cannot be read or too many files
    * are kept. That table is left unchanged
    */
-  async replaceTables(database: DatabaseFolder, beforeChange?: () => Promise<void>): Promise<void> {
+  async replaceTables(database: DatabaseFolder): Promise<void> {
     this.#keepReturned(database)
     let newerBytes = 0
     for (const table of tablesOf(this.#ledger, database)) {
@@ -70,7 +70,6 @@ export class TableRepair {
       newerBytes += table.size
       const damage = isDue ? await findDamage(this.#ledger, table) : undefined
       if (damage === undefined) continue
-      await beforeChange?.()
       if (damage.losesState && !this.#options.isCopy) throw stateError(damage)
       await this.#replace(table, damage)
     }
@@ -89,6 +88,14 @@ export class TableRepair {
       heights: ANY_BLOCK,
       losesState: false,
     })
+  }
+
+  /** Marks all blocks as suspect, durably. Call it before a log of the content database is replayed past a hole. */
+  async noteHole({ log, why }: LogHole): Promise<void> {
+    const loss = { name: `${CONTENTS_FOLDER}/${log}`, why, heights: ANY_BLOCK, losesState: false }
+    this.#marks.mark(ANY_BLOCK, corrupt(lossText(loss)).message)
+    await this.#marks.save()
+    this.replaced.push(loss)
   }
 
   #isSuspect(table: Table): boolean {

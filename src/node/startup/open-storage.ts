@@ -1,6 +1,12 @@
 import { chmodSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../../ledger/index.js'
+import {
+  type LogFile,
+  type LogFileSystem,
+  nodeLogFileSystem,
+  openWriteAheadLog,
+  type StoreLock,
+} from '../../ledger/index.js'
 import { createPrivateFolder } from '../../platform/private-files.js'
 import type { Ledger, WriteAheadLog } from '../../protocol/ports.js'
 import { openConfiguredLedger } from '../storage/configured-ledger.js'
@@ -8,7 +14,7 @@ import { reserveBytesOf } from '../storage/log-reserve-size.js'
 import { addedVersions, noteContracts } from '../storage/missing-contracts.js'
 import type { Run } from './run-note.js'
 import type { Closable, Setup } from './setup.js'
-import { areVotesLost } from './starts.js'
+import { areVotesLost, knowsOfOthers } from './starts.js'
 
 const VOTES_LOST =
   "the data folder lacks this key's latest votes: it is new, or a copy. The replica abstains until they no longer matter"
@@ -22,12 +28,13 @@ export interface Storage {
 }
 
 /** Opens the ledger and the write-ahead log, and adds each to `opened`. */
-export async function openStorage(setup: Setup, run: Run, opened: Closable[]): Promise<Storage> {
+export async function openStorage(setup: Setup, lock: StoreLock, run: Run, opened: Closable[]): Promise<Storage> {
   const { config, keyFile, openFiles, runtime } = setup
   const { logger } = setup.options
   const votesLost = areVotesLost(config, keyFile)
   if (votesLost && config.observer === undefined) logger.warn({ data: config.data }, VOTES_LOST)
-  const ledger = await openConfiguredLedger(config, { runtime, logger, openFilesMax: openFiles.ledger })
+  const options = { runtime, logger, lock, openFilesMax: openFiles.ledger, canRefetch: knowsOfOthers(config) }
+  const ledger = await openConfiguredLedger(config, options)
   opened.push(ledger)
   if (run.followsCrash) logger.warn({}, 'this replica was not shut down cleanly')
   noteContracts(config.data, addedVersions(runtime))

@@ -45,13 +45,14 @@ export function readRunNote(data: string): RunNote | undefined {
   }
 }
 
-/** Checks the tables if the last run crashed, and notes the new run. @throws EtalonError `ledger/unreadable` */
+/**
+ * Checks the tables if the last run crashed, and notes the new run. The caller must hold the ledger's lock.
+ * @throws EtalonError `ledger/unreadable`
+ */
 export async function beginRun(data: string, logger: Logger, msMax = CRASH_CHECK_MS_MAX): Promise<Run> {
   const last = readRunNote(data)
   const isPartlyChecked = last !== undefined && !(await checkAfterCrash(data, last, logger, msMax))
-  // Keep the old URL. The note may belong to a process that is still running, in which case this one will fail to open
-  // the ledger.
-  write(data, { ...(last?.url === undefined ? {} : { url: last.url }), isPartlyChecked })
+  write(data, { isPartlyChecked })
   return {
     followsCrash: last !== undefined,
     serves: (url) => write(data, { url, isPartlyChecked }),

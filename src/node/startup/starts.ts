@@ -26,7 +26,7 @@ const isPastFirstStart = ({ firstStartBefore }: NodeConfig): boolean =>
  * Returns whether other replicas are known to exist. The config is checked as well as the genesis, because a network
  * founded by one replica may have grown.
  */
-const knowsOfOthers = ({ genesisDocument, observer, peers = {}, replica }: NodeConfig): boolean =>
+export const knowsOfOthers = ({ genesisDocument, observer, peers = {}, replica }: NodeConfig): boolean =>
   [...genesisDocument.replicas.map(({ id }) => id), ...Object.keys(peers).map(Number)].some((id) => id !== replica) ||
   (observer?.forwardTo ?? []).length > 0
 

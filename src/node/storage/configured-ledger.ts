@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { createRuntime, type Runtime } from '../../contracts/index.js'
-import { linkedCopy, openLedger } from '../../ledger/index.js'
+import { linkedCopy, openLedger, type StoreLock } from '../../ledger/index.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import type { NodeConfig } from '../config/config.js'
 import { loadContracts } from '../config/contract-modules.js'
@@ -22,6 +22,9 @@ interface Starting {
   readonly openFilesMax?: number
   /** Verifies all of LevelDB's tables first, and not only the newest. */
   readonly checksAll?: boolean
+  /** Continues from before a hole in LevelDB's log, because the newest blocks can be fetched or imported again. */
+  readonly canRefetch?: boolean
+  readonly lock?: StoreLock
 }
 
 /**

@@ -25,6 +25,10 @@ type Body = Pick<BlockRecord, 'sealed' | 'body'>
 export const openBody = (context: CodecContext, block: Body): OpenedBody | BodyProblem =>
   open(context, block, (bytes) => decodeBatch(context, bytes))
 
+/** Decodes a block body whose header is lost. Nothing shows that its value was decided. */
+export const openBodyAlone = (context: CodecContext, body: Uint8Array): OpenedBody | BodyProblem =>
+  open(context, { body }, (bytes) => decodeBatch(context, bytes))
+
 /** Error code for a block body that omits a batch which the receiver does not have. */
 export const OMITTED = 'batch/omitted'
 
@@ -54,13 +58,14 @@ export function omitBatches(sha256: Sha256, block: BlockRecord, held: ReadonlySe
 
 function open<B extends { readonly batch: Batch }>(
   context: CodecContext,
-  { sealed, body }: Body,
+  { sealed, body }: Pick<Body, 'body'> & Partial<Body>,
   openBatch: (bytes: Uint8Array, digest: Digest) => B | Refused,
 ): OpenedBody<B> | BodyProblem {
   const carried = decodeBlockBody(body)
   const value = carried && decodeValue(context.sha256, carried.value)
   if (carried === undefined || value === undefined) return { problem: 'the body cannot be read' }
-  if (value.digest !== sealed.header.value) return { problem: 'the value is not the one that was decided' }
+  if (sealed !== undefined && value.digest !== sealed.header.value)
+    return { problem: 'the value is not the one that was decided' }
   if (carried.batches.length !== value.batches.length) return { problem: 'the body lacks batches' }
   const batches: B[] = []
   for (const [i, digest] of value.batches.entries()) {

@@ -3,6 +3,7 @@ export {
   type OpenedBody,
   omitBatches,
   openBody,
+  openBodyAlone,
   openPartialBody,
   transactionTree,
 } from './block-body.js'

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Level } from 'level'
 import { EtalonError } from '../../../base/errors.js'
 import { newerText, refuseNewer } from '../../../base/file-formats.js'
 import { copyLiveDatabase } from '../../../ledger/copy/live-copy.js'
+import { openLevel } from '../../../ledger/level/open-level.js'
+import { isStoreError } from '../../../ledger/level/store-error.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
 import { replaceFile } from '../../../platform/replace-file.js'
 import { LevelEngine } from './level.js'
@@ -61,10 +62,9 @@ export async function openStore(folder: string, network?: string): Promise<DataF
   // Create the database only for a new folder. A store that has lost its files must not be mistaken for a new one, or
   // it would anchor records again.
   const createIfMissing = found === undefined
-  const level = new Level(join(folder, STORE_FOLDER), { createIfMissing, ...LEVEL_OPTIONS })
-  await level.open().catch((error: Error) => {
-    const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException
-    if (code !== 'LEVEL_LOCKED') throw failed(`cannot open the store in ${folder}: ${message}`)
+  const options = { level: { createIfMissing, ...LEVEL_OPTIONS } }
+  const level = await openLevel<string, string>(join(folder, STORE_FOLDER), options).catch((error: Error) => {
+    if (!isStoreError(error, 'locked')) throw failed(`cannot open the store in ${folder}: ${error.message}`)
     const remedy = 'Stop the other gateway, or give this one its own data folder.'
     throw new EtalonError('gateway/store-failed', `another process is using ${folder}`, { remedy })
   })

@@ -121,9 +121,9 @@ async function withStamper(
   json: true | undefined,
   task: (stamper: Stamper) => Promise<void>,
 ): Promise<void> {
-  const lock = await folder.lock()
+  const lock = folder.lock()
   const stamper = new Stamper(options, folder, createLogger('info'))
-  await task(stamper).finally(() => lock.close())
+  await task(stamper).finally(() => lock.release())
   const { summary, counts, failures } = stamper
   const { warnings } = healthOf(stamper)
   const expires = Number.isFinite(summary.expiresMs) ? timeText(summary.expiresMs) : null

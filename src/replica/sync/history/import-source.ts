@@ -22,6 +22,8 @@ export interface ImportSource extends Pick<Ledger, 'finality' | 'held' | 'recove
    * @param sealed used in place of the block's header if the source has lost that header
    */
   whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
+  /** Returns a block's body if the source has lost only its header. */
+  bodyAlone?(height: Height): Uint8Array | undefined
 }
 
 export interface ImportModules {

@@ -1,0 +1,80 @@
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { Worker } from 'node:worker_threads'
+import { expect, it, onTestFinished } from 'vitest'
+import { freeContents, isLedgerOpen, verifyLedger } from '../../src/ledger/index.js'
+import { LOCK_FILE } from '../../src/ledger/level/store-lock.js'
+import { temporaryFolder } from '../cli/support.js'
+import { filesBelow } from '../support/level-files.js'
+import { appendBlocks, openWith, suite } from './support.js'
+
+/** A refused attempt to open a store changes nothing, wherever it comes from (ADR 24). */
+
+const at = temporaryFolder()
+const OPENER = resolve('dist/src/ledger/level/open-level.js')
+const attempt = (path) =>
+  `import(${JSON.stringify(OPENER)}).then((it) => it.openLevel(${JSON.stringify(path)}, { level: {} }))
+    .then(() => 'opened', (error) => error.kind)`
+const rawAttempt = (path) => `new (require('level').Level)(${JSON.stringify(path)}).open()`
+
+const inProcess = async (promise) =>
+  (await promisify(execFile)(process.execPath, ['-e', `${promise}.then(console.log)`])).stdout.trim()
+
+async function inThread(promise) {
+  const worker = new Worker(`${promise}.then((it) => require('node:worker_threads').parentPort.postMessage(it))`, {
+    eval: true,
+  })
+  const [outcome] = await once(worker, 'message')
+  await worker.terminate()
+  return outcome
+}
+
+it('an open ledger refuses this thread, another path to it, a worker and another process, and keeps its locks', async () => {
+  const path = at('open')
+  const ledger = await openWith({ path })
+  await appendBlocks(ledger, 3)
+  symlinkSync(path, at('alias'))
+  const before = filesBelow(path)
+  const locked = { code: 'ledger/locked' }
+  await expect(openWith({ path })).rejects.toMatchObject(locked)
+  await expect(openWith({ path: at('alias') })).rejects.toMatchObject(locked)
+  await expect(verifyLedger({ path }, { suite })).rejects.toMatchObject(locked)
+  await expect(freeContents(path, 2)).rejects.toMatchObject(locked)
+  expect(isLedgerOpen(path)).toBe(true)
+  expect(await inThread(attempt(path))).toBe('locked')
+  expect(await inProcess(attempt(path))).toBe('locked')
+  expect(filesBelow(path)).toEqual(before)
+  // Earlier releases know only LevelDB's locks.
+  for (const folder of [path, join(path, 'contents')])
+    expect(await inProcess(`${rawAttempt(folder)}.catch((error) => error.cause.code)`)).toBe('LEVEL_LOCKED')
+  await ledger.close()
+  expect(isLedgerOpen(path)).toBe(false)
+})
+
+it.each(['', 'contents'])(
+  'a ledger whose database "%s" an earlier release has open is left alone',
+  async (database) => {
+    const path = at(`earlier-${database}`)
+    await (await openWith({ path })).close()
+    rmSync(join(path, LOCK_FILE))
+    const script = `${rawAttempt(join(path, database))}.then(() => { console.log(); process.stdin.resume() })`
+    const holder = spawn(process.execPath, ['-e', script])
+    onTestFinished(() => void holder.kill())
+    await once(holder.stdout, 'data')
+    const before = filesBelow(path)
+    await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/locked' })
+    expect(filesBelow(path)).toEqual(before)
+  },
+)
+
+it('a worker that ends with a store open, and an open that fails, release the lock', async () => {
+  const path = at('released')
+  expect(await inThread(attempt(path))).toBe('opened')
+  expect(isLedgerOpen(path)).toBe(false)
+  mkdirSync(at('broken', 'CURRENT'), { recursive: true })
+  await expect(openWith({ path: at('broken') })).rejects.toMatchObject({ code: 'ledger/unavailable' })
+  expect(isLedgerOpen(at('broken'))).toBe(false)
+})
