@@ -8,6 +8,7 @@ import type { PooledBatch } from './pool.js'
 import { repairRound } from './repair-round.js'
 import { holds, lacking } from './standing.js'
 import { type CoreState, leader, others } from './state/index.js'
+import { claimedFinal, isBehindBy } from './withholding.js'
 
 /** Maximum number of batches per lane that one call to `handOver` resends. */
 const BATCHES_MAX = 8
@@ -18,6 +19,7 @@ const BATCHES_MAX = 8
  * (rule L9).
  */
 export function handOver(state: CoreState, out: Effect[]): void {
+  if (state.pool.size === 0 || isBehindBy(state, 1)) return
   const pauseMs = state.options.timings.statusMs + 2 * state.peers.roundTripMs
   for (const lane of state.pool.lanes()) {
     let handed = 0
@@ -27,6 +29,10 @@ export function handOver(state: CoreState, out: Effect[]): void {
       if (overdueMs < 0 || isProposed(state, batch)) continue
       const to = recipients(state, batch, overdueMs)
       if (to.length === 0) continue
+      // A peer's status also omits a batch that it has finalized. Only executing its blocks tells the two apart.
+      batch.handedAfter ??= claimedFinal(state)
+      if (state.heights.executedFinal < batch.handedAfter) continue
+      batch.handedAfter = undefined
       handed += 1
       batch.handed += 1
       batch.handedMs = state.time.nowMs

@@ -23,6 +23,8 @@ export interface PooledBatch extends LanePlace, Required<BatchCosts> {
    */
   handed: number
   handedMs: number
+  /** While a resend is due: the height that must be executed and final first (rule L3). */
+  handedAfter: number | undefined
   /** Members that had to fetch the batch after this replica proposed it as leader (rule L5). */
   readonly fetchedBy: Set<ReplicaId>
 }
@@ -105,6 +107,7 @@ export class BatchPool {
       forwardedMs: undefined,
       handed: 0,
       handedMs: nowMs,
+      handedAfter: undefined,
       fetchedBy: new Set(),
     }
     if (pooled.codeCost > 0) this.hasSeenCode = true

@@ -1,4 +1,5 @@
-import type { Message, ReplicaId } from '../protocol/types/index.js'
+import { sortNumbers } from '../base/sort-numbers.js'
+import type { Height, Message, ReplicaId } from '../protocol/types/index.js'
 import { reachTop } from './instances.js'
 import { type CoreState, leader, others } from './state/index.js'
 
@@ -44,11 +45,15 @@ export function reviewCatchingUp(state: CoreState): void {
   peers.hurryStatus()
 }
 
-/** Returns whether f + 1 members claim to be more than so many windows ahead, so that at least one is correct. */
-function isBehindBy(state: CoreState, windows: number): boolean {
-  const top = state.heights.executedFinal + windows * state.options.window
-  return others(state).filter((id) => (state.peers.statuses.get(id)?.final ?? 0) > top).length > state.quorum.f
+/** Returns the highest height that f + 1 other members claim is final, so that at least one of them is correct. */
+export function claimedFinal(state: CoreState): Height {
+  const claims = others(state).map((id) => state.peers.statuses.get(id)?.final ?? 0)
+  return sortNumbers(claims).at(-1 - state.quorum.f) ?? 0
 }
+
+/** Returns whether a correct member is more than so many windows ahead. */
+export const isBehindBy = (state: CoreState, windows: number): boolean =>
+  claimedFinal(state) > state.heights.executedFinal + windows * state.options.window
 
 /**
  * Returns whether a member gets no batches, proposals or votes, except those that it fetches. The leader is exempt, so

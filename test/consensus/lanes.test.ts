@@ -230,6 +230,36 @@ describe('L3: a replica', () => {
     expect(all(other.wait(600), 'send-batch')).toEqual([{ kind: 'send-batch', to: [1], digest: digest(1) }])
   })
 
+  it('resends nothing until it has executed what its peers had finalized, even if it keeps trailing them', () => {
+    const one = new OneReplica(2)
+    one.giveBatch(1, 3)
+    const hearFinal = (final) => {
+      for (const id of one.others) one.hear(id, { final, executed: final })
+    }
+    hearFinal(1)
+    expect(all(one.wait(700), 'send-batch')).toEqual([])
+    hearFinal(2)
+    one.decide(1)
+    expect(all(one.wait(50), 'send-batch')).toMatchObject([{ to: [1] }])
+  })
+
+  it('resends nothing while it is more than a window behind', () => {
+    const one = new OneReplica(2)
+    one.giveBatch(1, 3)
+    for (const id of one.others) one.hear(id, { final: 1, executed: 1 })
+    one.wait(700)
+    for (const id of one.others) one.hear(id, { final: 100, executed: 100 })
+    one.decide(1)
+    expect(all(one.wait(200), 'send-batch')).toEqual([])
+  })
+
+  it('resends a batch although one member, even the leader, claims to be far ahead', () => {
+    const one = new OneReplica(2)
+    one.giveBatch(1, 3)
+    one.hear(1, { final: 1_000, executed: 1_000 })
+    expect(all(one.wait(600), 'send-batch')).toMatchObject([{ to: [1] }])
+  })
+
   it('does not resend a batch to peers that report holding it', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
