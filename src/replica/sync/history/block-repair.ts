@@ -51,6 +51,8 @@ export class BlockRepair {
   #prepared: { readonly peer: ReplicaId; readonly range: HeightRange } | undefined
   /** Shared by all sources, because any peer can supply the remaining parts of a large block. */
   #assembler: BlockAssembler
+  /** The blocks that a peer's copy has replaced, but that stayed damaged. */
+  #replaced: HeightRanges = []
   #recheck = { from: 1, dueMs: Number.NEGATIVE_INFINITY }
 
   constructor(modules: BlockRepairModules) {
@@ -76,6 +78,7 @@ export class BlockRepair {
     }
     this.#queue.reset()
     this.#below.clear()
+    this.#replaced = []
   }
 
   /**
@@ -94,13 +97,14 @@ export class BlockRepair {
   }
 
   /**
-   * Returns the heights to fetch: the damaged blocks, plus the window above any range that has lost its finality proof.
-   * Replicas keep certificates for different heights, so a peer's certificate may be at a later block.
+   * Returns the heights to fetch: the damaged blocks, plus the window above any that still lack their finality proof
+   * after they were replaced. Replicas keep certificates for different heights, so a peer's may be at a later block.
    */
   #wanted(): HeightRanges {
     const { ledger } = this.#modules
     const damaged = ledger.damaged()
-    const unproven = damaged.filter(({ to }) => unlessDamaged(() => ledger.finality(to)) === undefined)
+    const replaced = intersection(damaged, this.#replaced)
+    const unproven = replaced.filter(({ to }) => unlessDamaged(() => ledger.finality(to)) === undefined)
     const above = unproven.flatMap(({ to }) =>
       heightsFrom(to + 1, Math.min(to + LIMITS.windowMax, ledger.tip().header.height)),
     )
@@ -163,6 +167,7 @@ export class BlockRepair {
     let repaired: HeightRanges = []
     let height = to
     let isPartial = false
+    let hasAdvanced = false
     for (const bytes of blocks.slice(0, to - from + 1)) {
       const block = this.#assembler.take(bytes, (record) => this.#expectedHash(record, height))
       if (block === undefined || this.#queue.isStopped) break
@@ -174,10 +179,12 @@ export class BlockRepair {
       const addsCertificate =
         block.record.certificate !== undefined && unlessDamaged(() => ledger.certificate(height)) === undefined
       if (wasDamaged || addsCertificate) await ledger.repair(height, block)
-      if (wasDamaged && !hasHeight(ledger.damaged(), height)) repaired = union(repaired, heightsFrom(height, height))
+      hasAdvanced ||= addsCertificate || (wasDamaged && !hasHeight(this.#replaced, height))
+      if (hasHeight(ledger.damaged(), height)) this.#replaced = union(this.#replaced, heightsFrom(height, height))
+      else if (wasDamaged) repaired = union(repaired, heightsFrom(height, height))
       height -= 1
     }
-    if (repaired.length === 0) return isPartial ? 'useful' : 'useless'
+    if (repaired.length === 0) return isPartial || hasAdvanced ? 'useful' : 'useless'
     scrub.countRepaired(countHeights(repaired))
     logger.warn({ height: repaired[0]?.from, blocks: rangesText(repaired), peer }, 'damaged block repaired by a peer')
     return 'useful'

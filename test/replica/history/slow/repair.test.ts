@@ -4,6 +4,7 @@ import { EtalonClient } from '../../../../src/client/index.js'
 import { heightKey } from '../../../../src/ledger/keyspaces.js'
 import { heightsFrom } from '../../../../src/protocol/types/index.js'
 import { InProcessNetwork, until } from '../../../support/in-process.js'
+import { sleepMachine } from '../../../support/machine-sleep.js'
 
 let network: InProcessNetwork
 afterEach(async () => {
@@ -53,6 +54,18 @@ it('H5: a pruning replica repairs every damaged block that an honest peer still 
   await until(() => !status(1).history.holders.some(({ replica }) => replica === 0), 'the claim is withdrawn')
 })
 
+it('H5: scattered damaged certificates cost the only peer no intact block', async () => {
+  await start(2, 50)
+  const served = vi.spyOn(network.get(1).ledger, 'whole')
+  const heights = [3, 6, 9, 12]
+  await network.stop(0)
+  await spoil(0, heights, 'certificate')
+  await network.start(0)
+  for (const height of heights) expect(() => network.get(0).ledger.certificate(height)).toThrow()
+  await until(() => damaged(0).length === 0, 'the repair')
+  expect(new Set(served.mock.calls.map(([height]) => height))).toEqual(new Set(heights))
+})
+
 it('H5: the API reports the damage instead of claiming that a transaction does not exist', async () => {
   await start(1, 2)
   const url = await network.serve(0)
@@ -73,12 +86,10 @@ it('H5: the API reports the damage instead of claiming that a transaction does n
 
 it('H5: a client is never told that a transaction in a damaged block did not execute', async () => {
   await start(1, 1)
-  const now = Date.now.bind(Date)
-  const clock = vi.spyOn(Date, 'now')
   const transactions = []
   // Blocks 1 and 3 lie outside the validity period of the transaction in block 2.
   for (const step of [1, 2]) {
-    clock.mockImplementation(() => now() + 2 * step * network.genesis.parameters.dedupWindowMs)
+    sleepMachine(2 * network.genesis.parameters.dedupWindowMs)
     transactions.push(await entry(`step ${step}`))
     expect((await network.submit(0, transactions.at(-1))).block.sealed.header.height).toBe(1 + step)
   }
@@ -125,8 +136,7 @@ it('H6: the only replica of a network resumes execution once the transactions in
   await spoil(0, [1])
   await network.start(0)
   expect(await network.submit(0, first)).toMatchObject({ code: 'replica/busy' })
-  const now = Date.now.bind(Date)
-  vi.spyOn(Date, 'now').mockImplementation(() => now() + network.genesis.parameters.dedupWindowMs + 1_000)
+  sleepMachine(network.genesis.parameters.dedupWindowMs + 1_000)
   expect(await network.submit(0, first)).toMatchObject({ code: 'replica/busy' })
   expect(await network.submit(0, await entry('later'))).toMatchObject({ kind: 'final' })
   expect(damaged(0)).toEqual(heightsFrom(1, 1))
