@@ -246,9 +246,9 @@ export class PeerFrames {
    * Records clock and round-trip samples, but only from voters. Otherwise one organization could run enough candidate
    * replicas to control the medians.
    */
-  #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
+  #onPong(from: ReplicaId, { ping, timeMs, isInDoubt }: Extract<Frame, { kind: 'pong' }>): void {
     const { clocks, measures } = this.#subsystems.peering
-    if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs)
+    if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs, isInDoubt)
     if (!this.#environment.context.views.current.members.has(from)) return
     measures.pong(from, ping)
     this.#subsystems.ordering.uplink.pong(from, ping)
@@ -266,7 +266,8 @@ export class PeerFrames {
     const { host, peering, ordering, intake } = this.#subsystems
     const { ingress, peers, twins } = peering
     if (status.ping !== undefined) {
-      const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: host.clock.nowMs() })
+      const timeMs = host.clock.nowMs()
+      const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs, ...(host.clock.jump && { isInDoubt: true }) })
       this.#environment.transport.send(from, 'transfer', pong)
     }
     const atMs = host.clock.monotonicMs()

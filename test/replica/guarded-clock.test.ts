@@ -1,6 +1,6 @@
 import os from 'node:os'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { DAY_MS, MINUTE_MS } from '../../src/base/units.js'
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/base/units.js'
 import { systemClock } from '../../src/node/machine/system-clock.js'
 import { GuardedClock } from '../../src/replica/host/guarded-clock.js'
 
@@ -29,13 +29,39 @@ function errorAfter(changes: Partial<typeof machine>): number {
 }
 
 describe('L7: the guarded clock', () => {
-  it('follows a step of a day, and hides a longer one until the clock returns', () => {
-    expect([errorAfter({ errorMs: DAY_MS }), errorAfter({ errorMs: 0 })]).toEqual([DAY_MS, 0])
+  it('follows a step of five minutes, and hides a longer one until the clock returns', () => {
+    expect([errorAfter({ errorMs: 5 * MINUTE_MS }), errorAfter({ errorMs: 0 })]).toEqual([5 * MINUTE_MS, 0])
     expect(clock.jump).toBeUndefined()
-    expect([errorAfter({ errorMs: DAY_MS + 1 }), errorAfter({ passedMs: 4_000 })]).toEqual([0, 0])
-    expect(clock.jump).toEqual({ aheadMs: DAY_MS + 1, leftMs: 10 * MINUTE_MS - 4_000 })
+    expect([errorAfter({ errorMs: DAY_MS }), errorAfter({ passedMs: 4_000 })]).toEqual([0, 0])
+    expect(clock.jump).toEqual({ aheadMs: DAY_MS, leftMs: 10 * MINUTE_MS - 4_000 })
     expect(errorAfter({ errorMs: 30 })).toBe(30)
     expect(clock.jump).toBeUndefined()
+  })
+
+  it.each([
+    [5 * MINUTE_MS + 100, 3_001],
+    [14 * HOUR_MS, 504_000],
+  ])('doubts a jump of %i ms for a hundredth of it, even right after a block', (errorMs, doubtMs) => {
+    expect([errorAfter({ errorMs }), errorAfter({ passedMs: doubtMs - 1 })]).toEqual([0, 0])
+    expect(errorAfter({ passedMs: doubtMs })).toBe(errorMs)
+    expect(errorAfter({ errorMs: errorMs + 2_000 })).toBe(errorMs + 2_000)
+  })
+
+  it('adds up the steps of ten minutes, even if blocks follow each of them', () => {
+    const step = (minutes, passedMs) =>
+      errorAfter({ errorMs: minutes * MINUTE_MS, passedMs, blockMs: clock.nowMs() + passedMs - machine.passedMs })
+    expect([step(2, 0), step(4, 4 * MINUTE_MS), step(6, 9 * MINUTE_MS)]).toEqual([2, 4, 4].map((it) => it * MINUTE_MS))
+    expect(clock.jump).toEqual({ aheadMs: 2 * MINUTE_MS, leftMs: 3_600 })
+    expect([step(4, 9 * MINUTE_MS), step(6, 10 * MINUTE_MS)]).toEqual([4 * MINUTE_MS, 6 * MINUTE_MS])
+  })
+
+  it('adds up changes that are too small to be steps', () => {
+    for (let i = 1; i <= 400; i++) errorAfter({ errorMs: 900 * i })
+    expect(errorAfter({})).toBeLessThanOrEqual(5 * MINUTE_MS)
+  })
+
+  it('does not add up the returns of a clock that goes back and forth', () => {
+    for (const errorMs of [4, 0, 4, -60, 4].map((it) => it * MINUTE_MS)) expect(errorAfter({ errorMs })).toBe(errorMs)
   })
 
   it('believes the new time after ten minutes, even if the clock has jumped again meanwhile', () => {

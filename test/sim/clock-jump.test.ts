@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import { DAY_MS, MINUTE_MS } from '../../src/base/units.js'
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/base/units.js'
 import { Workload } from '../../src/sim/clients/workload.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
 import { EPOCH_MS } from '../../src/sim/process.js'
@@ -89,4 +89,37 @@ it('L7: replicas whose clocks have jumped reject the new time from a leader that
   await pass(20_000)
   expect(world.machine(0).running?.replica.status().regency).toBeGreaterThan(2)
   expect([...errors]).toEqual([])
+})
+
+it('L7: a clock that was a year behind is believed as soon as it is corrected, although no block is made', async () => {
+  const { pass, problems, send, setClocks, world } = await started(4)
+  setClocks(-YEAR_MS, [1])
+  await pass(11 * MINUTE_MS)
+  setClocks(0, [1])
+  await pass(200)
+  expect(problems()).toEqual([undefined, undefined, undefined, undefined])
+  const { regency } = world.machine(1).running.replica.status()
+  const served = send(1)
+  await pass(1_000)
+  expect([served.outcome, world.machine(1).running.replica.status().regency]).toEqual(['final', regency])
+})
+
+it('L7: one voter with the new time does not end the doubt', async () => {
+  const { pass, problems, setClocks, world } = await started(4)
+  setClocks(14 * HOUR_MS)
+  world.kill(world.machine(2))
+  world.start(world.machine(2))
+  await pass(5_000)
+  expect(problems()[0]).toMatch(/jumped 14.0 hours ahead/)
+})
+
+it('L7: voters that are in doubt themselves do not end the doubt', async () => {
+  const { pass, problems, setClocks } = await started(4)
+  setClocks(-HOUR_MS, [0])
+  await pass(11 * MINUTE_MS)
+  setClocks(YEAR_MS, [1, 2, 3])
+  await pass(5_000)
+  setClocks(0, [0])
+  await pass(5_000)
+  expect(problems()[0]).toMatch(/jumped 1.0 hours ahead/)
 })

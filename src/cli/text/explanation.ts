@@ -149,7 +149,7 @@ const relaySentences = ({ relayed = [], replica }: ReplicaState): readonly strin
       `Replica ${it.replica} of ${it.organization} is voting, and reaches replica ${replica} through replica ${it.via}.`,
   )
 
-/** Says whether a quorum leads to blocks. It does not while the leader's clock is days ahead (rule L7). */
+/** Says whether a quorum leads to blocks. It does not while the leader's clock is far ahead (rule L7). */
 function progress({ leader }: ReplicaState, states: readonly ReplicaState[]): string {
   const isHeldUp = states.some(({ clockAheadMs, replica }) => replica === leader && clockAheadMs > CLOCK_STEP_MS_MAX)
   return isHeldUp ? "The leader's clock holds up new blocks" : 'Blocks are being finalized'

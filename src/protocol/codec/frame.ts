@@ -78,7 +78,7 @@ export type Frame =
   /** Two encoded, contradicting messages of one replica (rule R10). */
   | { readonly kind: 'evidence'; readonly first: Uint8Array; readonly second: Uint8Array }
   /** @property timeMs the sender's wall-clock time when it answered the ping */
-  | { readonly kind: 'pong'; readonly ping: number; readonly timeMs: TimeMs }
+  | { readonly kind: 'pong'; readonly ping: number; readonly timeMs: TimeMs; readonly isInDoubt?: true }
   /** Requests the newest votes that the sender itself signed in this view (rule T1). */
   | { readonly kind: 'ask'; readonly view: ViewId }
   /**
@@ -149,7 +149,11 @@ export function encodeFrame(frame: Frame): Uint8Array {
     case 'evidence':
       return encodeWire(wire.Frame, { evidence: { first: frame.first, second: frame.second } })
     case 'pong':
-      return encodeWire(wire.Frame, { pong: frame.ping, pongTimeMs: frame.timeMs })
+      return encodeWire(wire.Frame, {
+        pong: frame.ping,
+        pongTimeMs: frame.timeMs,
+        pongInDoubt: frame.isInDoubt === true,
+      })
     case 'ask':
       return encodeWire(wire.Frame, { ask: { view: frame.view } })
     case 'told':
@@ -202,7 +206,8 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
   if (carried.recovery) return { kind: 'recovery', link: carried.recovery }
   if (carried.pong) {
     const { pong: ping, pongTimeMs: timeMs } = carried
-    return isCount(ping) && isCount(timeMs) ? { kind: 'pong', ping, timeMs } : undefined
+    if (!isCount(ping) || !isCount(timeMs)) return undefined
+    return { kind: 'pong', ping, timeMs, ...(carried.pongInDoubt && { isInDoubt: true }) }
   }
   if (carried.ask) return { kind: 'ask', view: carried.ask.view ?? 0 }
   if (carried.told) return decodeTold(carried.told)

@@ -1,6 +1,6 @@
 // The time constants of the checks of the clock and the disk.
 
-import { DAY_MS, MINUTE_MS } from '../../base/units.js'
+import { MINUTE_MS } from '../../base/units.js'
 
 // Disk
 
@@ -15,14 +15,17 @@ export const DISK_WAIT_SECONDS_MAX = 5
 // Clock
 
 /**
- * Largest step ahead that a running replica's clock may take and still be believed at once.
+ * Largest step ahead that a running replica's clock may take and still be believed at once. Steps within ten minutes
+ * add up.
  * @limit ms. Beyond the limit: The replica reports `replica/clock-wrong`, and neither proposes nor accepts the new time.
  */
-export const CLOCK_STEP_MS_MAX = DAY_MS
+export const CLOCK_STEP_MS_MAX = 5 * MINUTE_MS
 /**
- * How long a replica waits for its clock to return after a jump.
+ * How long a replica waits for its clock to return after a jump. It waits at most a hundredth of the jump's size.
  * @limit ms. Beyond the limit: The replica believes the new time.
  */
 export const CLOCK_DOUBT_MS_MAX = 10 * MINUTE_MS
-/** Smallest step of the wall clock after which the operating system is asked whether the machine slept, in ms. */
-export const SLEEP_MS_MIN = 1_000
+/** The share of a jump's size for which it is doubted. A small jump can do little harm, so it may cost little time. */
+export const CLOCK_DOUBT_SHARE = 0.01
+/** Smallest change of the wall clock that counts as a step, in ms. */
+export const CLOCK_STEP_MS_MIN = 1_000

@@ -207,12 +207,12 @@ export class Submissions {
   }
 
   /**
-   * The current time for expiry checks: the network's time, or the time of the last written block if that is later, for
+   * The current time for expiry checks: the network's time, or the time of the last final block if that is later, for
    * example because all clocks were set back.
    */
   get timeMs(): TimeMs {
-    const { clocks, ledger } = this.#modules
-    return Math.max(clocks.networkMs(), ledger.tip().header.timeMs)
+    const { chain, clocks } = this.#modules
+    return Math.max(clocks.networkMs(), chain.finalTimeMs)
   }
 
   /** Number of transactions that are waiting for their outcome. */
@@ -401,13 +401,15 @@ export class Submissions {
     this.#backlog.sweep()
     this.#shed()
     const { clockDriftMsMax } = this.#modules.context.genesis.parameters
-    const finalMs = this.#modules.ledger.tip().header.timeMs
+    // Clients prove an expiry from written blocks, so it is reported once the later block is written.
+    const writtenMs = this.#modules.ledger.tip().header.timeMs
+    const { finalTimeMs } = this.#modules.chain
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
     for (const [id, { transaction, sinceMs }] of this.#waiting) {
       const { validUntilMs } = transaction
-      if (validUntilMs < finalMs)
+      if (validUntilMs < writtenMs)
         this.#abandon(id, { code: 'transaction/expired', detail: 'it was not ordered before it expired' })
-      else if (validUntilMs < latest && !this.#forwarding.isUnderWay(id, sinceMs)) {
+      else if (validUntilMs >= finalTimeMs && validUntilMs < latest && !this.#forwarding.isUnderWay(id, sinceMs)) {
         const detail = `it expired at ${timeText(validUntilMs)}, and no later block is final`
         this.#abandon(id, { code: 'transaction/outcome-unknown', detail })
       }

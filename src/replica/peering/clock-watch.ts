@@ -1,13 +1,23 @@
 import { EtalonError } from '../../base/errors.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
 import { timeText } from '../../base/time-text.js'
-import { DAY_MS, MINUTE_MS } from '../../base/units.js'
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ClockJump } from '../host/index.js'
 import type { Dependencies } from './dependencies.js'
 import { CLOCK_WARN_MS, PONG_VALID_MS } from './timing.js'
 
 type ClockWatchModules = Pick<Dependencies, 'clock' | 'counters' | 'logger'>
+
+interface Sample {
+  /** This replica's time minus the peer's. */
+  readonly aheadMs: number
+  /** This replica's time minus its monotonic clock. It changes only if the clock is set. */
+  readonly offsetMs: number
+  readonly atMs: number
+  /** Whether the peer's clock had jumped, so that it reported the time from before the jump. */
+  readonly isInDoubt: boolean
+}
 
 /**
  * Estimates the offset between this replica's clock and its peers', so that transactions expire by network time rather
@@ -20,7 +30,7 @@ export class ClockWatch {
   readonly #modules: ClockWatchModules
   readonly #driftMsMax: number
   readonly #faultyMax: () => number
-  readonly #samples = new Map<ReplicaId, { readonly aheadMs: number; readonly atMs: number }>()
+  readonly #samples = new Map<ReplicaId, Sample>()
   #isWarned = false
   #hasJumped = false
 
@@ -35,12 +45,14 @@ export class ClockWatch {
   }
 
   /** Records a clock sample from a pong, assuming that the peer read its clock halfway through the round trip. */
-  pong(from: ReplicaId, ping: number, peerMs: TimeMs): void {
+  pong(from: ReplicaId, ping: number, peerMs: TimeMs, isInDoubt = false): void {
     const { clock } = this.#modules
     const atMs = clock.monotonicMs()
     const roundTripMs = atMs - ping
     if (roundTripMs < 0 || roundTripMs > PONG_VALID_MS) return
-    this.#samples.set(from, { aheadMs: clock.nowMs() - roundTripMs / 2 - peerMs, atMs })
+    const nowMs = clock.nowMs()
+    this.#samples.set(from, { aheadMs: nowMs - roundTripMs / 2 - peerMs, offsetMs: nowMs - atMs, atMs, isInDoubt })
+    this.#confirmJump()
   }
 
   /**
@@ -48,9 +60,15 @@ export class ClockWatch {
    * recent samples.
    */
   get aheadMs(): number {
-    const nowMs = this.#modules.clock.monotonicMs()
+    if (this.#samples.size === 0) return 0
+    const { clock } = this.#modules
+    const monotonicMs = clock.monotonicMs()
+    const ownOffsetMs = clock.nowMs() - monotonicMs
     const recent: number[] = []
-    for (const { aheadMs, atMs } of this.#samples.values()) if (nowMs - atMs <= PONG_VALID_MS) recent.push(aheadMs)
+    for (const { aheadMs, offsetMs, atMs } of this.#samples.values()) {
+      // A sample from before this clock was set says nothing about it now.
+      if (monotonicMs - atMs <= PONG_VALID_MS && Math.abs(offsetMs - ownOffsetMs) < CLOCK_WARN_MS) recent.push(aheadMs)
+    }
     const f = this.#faultyMax()
     if (recent.length <= f) return 0
     sortNumbers(recent)
@@ -98,7 +116,21 @@ export class ClockWatch {
   #jump(): ClockJump | undefined {
     const { clock } = this.#modules
     clock.nowMs()
+    this.#confirmJump()
     return clock.jump
+  }
+
+  /** Believes a jump if f + 1 other voters have the new time, so that correcting one clock stalls nobody (rule L7). */
+  #confirmJump(): void {
+    const { clock } = this.#modules
+    if (clock.jump === undefined) return
+    const monotonicMs = clock.monotonicMs()
+    const newOffsetMs = clock.nowMs() + (clock.jump?.aheadMs ?? 0) - monotonicMs
+    const confirms = ({ aheadMs, offsetMs, atMs, isInDoubt }: Sample): boolean =>
+      !isInDoubt &&
+      monotonicMs - atMs <= PONG_VALID_MS &&
+      Math.abs(offsetMs - aheadMs - newOffsetMs) <= this.#driftMsMax
+    if ([...this.#samples.values()].filter(confirms).length > this.#faultyMax()) clock.believeJump()
   }
 
   #checkOffset(): void {
@@ -130,9 +162,13 @@ const JUMP_REMEDY =
   'Correct the clock, and do not restart the replica before that. If the new time is right, wait, or restart the replica.'
 
 function jumpText({ aheadMs, leftMs }: ClockJump): string {
-  const days = (aheadMs / DAY_MS).toFixed(1)
   const minutes = Math.ceil(leftMs / MINUTE_MS)
-  return `This machine's clock jumped ${days} days ahead. The replica proposes no blocks and rejects the new time until the clock returns, for at most ${minutes} min.`
+  return `This machine's clock jumped ${sizeText(aheadMs)} ahead. The replica proposes no blocks and rejects the new time until the clock returns, for at most ${minutes} min.`
+}
+
+function sizeText(ms: number): string {
+  if (ms >= DAY_MS) return `${(ms / DAY_MS).toFixed(1)} days`
+  return ms >= HOUR_MS ? `${(ms / HOUR_MS).toFixed(1)} hours` : `${(ms / MINUTE_MS).toFixed(1)} min`
 }
 
 const differenceText = (aheadMs: number): string =>

@@ -6,7 +6,7 @@ import type { Fault, FaultKind, Round } from '../faults/fault.js'
 /** Probabilities that a round has each of these events. */
 const CHANCES = { proposal: 0.8, restore: 0.7, rotation: 0.2, jump: 0.5, bridge: 0.25 } as const
 /** Possible errors of a time server, in ms. */
-const JUMP_MS = [2 * DAY_MS, 365 * DAY_MS, 15 * 365 * DAY_MS] as const
+const JUMP_MS = [DAY_MS / 2, 365 * DAY_MS, 15 * 365 * DAY_MS] as const
 /** Possible times for which a time server is wrong, and the time that a restore takes at least, in ms. */
 const WRONG_MS = [300, 4_000, 9_000] as const
 const RESTORE_MS_MIN = 300

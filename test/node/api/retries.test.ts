@@ -6,6 +6,7 @@ import { transactionDigest } from '../../../src/protocol/codec/statements.js'
 import { encodeTransactionBody } from '../../../src/protocol/codec/transaction.js'
 import { post } from '../../support/http.js'
 import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.js'
+import { sleepMachine } from '../../support/machine-sleep.js'
 
 const WINDOW_MS = 600_000
 const FIRST = '{"subject":"scale","payload":"80 EUR","category":"fee"}'
@@ -55,11 +56,6 @@ async function restart() {
   url = await network.serve(0)
 }
 
-function advanceClocks(ms: number) {
-  const offsetMs = Date.now() + ms - performance.now()
-  vi.spyOn(Date, 'now').mockImplementation(() => Math.round(performance.now() + offsetMs))
-}
-
 async function executed() {
   const height = await network.written([0, 1, 2, 3])
   return Array.from({ length: height }, (_, i) => network.get(1).ledger.receipts(i + 1)).flat().length
@@ -93,7 +89,7 @@ it('the API recognizes a retry with reordered JSON keys after a restart, and lon
   const { transaction } = await pay(FIRST)
   await restart()
   expect(await pay(REORDERED)).toMatchObject({ transaction, status: 'done' })
-  advanceClocks(3 * WINDOW_MS)
+  sleepMachine(3 * WINDOW_MS)
   await restart()
   for (const body of [REORDERED, FIRST]) expect(await pay(body)).toMatchObject({ transaction, status: 'done' })
   expect(await pay(FIRST, { key: 'fee-10' })).toMatchObject({ code: 'transaction/expired' })
@@ -126,7 +122,7 @@ it.each([
   "a retry gets an unknown outcome if the replica %s the blocks from the transaction's validity period",
   async (_case, lose) => {
     const { transaction } = await pay(FIRST)
-    advanceClocks(3 * WINDOW_MS)
+    sleepMachine(3 * WINDOW_MS)
     await network.append(0, 'later')
     await network.written([0])
     await lose(network.get(0).ledger)
@@ -141,7 +137,7 @@ it.each([
 it('the API reports an unknown outcome if a transaction has expired but the replica has no block later than the deadline', async () => {
   const encoded = await network.encode(network.identity(0), 'logbook', 'append', JSON.parse(FIRST))
   setLinks('disconnect', 0, [1, 2, 3])
-  advanceClocks(WINDOW_MS)
+  sleepMachine(WINDOW_MS)
   const raw = await post(`${url}/v1/transactions`, encoded.bytes, { 'content-type': 'application/octet-stream' })
   expect(await raw.json()).toMatchObject({ transaction: encoded.id, remedy: expect.stringMatching(/^It may have/) })
   expect(await pay(FIRST)).toMatchObject({ code: 'transaction/outcome-unknown', transaction: expect.any(String) })
@@ -174,7 +170,7 @@ it('an SDK call that is overtaken by its HTTP retry does not execute too', async
 it('the API stops naming the transaction of an invalid call once the ledger proves that it never executed', async () => {
   const code = 'runtime/invalid-arguments'
   expect(await pay('{}')).toMatchObject({ code, transaction: expect.any(String) })
-  advanceClocks(WINDOW_MS)
+  sleepMachine(WINDOW_MS)
   const proven = await pay('{}')
   expect([proven.code, proven.transaction]).toEqual([code, undefined])
 })

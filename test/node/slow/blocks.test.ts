@@ -5,6 +5,7 @@ import { LedgerTip } from '../../../src/node/embedded/ledger-tip.js'
 import type { NodeBlock } from '../../../src/node/embedded/types.js'
 import { RUN_GATHER_MS } from '../../../src/replica/execution/timing.js'
 import { InProcessNetwork, until } from '../../support/in-process.js'
+import { sleepMachine } from '../../support/machine-sleep.js'
 import { shortOrLong } from '../../support/search.js'
 import { skippingClock } from '../../support/skipping-clock.js'
 
@@ -60,8 +61,7 @@ function expectAllOf(blocks: readonly NodeBlock[], from: number, to: number): vo
 }
 
 function passDedupWindow(): void {
-  const now = Date.now.bind(Date)
-  vi.spyOn(Date, 'now').mockImplementation(() => now() + network.genesis.parameters.dedupWindowMs + 1_000)
+  sleepMachine(network.genesis.parameters.dedupWindowMs + 1_000)
 }
 
 const ledgerOf = (id: number) => network.get(id).ledger

@@ -3,6 +3,7 @@ import { encodeBytes } from '../../../src/client/calls/transaction.js'
 import { startNetwork } from '../../../src/index.js'
 import { packCommands } from '../../../src/protocol/codec/commands.js'
 import { silent, until } from '../../support/in-process.js'
+import { sleepMachine } from '../../support/machine-sleep.js'
 import { Journal, orders, PATIENTLY, ServiceNetwork, textOf } from '../../support/replicated.js'
 
 const ALL = [0, 1, 2, 3]
@@ -31,8 +32,7 @@ async function expectSame(...services: readonly Opened[]): Promise<void> {
 /** Writes blocks until a snapshot exists that needs none of the first ones. */
 async function outgrowDedupWindow(net: ServiceNetwork, { send }: Opened): Promise<void> {
   while (net.get(0).replica.finalHeight < 20) await send('old')
-  const now = Date.now.bind(Date)
-  vi.spyOn(Date, 'now').mockImplementation(() => now() + net.genesis.parameters.dedupWindowMs + 1_000)
+  sleepMachine(net.genesis.parameters.dedupWindowMs + 1_000)
   while (net.get(0).replica.finalHeight < 42) await send('new')
 }
 

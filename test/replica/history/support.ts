@@ -8,6 +8,7 @@ import { decodeBlockBody, encodeBlockBody } from '../../../src/protocol/codec/bl
 import type { WholeBlock } from '../../../src/protocol/codec/snapshot.js'
 import { decodeWire, encodeWire, FIELDS_MAX, wire } from '../../../src/protocol/codec/wire.js'
 import type { InProcessNetwork } from '../../support/in-process.js'
+import { sleepMachine } from '../../support/machine-sleep.js'
 
 /** Appends entries through a replica until it has written a height. */
 export async function work(network: InProcessNetwork, id: number, height: number): Promise<void> {
@@ -19,9 +20,7 @@ export async function work(network: InProcessNetwork, id: number, height: number
 
 /** Advances time beyond the dedup window, so that the blocks so far can be pruned. */
 export function passDedupWindow({ genesis }: InProcessNetwork): void {
-  const nowMs = Date.now() + genesis.parameters.dedupWindowMs + 1_000
-  const startMs = performance.now()
-  vi.spyOn(Date, 'now').mockImplementation(() => Math.floor(nowMs + performance.now() - startMs))
+  sleepMachine(genesis.parameters.dedupWindowMs + 1_000)
 }
 
 /** Verifies a replica's ledger as `etalon ledger verify --replay` does. */

@@ -12,6 +12,7 @@ import { Ingress } from '../../../src/replica/peering/ingress.js'
 import { BlockAssembler, wholeOrHead } from '../../../src/replica/sync/transfer/block-parts.js'
 import { adoptReplies, snapshotReplies } from '../../../src/replica/sync/transfer/carried-snapshot.js'
 import { InProcessNetwork, silent, testReplica, until } from '../../support/in-process.js'
+import { sleepMachine } from '../../support/machine-sleep.js'
 
 /** A receipt of 5.9 MB. */
 const shout = defineMethod({
@@ -57,8 +58,7 @@ describe('T6: a block larger than one frame', () => {
     vi.spyOn(network.get(1).ledger, 'scrub').mockResolvedValue({ rows: 0, wrapped: false, damage: [], repaired: 0 })
     // These blocks are pruned, so a new replica needs a snapshot.
     for (let i = 0; i < 8; i++) await append()
-    const now = Date.now.bind(Date)
-    vi.spyOn(Date, 'now').mockImplementation(() => now() + network.genesis.parameters.dedupWindowMs + 1_000)
+    sleepMachine(network.genesis.parameters.dedupWindowMs + 1_000)
     const calls = await Promise.all(
       [0, 1, 2, 3].map((n) => network.encode(network.identity(0), 'loud', 'shout', { n })),
     )

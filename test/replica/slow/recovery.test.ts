@@ -13,6 +13,7 @@ import { encodeViewLinks } from '../../../src/protocol/codec/view-links.js'
 import { type RecoveredViewRecord, viewLinks } from '../../../src/replica/index.js'
 import { ByzantineMember } from '../../support/byzantine.js'
 import { InProcessNetwork, testReplica, until } from '../../support/in-process.js'
+import { sleepMachine } from '../../support/machine-sleep.js'
 import { testRecovery } from '../../support/recovery.js'
 
 /** Rule T3: the recovery after so many disks were lost that the view can order nothing. */
@@ -323,8 +324,7 @@ describe('T3: a recovery', () => {
     await apply([0, 1, 2], [link])
     await voteIn(1, [0, 1, 2])
     await append(0, 8)
-    const now = Date.now.bind(Date)
-    vi.spyOn(Date, 'now').mockImplementation(() => now() + network.genesis.parameters.dedupWindowMs + 1_000)
+    sleepMachine(network.genesis.parameters.dedupWindowMs + 1_000)
     while ([0, 1, 2].some((id) => network.get(id).ledger.oldest() < base + 3)) await append(0, 1)
     await network.start(3, { abstains: true })
     await until(() => network.get(3).counters.get('snapshot.installed') > 0, 'a snapshot is installed')

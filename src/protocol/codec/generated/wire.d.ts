@@ -2522,6 +2522,9 @@ export namespace etalon {
         /** Frame acknowledgement. */
         acknowledgement?: (etalon.Acknowledgement.$Properties|null);
 
+        /** Frame pongInDoubt. */
+        pongInDoubt: boolean;
+
         /**
          * Encodes the specified Frame message. Does not implicitly {@link etalon.Frame.verify|verify} messages.
          * @param message Frame message or plain object to encode
@@ -2608,6 +2611,9 @@ export namespace etalon {
 
             /** Frame acknowledgement */
             acknowledgement?: (etalon.Acknowledgement.$Properties|null);
+
+            /** Frame pongInDoubt */
+            pongInDoubt?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -3897,6 +3897,7 @@ export const etalon = $root.etalon = (() => {
         Frame.prototype.readIndex = null;
         Frame.prototype.batchSequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Frame.prototype.acknowledgement = null;
+        Frame.prototype.pongInDoubt = false;
 
         let $oneOfFields;
 
@@ -3967,6 +3968,8 @@ export const etalon = $root.etalon = (() => {
                 writer.uint32(160).uint64(message.batchSequence);
             if (message.acknowledgement != null && $Object.hasOwnProperty.call(message, "acknowledgement"))
                 $root.etalon.Acknowledgement.encode(message.acknowledgement, writer.uint32(170).fork(), _depth + 1).ldelim();
+            if (message.pongInDoubt != null && $Object.hasOwnProperty.call(message, "pongInDoubt") && message.pongInDoubt !== false)
+                writer.uint32(176).bool(message.pongInDoubt);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4136,6 +4139,15 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 2)
                             break;
                         message.acknowledgement = $root.etalon.Acknowledgement.decode(reader, reader.size(), $undefined, _depth + 1, message.acknowledgement);
+                        continue;
+                    }
+                case 22: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.pongInDoubt = value;
+                        else
+                            delete message.pongInDoubt;
                         continue;
                     }
                 }

@@ -3,6 +3,7 @@ import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { EtalonClient } from '../../../../src/client/index.js'
 import { expectProblem } from '../../../support/http.js'
 import { InProcessNetwork, until } from '../../../support/in-process.js'
+import { sleepMachine } from '../../../support/machine-sleep.js'
 
 let network: InProcessNetwork
 let pruned: string
@@ -24,8 +25,7 @@ beforeAll(async () => {
   first = await append('first')
   for (let i = 0; i < 20; i++) await append(`entry ${i}`)
   // Waits longer than the deduplication window of the network.
-  const now = Date.now.bind(Date)
-  vi.spyOn(Date, 'now').mockImplementation(() => now() + network.genesis.parameters.dedupWindowMs + 1_000)
+  sleepMachine(network.genesis.parameters.dedupWindowMs + 1_000)
   for (let i = 0; network.get(1).ledger.oldest() < 12; i++) await append(`later entry ${i}`)
 })
 
