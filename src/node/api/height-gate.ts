@@ -28,6 +28,8 @@ interface Waiting {
    */
   readonly speculative: boolean
   readonly release: () => void
+  /** Ends the read with the error that its height has not been reached. */
+  readonly refuse: () => void
 }
 
 /**
@@ -96,14 +98,16 @@ export class HeightGate {
           clearTimeout(timer)
           resolve()
         },
+        refuse: () => {
+          clearTimeout(timer)
+          this.#waiting.delete(waiting)
+          const detail = Number.isFinite(height)
+            ? `height ${height} is not final here yet; the newest final height is ${this.#height()}`
+            : 'this replica cannot tell yet which blocks it has voted for'
+          reject(new ProblemError(code, detail, RETRY_AFTER_MS))
+        },
       }
-      const timer = setTimeout(() => {
-        this.#waiting.delete(waiting)
-        const detail = Number.isFinite(height)
-          ? `height ${height} is not final here yet; the newest final height is ${this.#height()}`
-          : 'this replica cannot tell yet which blocks it has voted for'
-        reject(new ProblemError(code, detail, RETRY_AFTER_MS))
-      }, FINAL_WAIT_MS)
+      const timer = setTimeout(waiting.refuse, FINAL_WAIT_MS)
       this.#waiting.add(waiting)
       this.#openSoon()
     })
@@ -144,11 +148,12 @@ export class HeightGate {
     })
   }
 
+  /** Answers the reads whose height is reached, and refuses the others, so that their clients ask again. */
   close(): void {
     this.#end()
     clearTimeout(this.#recheck)
-    for (const { release } of this.#waiting) this.#released.push(release)
-    this.#waiting.clear()
+    this.#open()
+    for (const { refuse } of this.#waiting) refuse()
     for (const release of this.#released.splice(0)) release()
   }
 }

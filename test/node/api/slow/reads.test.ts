@@ -210,7 +210,8 @@ describe('reads that wait for a block', () => {
     await Promise.all(reads.filter((_, i) => i % 2 === 0))
     expect(gate.size).toBe(WAITING_READS_MAX / 2)
     gate.close()
-    await Promise.all(reads)
+    const outcomes = await Promise.all(reads.map((read) => read.catch(({ code }) => code)))
+    expect(outcomes).toEqual(reads.map((_, i) => (i % 2 === 0 ? undefined : 'read/behind')))
     expect(listeners.size).toBe(0)
   })
 
