@@ -81,11 +81,12 @@ function readLine(
   signal: AbortSignal,
   onChunk?: (bytes: number) => void,
 ): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
+  const ended = new AbortController()
+  return new Promise<Buffer>((resolve, reject) => {
     const chunks: Uint8Array[] = []
     let bytes = 0
     signal.throwIfAborted()
-    signal.addEventListener('abort', () => reject(signal.reason))
+    signal.addEventListener('abort', () => reject(signal.reason), { signal: ended.signal })
     stream.addEventListener('close', () => reject(new Error('the stream was closed')))
     stream.addEventListener('message', ({ data }) => {
       // Ignore data after the first complete line. Otherwise each further newline would copy the whole buffer again.
@@ -97,7 +98,7 @@ function readLine(
       chunks.push(chunk)
       if (chunk.at(-1) === NEWLINE) resolve(Buffer.concat(chunks))
     })
-  })
+  }).finally(() => ended.abort())
 }
 
 export interface ProberOptions {

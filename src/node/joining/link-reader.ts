@@ -1,3 +1,4 @@
+import { withDeadline } from '../../base/deadline.js'
 import { MIB } from '../../base/units.js'
 import { LightClient } from '../../client/light-client.js'
 import { BadAnswer, type ViewSource } from '../../p2p/view-stream.js'
@@ -57,10 +58,9 @@ export class LinkReader {
   }
 
   /** Runs work with a signal that aborts after the timeout, or when the search stops. */
-  async inTime<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const late = new AbortController()
-    const cancel = this.#modules.clock.after(ANSWER_MS_MAX, () => late.abort())
-    return await work(AbortSignal.any([late.signal, this.#modules.stopped])).finally(cancel)
+  inTime<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const { clock, stopped } = this.#modules
+    return withDeadline((abort) => clock.after(ANSWER_MS_MAX, abort), stopped, work)
   }
 
   #charged<T>(account: TimeAccount, answer: Uint8Array, work: () => T): T {

@@ -133,7 +133,10 @@ function handshake(socket: TLSSocket, signal: AbortSignal | undefined): Promise<
       signal?.removeEventListener('abort', onAbort)
       resolve()
     })
-    socket.once('close', () => reject(new Error('the peer closed the connection during the TLS handshake')))
+    socket.once('close', () => {
+      signal?.removeEventListener('abort', onAbort)
+      reject(new Error('the peer closed the connection during the TLS handshake'))
+    })
     // Keep this listener after the handshake, so that later errors are not unhandled. They close the connection anyway.
     socket.on('error', reject)
   })

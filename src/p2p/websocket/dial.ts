@@ -3,6 +3,7 @@ import { type IncomingMessage, request } from 'node:http'
 import { connect, isIP, isIPv6, type Socket } from 'node:net'
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls'
 import WebSocket from 'ws'
+import { withDeadline } from '../../base/deadline.js'
 import { USER_AGENT_HEADER } from '../../base/release.js'
 import { hostAndPort } from '../../net/host-and-port.js'
 import { type Names, names as processNames, unresolved } from '../../net/names.js'
@@ -54,22 +55,19 @@ export function dialWebSocket(address: PeerAddress, options: DialOptions): Promi
  * certificate is not verified, so that an expired one can be read too. This is safe because nothing is sent.
  */
 export async function certificateExpiryMs(address: PeerAddress, stopped?: AbortSignal): Promise<number | undefined> {
-  const late = new AbortController()
-  const timer = setTimeout(() => late.abort(), DEFAULT_LIMITS.dialMsMax)
-  const signal = stopped === undefined ? late.signal : AbortSignal.any([late.signal, stopped])
-  try {
-    const expiryMs = await withSocket(address, { names: processNames, family: 0, signal }, async (plain) => {
+  const after = (abort: () => void): (() => void) => {
+    const timer = setTimeout(abort, DEFAULT_LIMITS.dialMsMax)
+    return () => clearTimeout(timer)
+  }
+  const expiryMs = await withDeadline(after, stopped, (signal) =>
+    withSocket(address, { names: processNames, family: 0, signal }, async (plain) => {
       const socket = await secure(plain, address.host, signal, { rejectUnauthorized: false })
       const { valid_to: validTo } = socket.getPeerCertificate()
       socket.destroy()
       return Date.parse(validTo)
-    })
-    return Number.isFinite(expiryMs) ? expiryMs : undefined
-  } catch {
-    return undefined
-  } finally {
-    clearTimeout(timer)
-  }
+    }),
+  ).catch(() => undefined)
+  return Number.isFinite(expiryMs) ? expiryMs : undefined
 }
 
 /** Connects to an address, through the forward proxy if one applies, and closes the socket if `use` fails. */
