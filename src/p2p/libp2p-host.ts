@@ -11,7 +11,7 @@ import type {
 } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
 import { type TCPComponents, tcp } from '@libp2p/tcp'
-import { CODE_P2P, type Multiaddr } from '@multiformats/multiaddr'
+import { CODE_P2P, type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { EtalonError } from '../base/errors.js'
 import { type Names, ofFamily, names as processNames, unresolved } from '../net/names.js'
@@ -170,6 +170,16 @@ function createGater({ refusal, gate, counters, logger }: HostOptions): Connecti
 
 /** Returns the address of an outbound connection, without the peer id. */
 export const dialledAddress = ({ remoteAddr }: Connection): string => String(remoteAddr.decapsulateCode(CODE_P2P))
+
+/** Returns an address as `dialledAddress` spells it, which has `%2F` for `%2f`, for example. */
+export function canonicalAddress(address: string): string {
+  try {
+    return String(multiaddr(address))
+  } catch {
+    // An address that libp2p cannot parse was never dialled.
+    return address
+  }
+}
 
 /** Returns the IP address or DNS name in a multiaddr. */
 export function hostOf(address: Multiaddr): string {

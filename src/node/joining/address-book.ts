@@ -1,4 +1,5 @@
 import { webSocketAddress } from '../../net/peer-address.js'
+import { canonicalAddress } from '../../p2p/libp2p-host.js'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
 import type { HintedPeer } from '../../p2p/peer-routes.js'
 import type { Clock, Transport } from '../../protocol/ports.js'
@@ -23,7 +24,7 @@ export const ANNOUNCED_MAX = 8
 export const FOUND_MAX = 200
 /**
  * Time for which a discovered peer address is remembered after it last worked.
- * @limit ms. Beyond the limit: It is forgotten.
+ * @limit ms. Beyond the limit: It is forgotten, but a voter's only once another of its addresses has worked since.
  */
 export const HINT_AGE_MS_MAX = 7 * 86_400_000
 /** How long a successful handshake stays valid before the address is checked again, in ms. */
@@ -129,7 +130,7 @@ export class AddressBook {
     const rest = this.#found.filter((it) => it.address !== address || (it.peerId === peerId && !covers(hint, it)))
     const countMax = isAnnounced(hint) ? ANNOUNCED_MAX : FOUND_PER_KEY_MAX
     const surplus = rest.filter((it) => it.peerId === peerId && it.source === source).slice(countMax - 1)
-    this.#keep(withinLimit([hint, ...rest.filter((it) => !surplus.includes(it))]))
+    this.#keep(withinLimit([hint, ...rest.filter((it) => !surplus.includes(it))], this.#admitted))
     return known.length === 0
   }
 
@@ -137,10 +138,13 @@ export class AddressBook {
   review(): void {
     if (this.#found.length === 0) return
     const inUse = new Set(this.#inner.connections().map(({ source, dialled }) => `${source.peerId} ${dialled}`))
-    const isDue = (hint: Hint): boolean => !this.#isRecent(hint) && inUse.has(`${hint.peerId} ${hint.address}`)
-    const kept = this.#found
-      .map((hint) => (isDue(hint) ? { ...hint, provenMs: this.#clock.nowMs() } : hint))
-      .filter((hint) => !isExpired(hint, this.#clock.nowMs()) && !this.#isNeedless(hint))
+    const isDue = (hint: Hint): boolean =>
+      !this.#isRecent(hint) && inUse.has(`${hint.peerId} ${canonicalAddress(hint.address)}`)
+    const nowMs = this.#clock.nowMs()
+    const renewed = this.#found.map((hint) => (isDue(hint) ? { ...hint, provenMs: nowMs } : hint))
+    const kept = unexpired(renewed, nowMs, (peerId) => this.#dependsOnHints(peerId)).filter(
+      (it) => !this.#isNeedless(it),
+    )
     if (this.#found.some((hint, i) => hint !== kept[i])) this.#keep(kept)
   }
 
@@ -155,6 +159,12 @@ export class AddressBook {
     const peer = this.#admitted.find((it) => it.peerId === peerId)
     if (peer === undefined || this.#inner.routeTo(peer.id) !== 'own') return false
     return !(this.#configured?.[peer.id] ?? peer.addresses).includes(address)
+  }
+
+  /** Returns whether a key may be that of a peer whose regular address does not work. */
+  #dependsOnHints(peerId: string): boolean {
+    const peer = this.#admitted.find((it) => it.peerId === peerId)
+    return peer === undefined ? this.#admitted.length === 0 : this.#inner.routeTo(peer.id) !== 'own'
   }
 
   #isRecent({ provenMs }: Hint): boolean {
@@ -173,20 +183,38 @@ export class AddressBook {
   }
 }
 
-/** Returns the unexpired hints in a data folder, newest first. */
+/** Returns the hints in a data folder, newest first. Any of them may belong to a voter, so the last working ones stay. */
 export const storedHints = (data: string, nowMs: TimeMs): readonly Hint[] =>
-  readHints(data, FOUND_MAX, nowMs).filter((hint) => !isExpired(hint, nowMs))
+  unexpired(readHints(data, FOUND_MAX, nowMs), nowMs, () => true)
 
-const isExpired = ({ provenMs }: Hint, nowMs: TimeMs): boolean => nowMs - provenMs > HINT_AGE_MS_MAX
+/** Returns when each peer's newest hint last worked. */
+function lastWorked(hints: readonly Hint[]): ReadonlyMap<string, TimeMs> {
+  const times = new Map<string, TimeMs>()
+  for (const { peerId, provenMs } of hints) times.set(peerId, Math.max(provenMs, times.get(peerId) ?? 0))
+  return times
+}
+
+/** @param isNeeded whether a peer's hints age only while another one of them works */
+function unexpired(hints: readonly Hint[], nowMs: TimeMs, isNeeded: (peerId: string) => boolean): readonly Hint[] {
+  const times = lastWorked(hints)
+  const judgedMs = (peerId: string): TimeMs => (isNeeded(peerId) ? (times.get(peerId) ?? nowMs) : nowMs)
+  return hints.filter(({ peerId, provenMs }) => judgedMs(peerId) - provenMs <= HINT_AGE_MS_MAX)
+}
 
 const addressesOf = (hints: readonly Hint[]): readonly string[] => [...new Set(hints.map(({ address }) => address))]
 
-function withinLimit(hints: readonly Hint[]): readonly Hint[] {
+function withinLimit(hints: readonly Hint[], peers: readonly ReplicaInfo[]): readonly Hint[] {
   if (hints.length <= FOUND_MAX) return hints
+  // Spare each peer's last working address, or the source that reported it could push it out.
+  const times = lastWorked(hints)
+  const spared = peers.map(({ peerId }) =>
+    hints.findLast((it) => it.peerId === peerId && it.provenMs === times.get(peerId)),
+  )
+  const others = hints.filter((hint) => !spared.includes(hint))
   const counts = new Map<string, number>()
-  for (const { source } of hints) counts.set(source, (counts.get(source) ?? 0) + 1)
+  for (const { source } of others) counts.set(source, (counts.get(source) ?? 0) + 1)
   const most = Math.max(...counts.values())
-  const candidates = hints.filter(({ source }) => counts.get(source) === most)
-  const evicted = candidates.findLast((hint) => !isAnnounced(hint)) ?? candidates.at(-1)
+  const candidates = others.filter(({ source }) => counts.get(source) === most)
+  const evicted = candidates.findLast((hint) => !isAnnounced(hint)) ?? candidates.at(-1) ?? hints.at(-1)
   return hints.filter((hint) => hint !== evicted)
 }

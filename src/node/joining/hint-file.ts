@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { TimeMs } from '../../protocol/types/index.js'
@@ -22,7 +22,7 @@ export const isAnnounced = ({ peerId, source }: Hint): boolean => source === pee
 const pathIn = (data: string): string => join(data, 'addresses')
 
 /**
- * Reads the hints in a data folder. The file is only a cache, so unreadable content is skipped. A missing or
+ * Reads the hints in a data folder. Unreadable content is skipped, and found again by a search. A missing or
  * future timestamp is replaced with the current time.
  */
 export function readHints(data: string, countMax: number, nowMs: TimeMs): readonly Hint[] {
@@ -41,8 +41,9 @@ export function readHints(data: string, countMax: number, nowMs: TimeMs): readon
 export function writeHints(data: string, hints: readonly Hint[]): void {
   const lines = hints.map(({ peerId, address, provenMs, source }) => `${peerId} ${address} ${provenMs} ${source}\n`)
   try {
-    // Do not sync the file. That would block the event loop, and losing this cache only means searching again.
-    writeFileSync(pathIn(data), lines.join(''), { mode: OWNER_ONLY })
+    // A sync would block the event loop. The rename keeps the old addresses if the write fails or is interrupted.
+    writeFileSync(`${pathIn(data)}.new`, lines.join(''), { mode: OWNER_ONLY })
+    renameSync(`${pathIn(data)}.new`, pathIn(data))
   } catch {
     // Ignore the failure, which may be due to a full disk. The replica just repeats the search after its next start.
   }

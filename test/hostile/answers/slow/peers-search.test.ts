@@ -200,10 +200,18 @@ describe('V5: an address hint', () => {
     const running = sim.openBook()
     expect(readFileSync(path, 'utf8').split(' ', 2)).toEqual([keyOf(2), at(2)])
     sim.scheduler.nowMs += HINT_AGE_MS_MAX
-    expect(sim.openBook().found).toMatchObject([{ peerId: keyOf(2), address: at(2) }])
+    running.note({ peerId: keyOf(2), address: at(12), source: keyOf(2) })
+    expect(sim.openBook().found.map(({ address }) => address)).toEqual([at(12), at(2)])
     sim.scheduler.nowMs += 1
-    expect(sim.openBook().found).toEqual([])
-    running.review()
-    expect(readFileSync(path, 'utf8')).toBe('')
+    running.note({ peerId: keyOf(2), address: at(13), source: keyOf(2) })
+    expect(sim.openBook().found.map(({ address }) => address)).toEqual([at(13), at(12)])
+  })
+
+  it("keeps a voter's last working address for years and through a flood, but not a stranger's", () => {
+    sim.book.note({ peerId: keyOf(2), address: at(12), source: keyOf(0) })
+    for (const address of many(FOUND_MAX, 2_000)) sim.book.note({ peerId: address, address, source: keyOf(0) })
+    sim.scheduler.nowMs += 500 * HINT_AGE_MS_MAX
+    sim.book.review()
+    expect(sim.openBook().found).toMatchObject([{ peerId: keyOf(2), address: at(12) }])
   })
 })
