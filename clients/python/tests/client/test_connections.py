@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import socket
+import ssl
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -153,3 +154,24 @@ def test_refuses_unusable_settings(network, server, closed, monkeypatch):
     monkeypatch.setenv("ALL_PROXY", f"socks://{closed}")
     with raises("client/unreachable", "ALL_PROXY"):
         Client(network.genesis, server.urls)
+
+
+@pytest.mark.parametrize("failure", ["https:login", "http://xn--a/", ssl.SSLError("tlsv1 alert internal error")])
+def test_any_failure_of_an_exchange_counts_against_its_address(network, failure):
+    def answer(request):
+        if request.url.host == "good":
+            return httpx.Response(200, json={"height": 1, "value": 7, "view": 0})
+        if isinstance(failure, Exception):
+            raise failure
+        return httpx.Response(302, headers={"location": failure})
+
+    async def ask_async():
+        async with httpx.AsyncClient(transport=transport) as http, AsyncClient(network.genesis, urls, http=http) as it:
+            return await it.query("c", "q")
+
+    transport, urls = httpx.MockTransport(answer), ["http://faulty", "http://good"]
+    with httpx.Client(transport=transport) as http, Client(network.genesis, urls, http=http) as it:
+        assert it.query("c", "q") == 7
+    assert asyncio.run(ask_async()) == 7
+    with pytest.raises(RuntimeError, match="closed"):
+        Client(network.genesis, urls, http=http).query("c", "q")
