@@ -468,3 +468,21 @@ tests:
           - exp_labels: { severity: critical, instance: nmi, organization: utility }
             exp_annotations:
               summary: "A vote has given utility a new admin. `etalon status` shows when all its keys are retired."
+
+  # One scrape a minute, between two evaluations, as in a Prometheus with its defaults.
+  - interval: 10s
+    input_series:
+      - { series: 'etalon_waiting_transactions{instance="a"}', values: "_ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _" }
+      - { series: 'etalon_finalized_height{instance="a"}', values: "_ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _" }
+      - { series: 'up{job="etalon-replicas",instance="b"}', values: "_ 0x58" }
+      - { series: 'up{job="etalon_gas_gateway",instance="c"}', values: "_ 0x58" }
+      - { series: 'up{job="etalon-feed",instance="d"}', values: "_ 0x58" }
+      - { series: 'up{job="node",instance="e"}', values: "_ 0x58" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="EtalonClientsAreNotServed",instance="a"}', value: 1 }
+          - { labels: '{alertname="EtalonReplicaDown",instance="b"}', value: 1 }
+          - { labels: '{alertname="EtalonGatewayDown",instance="c"}', value: 1 }
+          - { labels: '{alertname="EtalonFeedDown",instance="d"}', value: 1 }

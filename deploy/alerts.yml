@@ -8,14 +8,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "No quorum: only {{ $value }} replicas are voting. `etalon status` lists the missing organizations."
+      # `increase` needs two samples. The longer range has them at Prometheus's default of one scrape a minute.
       - alert: EtalonClientsAreNotServed
-        expr: etalon_waiting_transactions > 0 and increase(etalon_finalized_height[1m]) == 0
+        expr: >
+          etalon_waiting_transactions > 0
+          and (increase(etalon_finalized_height[1m]) == 0 or increase(etalon_finalized_height[3m]) == 0)
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} transactions are pending at {{ $labels.instance }}, and no blocks are being finalized."
       - alert: EtalonReplicaDown
-        expr: up{job="etalon"} == 0
+        expr: up{job=~"etalon.*", job!~".*(gateway|feed|timestamp).*"} == 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -264,13 +267,19 @@ groups:
         annotations:
           summary: "No gateway in job {{ $labels.job }} is the leader. Check that the gateways can reach their database."
       - alert: EtalonGatewayDown
-        expr: up{job=~"etalon-gateway.*"} == 0
+        expr: up{job=~"etalon.*gateway.*"} == 0
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "The gateway at {{ $labels.instance }} is not responding. Check that its process is running."
   - name: etalon-feed
     rules:
+      - alert: EtalonFeedDown
+        expr: up{job=~"etalon.*feed.*"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The feed at {{ $labels.instance }} is not responding. Check that its process is running."
       - alert: EtalonFeedFailing
         expr: etalon_feed_failing == 1
         for: 5m
@@ -301,7 +310,7 @@ groups:
         annotations:
           summary: "The task {{ $labels.task }} of etalon timestamp at {{ $labels.instance }} is failing. GET /health has the details."
       - alert: EtalonTimestampDown
-        expr: up{job=~"etalon-timestamp.*"} == 0
+        expr: up{job=~"etalon.*timestamp.*"} == 0
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
 
 const FOLDER = 'deploy'
 const read = (file: string): string => readFileSync(join(FOLDER, file), 'utf8')
@@ -28,6 +29,12 @@ describe('the Prometheus rules and dashboard', () => {
       (name) => !known.includes(name.replace(/_(bucket|count|sum)$/, '')) && !name.startsWith('etalon_process_'),
     )
     expect(unknown).toEqual([])
+  })
+
+  it("have no range that holds only one sample at Prometheus's default interval, unless a longer one backs it up", () => {
+    const rules = parse(read('alerts.yml')).groups.flatMap((group) => group.rules.map(({ expr }) => expr))
+    const isTooShort = (expr) => /\[(\d+s|[12]m)\]/.test(expr) && !/ or increase\(\w+\[3m\]/.test(expr)
+    expect([...rules, ...expressions].filter(isTooShort)).toEqual([])
   })
 
   it.skipIf(!hasPromtool)("pass promtool's syntax checks and alert tests", () => {
