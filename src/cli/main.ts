@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // Until the version is checked, this file may load only what every Node has.
 import module from 'node:module'
+import { constants } from 'node:os'
 import { nodeRefusal } from '../platform/node-version.js'
 
 /** How long open handles may keep the process alive after a command has finished, in milliseconds. */
@@ -13,6 +14,13 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error
   process.exit()
 })
+
+// In a container, Linux drops a signal to PID 1 unless it has a handler. This one stands in for the default action.
+for (const signal of process.pid === 1 ? (['SIGINT', 'SIGTERM'] as const) : []) {
+  process.on(signal, () => {
+    if (process.listenerCount(signal) === 1) process.exit(128 + constants.signals[signal])
+  })
+}
 
 const refusal = nodeRefusal()
 if (refusal !== undefined) {

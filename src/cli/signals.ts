@@ -1,7 +1,7 @@
 import { constants } from 'node:os'
 
 /**
- * Installs signal handlers, which are needed because PID 1 in a container gets no default signal actions. SIGINT and
+ * Installs a service's signal handlers. Call it before the service waits for anything. SIGINT and
  * SIGTERM exit immediately during startup, and when they are received a second time.
  * @returns a function to call after startup. Its promise resolves when a graceful shutdown is requested, or when the
  * parent process disconnects.

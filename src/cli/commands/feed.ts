@@ -39,13 +39,14 @@ export const feed = reading('feed')
     const chain = new BlockReader(genesis, urlsOf(options), optionalReader(options))
     const running = new Feed(chain, { url, schema, network, from }, createLogger('info'))
     const { progress } = running
+    const whenStopped = handleSignals()
     const metrics = await serveMetrics(
       options,
       () => registryOfFamilies(FEED_METRICS, progress),
       () => healthOf(progress),
     )
     guardStandardStreams()
-    const stopped = handleSignals()()
+    const stopped = whenStopped()
     if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
     else say(`feeding the schema ${schema}${metrics === null ? '' : `, metrics at ${metrics}`}`)
     setInterval(() => {

@@ -74,6 +74,7 @@ export const run = declared
     const { client, submitter, urls } = submittingClient(options)
     const distinct = new Set(urls.map((url) => url.replace(/\/+$/, '')))
     const network = { client, organization: submitter.identity.organization, urls: [...distinct], signerFailed }
+    const whenStopped = handleSignals()
     resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
     // Set the umask, because LevelDB has no option for the permissions of its files.
     const mask = process.umask(OWNER_ONLY)
@@ -82,7 +83,7 @@ export const run = declared
       throw error
     })
     guardStandardStreams()
-    const stopped = handleSignals()()
+    const stopped = whenStopped()
     const { url } = running
     if (options.json === true) printJson({ kind: 'started', url, mode: own.mode, pid: process.pid })
     else say(`gateway at ${url}, anchoring ${own.mode === 'batch' ? 'in batches' : 'single records'}`)

@@ -65,6 +65,7 @@ export const run = reading('timestamp')
     const genesis = genesisOf(flags)
     refuseFormat2(genesis)
     const network = new BlockReader(genesis, urlsOf(flags), optionalReader(flags))
+    const whenStopped = flags.once === true ? undefined : handleSignals()
     await withStamper(new StampFolder(data, genesis), options, json, async (stamper) => {
       const metrics = await serveMetrics(
         flags,
@@ -74,7 +75,7 @@ export const run = reading('timestamp')
       if (flags.once === true) return await stamper.pass(network, true)
       guardStandardStreams()
       // It is safe to exit at any time, because the folder is consistent between any two steps.
-      void handleSignals()().then(() => process.exit(EXIT.ok))
+      void whenStopped?.().then(() => process.exit(EXIT.ok))
       if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
       else say(`stamping into ${data}${metrics === null ? '' : `, metrics at ${metrics}`}`)
       await stamper.follow(network)
