@@ -1,4 +1,4 @@
-import { expect, vi } from 'vitest'
+import { expect } from 'vitest'
 import { LedgerAudit } from '../../../src/apps/verify/ledger-audit.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { createRuntime } from '../../../src/contracts/index.js'
