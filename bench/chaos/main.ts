@@ -6,8 +6,7 @@ import { FAULTS, NAME_FAULTS } from './faults.js'
 import { type InvoiceOptions, runInvoices } from './invoices/campaign.js'
 import { MODES } from './linearizability/check.js'
 import { isInNamespaces, rerunInNamespaces } from './names.js'
-import { runStorage, type StorageOptions } from './storage/campaign.js'
-import { EPISODES } from './storage/history.js'
+import { EPISODE_NAMES, runStorage, type StorageOptions } from './storage/campaign.js'
 
 /** Longest time for which dead names may stall the healthy quorum, ms. */
 const STALL_MS_MAX = 10_000
@@ -67,7 +66,7 @@ const program = new Command('npm run chaos --')
 program
   .command('storage')
   .description('kill a replica at each write, sync and rename, and fail these and its reads; needs strace')
-  .addOption(new Option('--episode <names...>', 'only these parts of the history').choices(Object.keys(EPISODES)))
+  .addOption(new Option('--episode <names...>', 'only these parts of the history').choices(EPISODE_NAMES))
   .option('--match <regexp>', 'only the points with such a name', (text) => new RegExp(text))
   .option('--from <n>', 'first point', positive)
   .option('--to <n>', 'last point', positive)

@@ -832,6 +832,12 @@ export const ERROR_GROUPS = {
         remedy:
           'Check the disk, its free space and the permissions, and start the gateway again. If files are lost, restore the data folder from a backup.',
       },
+      'gateway/damaged': {
+        status: 500,
+        title: "A record or a log in the gateway's store is damaged",
+        remedy:
+          'Send the named records again, keep your older backups, and check the disk. See "A damaged record" in docs/how-to/back-up-and-recover.md.',
+      },
       'gateway/database-away': {
         status: 503,
         title: "The gateway's database is unreachable, or cannot take the transaction right now",

@@ -1,12 +1,15 @@
 import { freePorts } from '../../../src/node/local-ports.js'
+import { GatewayEpisode } from './gateway.js'
 import { EPISODES, type Episode } from './history.js'
 import { REPLICAS } from './network.js'
 import { type Call, type Fault, INJECTIONS, type Injection } from './strace.js'
 import { survey, trial } from './trial.js'
 
+export const EPISODE_NAMES = [...(Object.keys(EPISODES) as Episode[]), 'gateway'] as const
+
 export interface StorageOptions {
   /** Default: all. */
-  readonly episode?: readonly Episode[]
+  readonly episode?: readonly (typeof EPISODE_NAMES)[number][]
   /** Selects points by their names, such as `restart data/wal fdatasync pool 2 EIO`. */
   readonly match?: RegExp
   /** Range among the selected points, from 1. */
@@ -27,6 +30,8 @@ export interface StorageResult {
   points: number
   /** Points at calls that open, list or read one. */
   readPoints: number
+  /** Points of the gateway's episode: failed reads, and damaged bytes. */
+  gatewayPoints: number
   ran: number
   /** Number of passed points by the reaction of the replica. */
   readonly reactions: Record<string, number>
@@ -35,8 +40,13 @@ export interface StorageResult {
   readonly violations: string[]
 }
 
-interface Point extends Fault {
-  readonly episode: Episode
+interface Point {
+  readonly name: string
+  /** The points of one kind, at the same kind of file and call, take turns with the others. */
+  readonly kind: string
+  readonly nth: number
+  /** @returns the reaction, or `undefined` if the call did not occur */
+  play(): Promise<string | undefined>
 }
 
 const ATTEMPTS_MAX = 2
@@ -46,7 +56,30 @@ const READ_FILES = /^data\/ledger(?!\/checkpoints)/
 const BY_PATH = /^(open|f?access|stat$)/
 
 const callName = ({ file, syscall, thread, nth }: Call): string => `${file} ${syscall} ${thread} ${nth}`
-const nameOf = (point: Point): string => `${point.episode} ${callName(point)} ${point.injection}`
+
+function pointAt(episode: string, fault: Fault, play: Point['play']): Point {
+  const kind = `${fault.file.replace(/\d+/g, '')} ${fault.syscall}`
+  return { name: `${episode} ${callName(fault)} ${fault.injection}`, kind, nth: fault.nth, play }
+}
+
+const distinct = (calls: readonly Call[]): readonly Call[] => [
+  ...new Map(calls.map((it) => [callName(it), it])).values(),
+]
+
+async function gatewayPoints(gateway: GatewayEpisode): Promise<readonly Point[]> {
+  const faults = distinct(await gateway.survey()).flatMap((call) =>
+    injectionsAt('reading', call).map((injection) => ({ ...call, injection })),
+  )
+  return [
+    ...faults.map((fault) => pointAt('gateway', fault, () => gateway.failRead(fault))),
+    ...gateway.damages().map((it, nth) => ({
+      name: `gateway ${it.file} byte ${it.at} ${it.kind}`,
+      kind: `${it.file} ${it.kind}`,
+      nth,
+      play: () => gateway.damage(it),
+    })),
+  ]
+}
 
 function injectionsAt(episode: Episode, { syscall, nth }: Call): readonly Injection[] {
   if (episode !== 'reading') return Object.keys(INJECTIONS) as Injection[]
@@ -59,13 +92,27 @@ function injectionsAt(episode: Episode, { syscall, nth }: Call): readonly Inject
 
 /** Lists the writes, syncs, renames and reads of the history, and plays it again with a fault at each. */
 export async function runStorage(options: StorageOptions, say: (text: string) => void): Promise<StorageResult> {
-  const { episode: episodes = Object.keys(EPISODES) as Episode[], match, from = 1, to, planted = false } = options
+  const gateway = (options.episode ?? EPISODE_NAMES).includes('gateway') ? await GatewayEpisode.prepare() : undefined
+  try {
+    return await runPoints(options, gateway, say)
+  } finally {
+    await gateway?.close()
+  }
+}
+
+async function runPoints(
+  options: StorageOptions,
+  gateway: GatewayEpisode | undefined,
+  say: (text: string) => void,
+): Promise<StorageResult> {
+  const { episode: episodes = EPISODE_NAMES, match, from = 1, to, planted = false } = options
   const ports = await freePorts(2 * REPLICAS)
   const result: StorageResult = {
     calls: {},
     shadowed: 0,
     points: 0,
     readPoints: 0,
+    gatewayPoints: 0,
     ran: 0,
     reactions: {},
     missed: [],
@@ -73,26 +120,28 @@ export async function runStorage(options: StorageOptions, say: (text: string) =>
   }
   const points: Point[] = []
   for (const episode of episodes) {
+    if (episode === 'gateway') continue
     const isReading = episode === 'reading'
     const all = (await survey({ episode, ports, planted })).filter(({ file }) => !isReading || READ_FILES.test(file))
-    const calls = [...new Map(all.map((call) => [callName(call), call])).values()]
+    const calls = distinct(all)
     say(`${episode}: ${calls.length} calls`)
     result.calls[episode] = calls.length
     if (!isReading) result.shadowed += all.length - calls.length
-    for (const call of calls)
-      for (const injection of injectionsAt(episode, call)) points.push({ ...call, episode, injection })
+    const faults = calls.flatMap((call) => injectionsAt(episode, call).map((injection) => ({ ...call, injection })))
+    points.push(...faults.map((fault) => pointAt(episode, fault, () => trial({ episode, ports, planted }, fault))))
+    result[isReading ? 'readPoints' : 'points'] += faults.length
   }
-  result.readPoints = points.filter(({ episode }) => episode === 'reading').length
-  result.points = points.length - result.readPoints
-  const selected = kindsFirst(points.filter((point) => match?.test(nameOf(point)) ?? true))
+  const ofGateway = gateway === undefined ? [] : await gatewayPoints(gateway)
+  result.gatewayPoints = ofGateway.length
+  points.push(...ofGateway)
+  const selected = kindsFirst(points.filter((point) => match?.test(point.name) ?? true))
   // Trials cannot overlap in one process, because some episodes set its clock back.
   for (const [i, point] of selected.slice(from - 1, to).entries()) {
     if (options.signal?.aborted) break
-    const name = nameOf(point)
+    const { name } = point
     let reaction: string | undefined
     try {
-      for (let attempt = 0; reaction === undefined && attempt < ATTEMPTS_MAX; attempt++)
-        reaction = await trial({ episode: point.episode, ports, planted }, point)
+      for (let attempt = 0; reaction === undefined && attempt < ATTEMPTS_MAX; attempt++) reaction = await point.play()
       if (reaction === undefined) result.missed.push(name)
       else result.reactions[reaction] = (result.reactions[reaction] ?? 0) + 1
     } catch (error) {
@@ -111,8 +160,8 @@ export async function runStorage(options: StorageOptions, say: (text: string) =>
 /** Orders points so that every kind of file and call has its turn before any has another. Injections alternate. */
 function kindsFirst(points: readonly Point[]): readonly Point[] {
   const kinds = new Map<string, Point[]>()
-  for (const point of points.toSorted((a, b) => a.nth - b.nth || nameOf(a).localeCompare(nameOf(b), 'en'))) {
-    const kind = `${point.file.replace(/\d+/g, '')} ${point.syscall}`
+  for (const point of points.toSorted((a, b) => a.nth - b.nth || a.name.localeCompare(b.name, 'en'))) {
+    const { kind } = point
     kinds.set(kind, [...(kinds.get(kind) ?? []), point])
   }
   const { length } = Object.keys(INJECTIONS)

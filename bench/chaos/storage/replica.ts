@@ -1,4 +1,4 @@
-// Runs `etalon start CONFIG` when its parent says so, which can attach strace first.
+// Runs `etalon` when its parent says so, which can attach strace first.
 import { once } from 'node:events'
 import { write } from 'node:fs'
 import { stat } from 'node:fs/promises'

@@ -24,7 +24,7 @@ export class Scene {
 
   constructor(network: Network, fault: Fault | undefined, planted: boolean) {
     this.network = network
-    this.victim = new Victim(network.files().config, planted)
+    this.victim = new Victim(['start', network.files().config], planted)
     this.#fault = fault
   }
 

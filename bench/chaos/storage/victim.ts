@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 
-/** The replica process whose system calls fail. */
+/** The replica or gateway process whose system calls fail. */
 export class Victim {
   readonly process: ChildProcess
   /** Resolves when the process waits for `start`. */
@@ -12,9 +12,10 @@ export class Victim {
   log = ''
   hasEnded = false
 
-  constructor(config: string, planted: boolean) {
+  /** @param args the arguments of `etalon` */
+  constructor(args: readonly string[], planted: boolean) {
     this.#planted = planted
-    this.process = fork(new URL('replica.js', import.meta.url), ['start', config], {
+    this.process = fork(new URL('replica.js', import.meta.url), args, {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // The process ends before optimized code pays off.
       execArgv: ['--no-opt', '--no-maglev'],

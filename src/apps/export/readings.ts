@@ -4,7 +4,7 @@ import { EtalonError } from '../../base/errors.js'
 import { readingsOfBatches } from '../gateway/readings.js'
 import { openStore } from '../gateway/store/open-store.js'
 import type { Address } from '../gateway/store/postgres/database.js'
-import { copyArchive } from '../operations/backup/gateway.js'
+import { checkCopy, copyArchive } from '../operations/backup/gateway.js'
 import { cannotContinue, readManifest } from './tables/manifest.js'
 import { parquetFile } from './tables/parquet.js'
 import { type Row, rowsOfEvent } from './tables/rows.js'
@@ -21,11 +21,17 @@ export async function writeReadings(
 ): Promise<{ rows: number; files: number; folder: string }> {
   const network = await copyArchive(from, work)
   checkTables(out, network)
-  const { store, id } = await openStore(work, network)
+  const copy = await openStore(work, network)
+  const { store, id } = copy
   const folder = join(out, 'readings')
   const prefix = `gateway-${id.replace(/\W/g, '')}-`
-  const written = await writeFiles(folder, prefix, readingsOfBatches(store, work, period)).finally(() => store.close())
-  return { ...written, folder }
+  try {
+    const damage = await checkCopy(from, copy)
+    if (damage !== undefined) throw new EtalonError('gateway/damaged', damage)
+    return { ...(await writeFiles(folder, prefix, readingsOfBatches(store, work, period))), folder }
+  } finally {
+    await store.close()
+  }
 }
 
 function checkTables(out: string, network: string): void {

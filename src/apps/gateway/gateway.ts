@@ -30,9 +30,11 @@ import { Recoveries } from './recovery/recoveries.js'
 import { Member, type MemberOptions } from './sharing/member.js'
 import { SharedSessions } from './sharing/sessions.js'
 import { Sorter, type SorterOptions } from './sorting/sorter.js'
-import { isDatabase, openStore } from './store/open-store.js'
+import { type DataFolder, isDatabase, openStore, START_CHECK_MS } from './store/open-store.js'
 import { RowArchive } from './store/row-archive.js'
+import { salvage } from './store/salvage.js'
 import { Store } from './store/store.js'
+import { StoreWatch } from './store-watch.js'
 
 /**
  * How long a shutdown waits for each of these steps: closing the inputs, stopping the background loops, and leaving a
@@ -47,6 +49,8 @@ export interface GatewayOptions extends MemberOptions, SorterOptions {
   readonly data: string
   /** Name of the PostgreSQL schema, if `data` is a database URL. */
   readonly schema?: string | undefined
+  /** Whether to continue with what is intact if a log or a table of the data folder is damaged. */
+  readonly salvage?: boolean | undefined
   /** Number of records in the backlog at which the inputs pause. */
   readonly backlogMax: number
   readonly http: HttpOptions
@@ -74,7 +78,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const networkId = toHex(network.client.light.networkId)
   const { data, passMs = PASS_MS } = options
   const { organization, client } = network
-  const folder = isDatabase(data) ? undefined : await openStore(data, networkId)
+  const folder = isDatabase(data) ? undefined : await openFolder(options, networkId, logger)
   const store = folder?.store ?? (await openDatabase(options, networkId, organization))
   const stopping = new AbortController()
   const { signal } = stopping
@@ -89,7 +93,10 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const recoveries = new Recoveries(network, passMs)
   const spillFolder = folder === undefined ? tmpdir() : data
   const archive = new RowArchive(store, spillFolder)
-  const modules = { ...common, network, recoveries, archive, spillFolder, events: eventsOf(common, tickets) }
+  const hasDamagedLog = (): boolean => folder !== undefined && folder.keptLogs.paths.length > 0
+  const events = eventsOf(common, tickets)
+  const modules = { ...common, network, recoveries, archive, spillFolder, events, hasDamagedLog }
+  const watch = new StoreWatch(modules, folder, options.salvage === true)
   const leadership: Leadership =
     folder === undefined ? new Member(options, modules, signal) : new Leader(options, modules, signal)
   const inputs: Input[] = []
@@ -103,9 +110,16 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   findingRoutes(app, store)
   asideRoutes(app, common)
   app.get('/openapi.json', async () => openApiDocument())
-  app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
+  app.get('/metrics', async (_, reply) => {
+    watch.report()
+    return reply.type(registry.contentType).send(await registry.metrics())
+  })
   app.get('/v1/health', async (_, reply) => {
-    const document = await healthDocument(common, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
+    const document = await healthDocument(
+      { ...common, watch },
+      leadership.hasCaughtUp,
+      options.mqtt && mqtt?.isSubscribed === true,
+    )
     return reply.code(document.healthy ? 200 : 503).send(document)
   })
 
@@ -139,6 +153,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
     const { operator, sender } = options.http.tokens
     const tokenFiles = [operator, sender].filter((file) => file !== undefined)
     running = Promise.all([
+      watch.run(passMs, signal),
       leadership.run(),
       new Sorter(options, modules).run(passMs, signal),
       watchTokenFiles(tokenFiles, common, signal, options.passMs),
@@ -146,6 +161,23 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
     return { url, failed: store.engine.failed, stop }
   } catch (error) {
     await stop()
+    throw error
+  }
+}
+
+/** Opens a data folder, and completes any salvage before the gateway writes anything else. */
+async function openFolder(options: GatewayOptions, network: string, logger: Logger): Promise<DataFolder> {
+  const { data, mode } = options
+  const folder = await openStore(data, network, { salvage: options.salvage === true, checkMs: START_CHECK_MS, logger })
+  const { store, keptLogs } = folder
+  try {
+    if (!keptLogs.isSalvageDue) return folder
+    const salvaged = await salvage(store, data, keptLogs.laterWrites(), mode)
+    logger.warn({ ...salvaged }, 'salvaged the intact writes of a damaged log')
+    keptLogs.endSalvage()
+    return folder
+  } catch (error) {
+    await store.close()
     throw error
   }
 }
@@ -161,7 +193,7 @@ async function openDatabase(
 
 /** @param isSubscribed `undefined` if the gateway has no MQTT input */
 async function healthDocument(
-  { store, inbox, health, totals }: CommonModules,
+  { store, inbox, health, totals, watch }: CommonModules & { readonly watch: StoreWatch },
   hasCaughtUp: boolean,
   isSubscribed: boolean | undefined,
 ) {
@@ -170,6 +202,7 @@ async function healthDocument(
   if (!health.problems.has('database')) {
     await Promise.race([store.currentCounts().catch(() => undefined), sleep(HEALTH_WAIT_MS, 0, { ref: false })])
   }
+  watch.report()
   const full = await inbox.whyFull()
   const problems = {
     ...(hasCaughtUp ? {} : { network: 'the gateway is reading the instruments from the ledger' }),

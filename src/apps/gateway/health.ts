@@ -2,7 +2,17 @@ import { EtalonError } from '../../base/errors.js'
 import type { Logger } from '../../protocol/ports.js'
 
 /** The components of a gateway that can fail. The gateway retries after a failure of any of them except the signer. */
-export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting', 'signer'] as const
+export const PARTS = [
+  'network',
+  'folder',
+  'mqtt',
+  'archive',
+  'database',
+  'inbox',
+  'sorting',
+  'signer',
+  'store',
+] as const
 export type Part = (typeof PARTS)[number]
 
 /**
@@ -30,6 +40,9 @@ export const WARNINGS = [
   'over-budget',
   'token-file',
   'qos-0',
+  'damaged-log',
+  'damaged-table',
+  'failed-file',
 ] as const
 export type Warning = (typeof WARNINGS)[number]
 
@@ -67,6 +80,7 @@ export class Health {
     const part = isOfDatabase(error) ? 'database' : origin
     const isKnown = [...this.#problems.values()].some((known) => known.part === part && known.problem === problem)
     if (part === 'signer') this.#logger.error({ part, problem }, 'the gateway signs nothing until it is restarted')
+    else if (!isKnown && part === 'store') this.#logger.error({ part, problem }, 'the store is damaged')
     else if (!isKnown) this.#logger.warn({ part, problem }, 'a component failed, and will be retried')
     this.#problems.set(origin, { part, problem })
   }

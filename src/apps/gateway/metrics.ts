@@ -115,6 +115,11 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
     read: ({ store }) => store.counts.aside,
   },
   {
+    name: 'etalon_gateway_damaged_rows',
+    help: 'Rows of the store with records or receipts that fail their check. The health route names them.',
+    read: ({ store }) => Object.keys(store.counts.damaged ?? {}).length,
+  },
+  {
     name: 'etalon_gateway_full',
     help: '1 while inputs are paused because the backlog or the disk is full.',
     read: async ({ inbox }) => Number((await inbox.whyFull()) !== undefined),

@@ -59,6 +59,7 @@ export interface PipelineModules extends CommonModules {
   readonly archive: ArchiveStore
   readonly archiver: Archiver
   readonly events: AnchoringEvents
+  hasDamagedLog(): boolean
 }
 
 const isSorted = (counts: Counts, below: Readonly<Record<Queue, number>>): boolean =>
@@ -237,7 +238,9 @@ export class Pipeline implements PipelineStatus {
    */
   async #trim(signal: AbortSignal): Promise<void> {
     const { health, archiver, store } = this.#modules
-    const keepMs = (): number => keepOfArchive(this.#options.keepMs ?? 0, store.counts.sharing)
+    const keepMs = (): number =>
+      // A hold may have been lost with a damaged log.
+      this.#modules.hasDamagedLog() ? 0 : keepOfArchive(this.#options.keepMs ?? 0, store.counts.sharing)
     if (keepMs() === 0 || this.#trimming !== undefined) return
     const trim = async (): Promise<void> => {
       try {

@@ -2,12 +2,15 @@ import { EtalonError } from '../../base/errors.js'
 import { evictOldest } from '../../base/evict-oldest.js'
 import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../../client/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
-import type { ArchivedRecord } from './archive/archive-store.js'
+import { type ArchivedRecord, hasContent } from './archive/archive-store.js'
 import type { Recoveries } from './recovery/recoveries.js'
+import { isIntactAnchor } from './store/checksums.js'
+import { refuseDamaged } from './store/damage.js'
+import { Inspector } from './store/inspect.js'
 import { idPrefix, KEYS, RANGES } from './store/keys.js'
-import { type Accepted, type Anchored, type Batch, isPlace, isSingle, type Single } from './store/rows.js'
-import { closedRecords } from './store/runs.js'
-import { need, type Rows, type Store } from './store/store.js'
+import { type Accepted, type Anchored, type Batch, isPlace, isSingle, pagesOf, type Single } from './store/rows.js'
+import { runsWith } from './store/runs.js'
+import type { Rows, Store } from './store/store.js'
 
 /**
  * Maximum number of records that a gateway lists for one instrument and counter.
@@ -24,6 +27,12 @@ export interface Found {
   readonly anchored: Anchored | undefined
   /** Set if the record is anchored in a batch. `index` is its position in the batch's tree. */
   readonly inBatch?: { readonly batch: Batch; readonly index: number }
+}
+
+/** An intact record, or else the keys of the damaged rows that may hide it. */
+interface Lookup {
+  readonly accepted?: ArchivedRecord & Pick<Single, 'anchored'>
+  readonly damaged: readonly string[]
 }
 
 const notAnchored = ({ id }: Accepted): EtalonError =>
@@ -56,7 +65,8 @@ export class Proofs {
 
   async #stored(id: string): Promise<Found | undefined> {
     const store = this.#store
-    const accepted = await store.read((rows) => this.#find(rows, id), [KEYS.record(id)])
+    const { accepted, damaged } = await store.read((rows) => this.#find(rows, id), [KEYS.record(id)])
+    if (damaged.length > 0) await refuseDamaged(store, damaged)
     if (accepted === undefined) return undefined
     if (accepted.place === undefined) return { accepted, anchored: accepted.anchored }
     const [page, index] = accepted.place
@@ -65,24 +75,32 @@ export class Proofs {
     const batch = first?.[1]
     // `--keep` may have deleted the batch in the meantime.
     if (batch === undefined || batch.firstPage > page) return undefined
+    if (!isIntactAnchor(batch)) await refuseDamaged(store, [KEYS.batch(batch.lastPage)])
     const start = (await this.#tree(batch)).starts.get(page) ?? 0
     return { accepted, anchored: batch, inBatch: { batch, index: start + index } }
   }
 
-  #find(rows: Rows, id: string): (ArchivedRecord & Pick<Single, 'anchored'>) | undefined {
-    const row = rows.get(KEYS.record(id))
-    if (row === 'trimmed') return undefined
-    if (isSingle(row)) return row
+  #find(rows: Rows, id: string): Lookup {
+    const inspector = new Inspector(rows)
+    const key = KEYS.record(id)
+    if (inspector.damageIn(key) !== undefined) return { damaged: [key] }
+    const row = rows.get(key)
+    if (row === 'trimmed') return { damaged: [] }
+    if (isSingle(row)) return { accepted: row, damaged: [] }
     if (isPlace(row)) {
       const [page, index] = row
-      if (this.#page[index]?.id !== id) this.#page = need(rows, KEYS.page(page))
-      return { ...(this.#page[index] as Accepted), place: row }
+      const isIntact = (it: Accepted | null | undefined): it is Accepted =>
+        it?.id === id && inspector.isIntactInPage(it, page, index)
+      if (!isIntact(this.#page[index])) this.#page = inspector.page(page) ?? []
+      const accepted = this.#page[index]
+      return isIntact(accepted)
+        ? { accepted: { ...accepted, place: row }, damaged: [] }
+        : { damaged: [KEYS.page(page)] }
     }
     const [instrument = '', counter = ''] = id.split('~')
-    for (const it of closedRecords(rows, instrument, counter === '' ? null : Number(counter), row?.sequence)) {
-      if (it.id === id) return it
-    }
-    return undefined
+    const { records, damaged } = closedRecords(rows, instrument, counter === '' ? null : Number(counter), row?.sequence)
+    const accepted = records.find((it) => it.id === id)
+    return accepted === undefined ? { damaged } : { accepted, damaged: [] }
   }
 
   /**
@@ -90,23 +108,26 @@ export class Proofs {
    * the instrument has reused the counter.
    */
   async byCounter(instrument: string, counter: number): Promise<readonly Found[]> {
-    const rows = await this.#store.list(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
-    const ids = await this.#store.read((stored) => {
-      const all = new Set(rows.map(([key]) => key.slice(KEYS.record('').length)))
-      for (const { id } of closedRecords(stored, instrument, counter)) {
-        all.add(id)
-        if (all.size >= SAME_COUNTER_MAX) break
-      }
-      return all
-    })
-    const found = await Promise.all([...ids].sort().map((id) => this.byId(id)))
+    const store = this.#store
+    const { value: keys = [] } = await store
+      .keys(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
+      .next()
+    const { records, damaged } = await store.read((rows) => closedRecords(rows, instrument, counter))
+    if (damaged.length > 0) await refuseDamaged(store, damaged)
+    const ids = new Set([...keys.map((key) => key.slice(KEYS.record('').length)), ...records.map(({ id }) => id)])
+    const found = await Promise.all(
+      [...ids]
+        .slice(0, SAME_COUNTER_MAX)
+        .sort()
+        .map((id) => this.byId(id)),
+    )
     return found.filter((it) => it !== undefined)
   }
 
   /**
    * Returns a record's proof file for `etalon verify`. For a record in a batch, the file includes the instrument's
    * current keys.
-   * @throws EtalonError `gateway/not-anchored`, `gateway/busy`
+   * @throws EtalonError `gateway/not-anchored`, `gateway/busy`, `gateway/damaged`
    */
   async proof({ accepted, anchored, inBatch }: Found): Promise<string> {
     if (anchored === undefined) throw notAnchored(accepted)
@@ -114,7 +135,12 @@ export class Proofs {
     const { receipt, height } = anchored
     if (inBatch === undefined) return receipt
     const { batch, index } = inBatch
-    const path = (await this.#tree(batch)).path(index)
+    const tree = await this.#tree(batch)
+    if (tree.statement.root !== batch.root) {
+      this.#trees.clear()
+      await refuseDamaged(this.#store, [KEYS.batch(batch.lastPage), ...pagesOf(batch).map(KEYS.page)])
+    }
+    const path = tree.path(index)
     const state = await this.#client
       .stateFile(instrumentStateKey(accepted.instrument), { minHeight: height })
       .catch((cause: Error) => {
@@ -135,4 +161,25 @@ export class Proofs {
     evictOldest(this.#trees, TREES_KEPT)
     return tree
   }
+}
+
+/** Returns an instrument's intact closed records with a counter, and the damaged runs that may hide further ones. */
+function closedRecords(
+  rows: Rows,
+  instrument: string,
+  counter: number | null,
+  sequence?: number,
+): { readonly records: readonly ArchivedRecord[]; readonly damaged: readonly string[] } {
+  const inspector = new Inspector(rows)
+  const records: ArchivedRecord[] = []
+  const damaged: string[] = []
+  for (const key of runsWith(rows, instrument, counter, sequence)) {
+    const { run, altered } = inspector.run(key)
+    const own = run?.entries.filter(hasContent).filter((it) => it.counter === counter) ?? []
+    const intact = own.filter((it) => !altered.includes(it))
+    const mayHide = altered.length > 0 && (intact.length === 0 || intact.length < own.length)
+    if (run === undefined ? rows.stored(key) !== undefined : mayHide) damaged.push(key)
+    records.push(...intact)
+  }
+  return { records, damaged }
 }

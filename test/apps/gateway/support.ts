@@ -330,6 +330,13 @@ export class World {
     return { ...(await readSeries(new LightClient(this.nodes.genesis, nativeSuite), nativeSuite, text)), text }
   }
 
+  /** Expects a series without any fault, except that `startArchive` has opened the archive after its period. */
+  async expectSeries(gateway: Caller, meter: Meter, records: number): Promise<void> {
+    const series = await this.series(gateway, during(meter, 'series', 1, records))
+    expect(series).toMatchObject({ valid: true, records })
+    expect(codesOf(series).filter((code) => code !== 'other-archive')).toEqual([])
+  }
+
   verify(proof: string): ReturnType<typeof verifyEvidence> {
     return verifyEvidence(proof, { genesis: this.nodes.genesis })
   }

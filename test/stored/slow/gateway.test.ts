@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
 import { GatewayProcess } from '../../../bench/gateway/processes.js'
 import { releasesSince } from '../../../scripts/releases.mjs'
+import { checkRecords } from '../../../src/apps/gateway/store/damage.js'
+import { openStore } from '../../../src/apps/gateway/store/open-store.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import type { EtalonClient } from '../../../src/client/index.js'
 import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
@@ -52,6 +54,12 @@ describe.each(RELEASES)('the gateways of %s', (release) => {
     const changed = JSON.stringify({ ...jsonOf(at('files/fleet-record.json')), instrument: 'batch-2' })
     const genesis = parseGenesis(textOf(at('network/genesis.json')))
     expect(await verifyEvidence(changed, { genesis }).catch(() => ({ valid: false }))).toMatchObject({ valid: false })
+  })
+
+  it.each(['batch', 'single'])('pass the checks of their tables and records in %s mode', async (mode) => {
+    const { store, tables } = await openStore(copy(release)(`gateway/${mode}/data`))
+    await checkRecords(store).finally(() => store.close())
+    expect([store.counts.damaged, tables.damage]).toEqual([undefined, undefined])
   })
 
   const cases = [['batch', 'a folder']]

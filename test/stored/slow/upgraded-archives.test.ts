@@ -5,6 +5,7 @@ import { buildClosing } from '../../../src/apps/gateway/archive/close.js'
 import { expireClosing } from '../../../src/apps/gateway/archive/retention.js'
 import { planSeries } from '../../../src/apps/gateway/archive/series.js'
 import { Totals } from '../../../src/apps/gateway/metrics.js'
+import { checkRecords } from '../../../src/apps/gateway/store/damage.js'
 import { openStore } from '../../../src/apps/gateway/store/open-store.js'
 import { PostgresEngine } from '../../../src/apps/gateway/store/postgres/engine.js'
 import { RowArchive } from '../../../src/apps/gateway/store/row-archive.js'
@@ -63,6 +64,12 @@ describe.each([
     onTestFinished(() => store.close())
     return { store, archive: new RowArchive(store, at('')) }
   }
+
+  it('passes the check of its records', async () => {
+    const { store } = await open()
+    await checkRecords(store)
+    expect(store.counts.damaged).toBeUndefined()
+  })
 
   it('serves complete series and keeps records that are on hold, even before it is reindexed', async () => {
     const { archive } = await open()

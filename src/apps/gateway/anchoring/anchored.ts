@@ -1,13 +1,12 @@
 import type { VerifiedReceipt } from '../../../client/index.js'
+import { anchorChecksumOf } from '../store/checksums.js'
 import type { Anchored, Reason } from '../store/rows.js'
 
 /** Extracts the parts of a receipt that the store keeps. */
-export const anchoredBy = ({ transaction, height, timeMs, file }: VerifiedReceipt): Anchored => ({
-  transaction,
-  height,
-  timeMs,
-  receipt: file,
-})
+export function anchoredBy({ transaction, height, timeMs, file }: VerifiedReceipt): Anchored {
+  const anchored = { transaction, height, timeMs, receipt: file }
+  return { ...anchored, checksum: anchorChecksumOf(anchored) }
+}
 
 /** Describes a record that was set aside: the reason, its source, and the number of its entry in the set-aside list. */
 export interface AsideEvent extends Reason {

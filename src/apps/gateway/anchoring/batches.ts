@@ -10,6 +10,7 @@ import {
 import { hashesIn } from '../archive/tree.js'
 import { GROUP_SIZE } from '../inbox.js'
 import type { Network } from '../network.js'
+import { checksumsOf } from '../store/checksums.js'
 import { KEYS } from '../store/keys.js'
 import { type Accepted, type Batch, numbersIn, pagesOf } from '../store/rows.js'
 import { type Change, need, type Store } from '../store/store.js'
@@ -29,8 +30,9 @@ export function addPages(
     const entries = records.slice(at, at + pageSize)
     const page = change.counts.pages.next++
     const leaves = Buffer.concat(hashes.slice(at, at + pageSize)).toString('base64')
+    const checksums = checksumsOf(entries).toString('base64')
     change.put(KEYS.page(page), entries)
-    change.put(KEYS.leaves(page), { count: entries.length, writtenMs: Date.now(), leaves })
+    change.put(KEYS.leaves(page), { count: entries.length, writtenMs: Date.now(), leaves, checksums })
     for (const [index, { id }] of entries.entries()) change.put(KEYS.record(id), [page, index])
   }
   change.counts.paged += records.length

@@ -7,6 +7,7 @@ import { idName } from '../directory/names.js'
 import { deliveryOf } from '../inbox.js'
 import type { Network } from '../network.js'
 import { singlesIn } from '../store/anchored.js'
+import { checksumOf } from '../store/checksums.js'
 import { afterInstrumentOf, KEYS, RANGES } from '../store/keys.js'
 import { isSingle, type Reason, type Single } from '../store/rows.js'
 import type { Change, Store } from '../store/store.js'
@@ -24,7 +25,7 @@ const IN_FLIGHT_MAX = 256
  * @param timeMs the record's signed time, which orders records with the same counter
  */
 export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0): void {
-  change.put(KEYS.record(accepted.id), accepted)
+  change.put(KEYS.record(accepted.id), { ...accepted, checksum: checksumOf(accepted) })
   change.put(KEYS.waitingSingle(accepted, timeMs), accepted.id)
   change.counts.singles += 1
 }

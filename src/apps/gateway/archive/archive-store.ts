@@ -135,7 +135,8 @@ export interface Erasure {
 
 /**
  * Stores an archive. Every write is durable once it resolves, and can safely be repeated after a crash. Only one caller
- * may write at a time, while any number may read and new records keep arriving.
+ * may write at a time, while any number may read and new records keep arriving. A method that would return an altered
+ * record throws `gateway/damaged` instead.
  */
 export interface ArchiveStore {
   state(): Promise<ArchiveState>

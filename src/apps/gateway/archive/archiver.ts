@@ -45,7 +45,9 @@ const isSame = (a: Selection, b: Selection): boolean =>
 
 /** Returns whether a failure persists until an operator intervenes, so that retrying soon is pointless. */
 const needsOperator = (error: unknown): boolean =>
-  ['gateway/other-archive', 'gateway/archive-behind', 'runtime/unknown-method'].includes((error as EtalonError).code)
+  ['gateway/other-archive', 'gateway/archive-behind', 'gateway/damaged', 'runtime/unknown-method'].includes(
+    (error as EtalonError).code,
+  )
 
 /** Returns the newest closing that is on the ledger. */
 export async function newestFinal(store: ArchiveStore): Promise<Closing | undefined> {
@@ -193,6 +195,8 @@ export class Archiver {
   #report(error: unknown): void {
     const { health } = this.#modules
     const { code, message } = error as EtalonError
+    // The store reports its damage itself, and withdraws the report as soon as it is repaired.
+    if (code === 'gateway/damaged') return
     const isForeign = code === 'gateway/other-archive'
     if (!isForeign && code !== 'runtime/unknown-method') {
       health.report('archive', error)

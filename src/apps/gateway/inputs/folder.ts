@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import type { Stats } from 'node:fs'
+import { existsSync, type Stats } from 'node:fs'
 import { mkdir, opendir, rename, stat } from 'node:fs/promises'
 import { sleep } from '../../../platform/timers.js'
 import { ClockJumpDetector } from '../clock-jumps.js'
@@ -7,6 +7,7 @@ import { DELIVERY_BYTES_MAX, GROUP_SIZE } from '../inbox.js'
 import type { Delivery } from '../store/rows.js'
 import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
+import { ReadingNotes, SEVERAL } from './reading-notes.js'
 
 /**
  * Time for which a gateway waits after an input file last changed, in case it is still being written.
@@ -31,6 +32,12 @@ const SCANS_PER_SWEEP = 10
  */
 const NAME_BYTES = 160
 
+/**
+ * Number of times that a gateway may die while it reads one file alone.
+ * @limit deaths. Beyond the limit: The file moves to `failed`, and the gateway warns until you retry or remove it.
+ */
+const DEATHS_MAX = 2
+
 /** Matches hidden files, and the temporary names that programs use while they write. */
 const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp))$|^(?:thumbs\.db|desktop\.ini)$/i
 /**
@@ -39,7 +46,7 @@ const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp
  */
 const STAMPED = /^(\d+)-(\d+--?\d+)(?:-[\da-f]+)?_(.*)$/s
 /** Subfolders that are expected in the input folder, and that the scan for new files skips. */
-const EXPECTED = ['taken', 'done', 'lost+found']
+const EXPECTED = ['taken', 'done', 'failed', 'lost+found']
 
 export interface FolderOptions {
   readonly path: string
@@ -63,6 +70,7 @@ interface File {
  * file is renamed.
  */
 const versionOf = ({ size, mtimeMs }: File['stats']): string => `${size}-${Math.round(mtimeMs)}`
+const identityOf = ({ name, stats }: File): string => `${versionOf(stats)} ${name}`
 const displayName = (name: string): string => Buffer.from(name, 'latin1').toString()
 
 const byName = new Intl.Collator('en', { numeric: true }).compare
@@ -93,6 +101,7 @@ export class FolderInput implements Input {
   readonly #scanSize: number
   readonly #modules: InputModules
   readonly #clock = new ClockJumpDetector()
+  readonly #notes: ReadingNotes
   readonly #stop = new AbortController()
   #running: Promise<void> | undefined
   /** The first failure in the current scan. The scan continues, so that one bad file does not block the others. */
@@ -107,12 +116,14 @@ export class FolderInput implements Input {
     this.#watchedMs = watchedMs
     this.#scanSize = scanSize
     this.#modules = modules
+    this.#notes = new ReadingNotes(path)
   }
 
   /** @throws if the folder cannot be created or written */
   static async start(options: FolderOptions, modules: InputModules): Promise<FolderInput> {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
+    await input.#notes.load()
     // A previous run may have left files unread, and those may contain lower counters than the stored records. Records
     // that are anchored individually must be submitted in counter order, so set `waitingFiles`, which holds them back
     // until the first scan is done.
@@ -123,6 +134,8 @@ export class FolderInput implements Input {
 
   async close(): Promise<void> {
     this.#stop.abort()
+    // The process may exit before the read ends, which is no death.
+    this.#noting(() => this.#notes.end())
     await this.#running
   }
 
@@ -137,6 +150,7 @@ export class FolderInput implements Input {
       this.#failure = undefined
       const isSweep = scans % SCANS_PER_SWEEP === 0
       const isMore = await this.#scan(isSweep).catch((error: unknown) => this.#note(error))
+      await this.#reportFailed().catch((error) => this.#noteOfFile(error))
       // Clear `waitingFiles` after a failure too. Otherwise a file that cannot be moved would forever hold back the
       // records that are anchored individually.
       if (isMore !== true || this.#failure !== undefined) inbox.waitingFiles = undefined
@@ -155,6 +169,28 @@ export class FolderInput implements Input {
    */
   #noteOfFile(error: NodeJS.ErrnoException): undefined {
     if (error.code !== 'ENOENT') this.#note(error)
+  }
+
+  /** Changes the reading notes. If that fails, as on a full disk, the files are read anyway. */
+  #noting(change: () => void): void {
+    try {
+      change()
+    } catch (error) {
+      this.#note(error)
+    }
+  }
+
+  async #reportFailed(): Promise<void> {
+    const { health } = this.#modules
+    let first: string | undefined
+    let count = 0
+    for await (const { name } of existsSync(this.#full('failed')) ? this.#files('failed/') : []) {
+      first ??= displayName(name)
+      count += 1
+    }
+    const what = `${this.#path}/failed holds ${count === 1 ? first : `${first} and ${count - 1} more files`}`
+    if (count === 0) health.withdraw('failed-file')
+    else health.warn('failed-file', `${what}, moved aside because the gateway died twice while reading it`)
   }
 
   /** Reads the oldest files. @returns whether more files are waiting */
@@ -179,10 +215,14 @@ export class FolderInput implements Input {
     if (found > GROUP_SIZE) logger.info({ files: found }, 'found unprocessed files in the input folder')
     const waiting = { count: found, sinceMs: inbox.waitingFiles?.sinceMs ?? Date.now() }
     inbox.waitingFiles = waiting
-    for (const group of groupsOf(oldest())) {
-      await this.#take(group)
+    // After a death among several files, each is read alone, so that the next death shows which one is at fault.
+    const isAlone = (file: File): boolean =>
+      file.stats.size > DELIVERY_BYTES_MAX || this.#notes.deathsAt(SEVERAL) + this.#notes.deathsAt(identityOf(file)) > 0
+    for (const group of groupsOf(oldest(), isAlone)) {
+      await this.#takeNoted(group)
       waiting.count -= group.length
     }
+    this.#notes.forget(SEVERAL)
     return waiting.count > 0
   }
 
@@ -226,11 +266,44 @@ export class FolderInput implements Input {
     }
   }
 
+  /** Takes files in, unless it is a single one on which the gateway has died too often. */
+  async #takeNoted(files: readonly File[]): Promise<void> {
+    const alone = files.length === 1 ? files[0] : undefined
+    const input = alone === undefined ? SEVERAL : identityOf(alone)
+    if (alone !== undefined && this.#notes.deathsAt(input) >= DEATHS_MAX) {
+      // If the move fails, the notes must stay.
+      const isMoved = await mkdir(this.#full('failed'), { recursive: true })
+        .then(() => rename(this.#full(alone.at), this.#full(`failed/${stamped(alone)}`)))
+        .then(
+          () => true,
+          (error) => this.#noteOfFile(error),
+        )
+      if (isMoved === true) this.#notes.forget(input)
+      await this.#reportFailed()
+      return
+    }
+    try {
+      await this.#take(files, input)
+    } finally {
+      this.#noting(() => this.#notes.end())
+    }
+    if (alone !== undefined) this.#notes.forget(input)
+  }
+
+  /** Waits for room, and then notes what is being read. A death during the wait is not the input's fault. */
+  async #continueWith(input: string): Promise<void> {
+    const { signal } = this.#stop
+    this.#noting(() => this.#notes.end())
+    await this.#modules.inbox.room(signal)
+    signal.throwIfAborted()
+    this.#noting(() => this.#notes.begin(input))
+  }
+
   /** Stores the content of the files in order, and moves them to `taken` once all of it is durable. */
-  async #take(files: readonly File[]): Promise<void> {
+  async #take(files: readonly File[], input: string): Promise<void> {
     const { inbox } = this.#modules
     const { signal } = this.#stop
-    await inbox.room(signal)
+    await this.#continueWith(input)
     const contents = await Promise.all(files.map((it) => this.#read(it).catch((error) => this.#noteOfFile(error))))
     signal.throwIfAborted()
     const syncs = new Set<Promise<void>>()
@@ -241,8 +314,7 @@ export class FolderInput implements Input {
       if (count % (2 * GROUP_SIZE) !== 0) continue
       await Promise.all(syncs)
       syncs.clear()
-      await inbox.room(signal)
-      signal.throwIfAborted()
+      await this.#continueWith(input)
     }
     await Promise.all(syncs)
     const read = files.filter((_, index) => contents[index] !== undefined)
@@ -261,14 +333,15 @@ export class FolderInput implements Input {
 }
 
 /** Splits files into groups that are read together, limited by count and total size. */
-function* groupsOf(files: readonly File[]): Generator<readonly File[]> {
+function* groupsOf(files: readonly File[], isAlone: (file: File) => boolean): Generator<readonly File[]> {
   let group: File[] = []
   let bytes = 0
   for (const [index, file] of files.entries()) {
     group.push(file)
     bytes += file.stats.size
     const isFull = group.length >= GROUP_SIZE || bytes >= DELIVERY_BYTES_MAX
-    if (!isFull && index < files.length - 1) continue
+    const next = files[index + 1]
+    if (!isFull && next !== undefined && !isAlone(file) && !isAlone(next)) continue
     yield group
     group = []
     bytes = 0

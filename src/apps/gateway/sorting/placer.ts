@@ -5,11 +5,13 @@ import { FindingTracker } from '../findings.js'
 import { trimmedCounterFor } from '../store/anchored.js'
 import { isErased, schedulePurge } from '../store/erase.js'
 import { KEYS } from '../store/keys.js'
+import { Mender, type StoredCopy } from '../store/mend.js'
 import type { Accepted, Delivery, FindingCode, Reason } from '../store/rows.js'
-import { closedRecords } from '../store/runs.js'
 import type { Change } from '../store/store.js'
 import { type Unpacked, unpack } from '../unpack.js'
 import type { Approved, Judged, Judgement } from './judge.js'
+
+const NOT_REPAIRED = 'the store is damaged where this record belongs, and this copy cannot repair it'
 
 /** The outcome for one record of a delivery. */
 export type Outcome =
@@ -51,6 +53,9 @@ export class Placer {
   readonly sorted: Sorted[] = []
   /** Whether any record that contains a user id is about to be published on the ledger. */
   namesUser = false
+  /** The ids of the altered records that a new copy has repaired. */
+  readonly repaired: string[] = []
+  readonly #mender: Mender
   readonly #change: Change
   readonly #tracker: FindingTracker
   /** The records to be anchored in batches, indexed by id. `save` writes them. */
@@ -58,6 +63,7 @@ export class Placer {
 
   constructor(change: Change) {
     this.#change = change
+    this.#mender = new Mender(change)
     this.#tracker = new FindingTracker(change)
   }
 
@@ -104,7 +110,10 @@ export class Placer {
         schedulePurge(change)
         return { outcome: 'duplicate', id: it.id, erased: true }
       }
-      if (this.#isStored(it)) return { outcome: 'duplicate', id: it.id }
+      const copy = this.#storedCopy(it)
+      if (copy === 'damaged') return { code: 'gateway/damaged', detail: NOT_REPAIRED }
+      if (copy === 'repaired') this.repaired.push(it.id)
+      if (copy !== 'absent') return { outcome: 'duplicate', id: it.id }
     }
     if ('reason' in judged) return judged.reason
     const { accepted, facts, single } = judged
@@ -125,14 +134,11 @@ export class Placer {
     return findings.length === 0 ? { outcome: 'accepted', id } : { outcome: 'accepted', id, findings }
   }
 
-  #isStored(accepted: Accepted): boolean {
-    const { id, instrument, counter, isClosed } = accepted
+  #storedCopy(accepted: Accepted): StoredCopy {
+    const { id, counter } = accepted
     // Fast path: a record with a counter that has not been seen cannot be stored already.
-    if (counter !== null && !this.#tracker.hasSeen(accepted, counter)) return false
-    if (this.#paged.has(id) || this.#change.get(KEYS.record(id)) !== undefined) return true
-    if (counter === null || isClosed === true) return false
-    for (const it of closedRecords(this.#change, instrument, counter)) if (it.id === id) return true
-    return false
+    if (counter !== null && !this.#tracker.hasSeen(accepted, counter)) return 'absent'
+    return this.#paged.has(id) ? 'intact' : this.#mender.mend(accepted)
   }
 
   /** Writes the new pages and the tracker's state. @param batchSize maximum number of records in a batch */

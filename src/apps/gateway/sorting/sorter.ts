@@ -175,7 +175,7 @@ export class Sorter {
   }
 
   async #write(round: Round, rows: readonly JudgedRow[]): Promise<void> {
-    const { store, events, health } = this.#modules
+    const { store, events, health, logger } = this.#modules
     const { placer, left } = await store.update(
       (change) => {
         const placer = new Placer(change)
@@ -195,6 +195,7 @@ export class Sorter {
     )
     round.left = left
     if (placer.namesUser) health.warn('personal-data', USER_ON_LEDGER)
+    if (placer.repaired.length > 0) logger.warn({ ids: placer.repaired.join(' ') }, 'repaired records from new copies')
     events.sorted(placer.sorted)
   }
 }

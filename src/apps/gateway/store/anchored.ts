@@ -1,5 +1,7 @@
 import { HOUR_MS } from '../../../base/units.js'
 import { type ArchivedRecord, hasPlausibleTime, plausibleTimeOf } from '../archive/archive-store.js'
+import { damagedAmong, refuseDamaged } from './damage.js'
+import { Inspector } from './inspect.js'
 import { KEYS, RANGES } from './keys.js'
 import {
   type Accepted,
@@ -56,20 +58,55 @@ export async function* recordsIn(
   }
 }
 
-/** Yields an instrument's records that are stored in a page or in their own row. */
-export async function* unclosedOf(store: Store, instrument: string): AsyncGenerator<Single & ArchivedRecord> {
-  let page: { readonly number: number; readonly records: readonly (Accepted | null)[] | undefined } | undefined
+/** Returns the keys of the rows that hold the records of an anchored group. */
+export const recordKeys = (done: AnchoredGroup): readonly string[] =>
+  'batch' in done ? pagesOf(done.batch).map(KEYS.page) : done.ids.map(KEYS.record)
+
+/**
+ * Yields an instrument's records that are stored in a page or in their own row.
+ * @param altered whether an altered record is refused with `gateway/damaged`, or yielded as it is
+ */
+export async function* unclosedOf(
+  store: Store,
+  instrument: string,
+  altered: 'refuse' | 'yield',
+): AsyncGenerator<Single & ArchivedRecord> {
+  let page: LoadedPage | undefined
   for await (const keys of store.keys(RANGES.records(`${instrument}~`), INDEX_ROWS)) {
+    const damaged = altered === 'refuse' ? await damagedAmong(store, keys) : []
+    if (damaged.length > 0) await refuseDamaged(store, damaged)
     for (const row of await store.read((rows) => keys.map((key) => rows.get(key) as RecordRow | undefined), keys)) {
       if (isSingle(row)) yield row
       if (!isPlace(row)) continue
       const [number, index] = row
-      if (page?.number !== number) page = { number, records: await store.get(KEYS.page(number)) }
+      if (page?.number !== number) page = await loadPage(store, number)
       const accepted = page.records?.[index]
+      // A page that is gone has been closed or trimmed meanwhile. An erasure must not skip one that cannot be decoded.
+      const isChecked = page.exists && (altered === 'refuse' || page.records === undefined)
+      if (isChecked && !page.inspector.isIntactInPage(accepted, number, index)) {
+        await refuseDamaged(store, [KEYS.page(number)])
+      }
       // Check the instrument, because a repair may have reused the page number since the row was read.
       if (accepted?.instrument === instrument) yield { ...accepted, place: row }
     }
   }
+}
+
+interface LoadedPage {
+  readonly number: number
+  readonly exists: boolean
+  readonly records: readonly (Accepted | null)[] | undefined
+  /** It has read the page's hashes. */
+  readonly inspector: Inspector
+}
+
+function loadPage(store: Store, number: number): Promise<LoadedPage> {
+  const load = (rows: Rows): LoadedPage => {
+    const inspector = new Inspector(rows)
+    inspector.hashes(number)
+    return { number, exists: rows.stored(KEYS.page(number)) !== undefined, records: inspector.page(number), inspector }
+  }
+  return store.read(load, [KEYS.page(number), KEYS.leaves(number)])
 }
 
 export function trimBatch(change: Change, { firstPage, lastPage }: Batch): void {

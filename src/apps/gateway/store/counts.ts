@@ -136,6 +136,8 @@ export interface Counts {
    * wrote cannot be distinguished from those of 0.4.0.
    */
   indexed: number
+  /** Describes each row that is known to be damaged, by its key. Absent if there is none. */
+  damaged?: Record<string, string>
   sharing: Sharing
 }
 

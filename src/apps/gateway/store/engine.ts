@@ -31,6 +31,8 @@ export interface Engine {
   readonly member?: string
   /** A value that changes after a failover or a restore, either of which may invalidate data that was read earlier. */
   readonly epoch?: string
+  /** Synchronous read, available only in an embedded database. */
+  readonly getSync?: Transaction['getSync']
   /** Total time for which this process has held the write lock, in ms. */
   readonly lockedMs?: number
   /** Resolves if the database has failed permanently, so that no further write can succeed. */

@@ -22,6 +22,7 @@ import { idName, isNamedBy, namesIn } from '../directory/names.js'
 import { dismiss, FindingTracker } from '../findings.js'
 import { unpack } from '../unpack.js'
 import { unclosedOf } from './anchored.js'
+import { Inspector } from './inspect.js'
 import { isBinary, KEYS, RANGES, runOfKey, within } from './keys.js'
 import { type Accepted, type Delivery, type Finding, isPlace, isSingle, streamName } from './rows.js'
 import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
@@ -113,7 +114,7 @@ export async function finishErasure(store: Store): Promise<Erasure> {
     if (isCovered || !hasPlausibleTime(it)) tally.note(it, isCovered)
   }
   let onLedger = 0
-  for await (const it of unclosedOf(store, instrument)) {
+  for await (const it of unclosedOf(store, instrument, 'yield')) {
     const isCovered = covers(selection, it)
     count(it, isCovered)
     if (!isCovered) continue
@@ -148,8 +149,15 @@ export const withoutContent = (it: ArchivedRecord | Erased): Erased => ({ timeMs
 
 function eraseInRun(change: Change, run: Run, due: ReadonlySet<ArchivedRecord>, selection: Selection): void {
   for (const it of due) deleteId(change, it, selection)
-  const entries = run.entries.map((it) => (hasContent(it) && due.has(it) ? withoutContent(it) : it))
   const key = KEYS.run(run.sequence, run.instrument, run.part)
+  const inspector = new Inspector(change)
+  const altered = new Set(inspector.run(key).altered.map(({ id }) => id))
+  const erased = (it: ArchivedRecord): Erased => {
+    // The leaf of an altered record would break the chain for good, so take the stored one.
+    const leaf = altered.has(it.id) ? it.place && inspector.hashes(it.place[0])?.leaf(it.place[1]) : undefined
+    return leaf === undefined ? withoutContent(it) : { timeMs: it.timeMs, leaf: toHex(leaf) }
+  }
+  const entries = run.entries.map((it) => (hasContent(it) && due.has(it) ? erased(it) : it))
   change.put(key, encodeRun(entries))
   schedulePurge(change, [key])
 }
@@ -234,7 +242,7 @@ async function eraseAside(store: Store, selection: Selection): Promise<number> {
  * Returns whether a delivery contains a record of the selected instrument and period. An unreadable delivery matches if
  * it arrived in the period, and either was sent for that instrument or quotes its id or serial number.
  */
-function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
+export function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
   const { instrument } = selection
   const registered = rows.get(KEYS.instrument(instrument))
   return unpack(delivery).some(({ delivery: own, read }) => {

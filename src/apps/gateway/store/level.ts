@@ -20,8 +20,11 @@ export class LevelEngine implements Engine, Transaction {
   readonly #lock = new AccessQueue()
   #fail: (error: EtalonError) => void = () => undefined
   #isClosed = false
+  readonly #purgeCopies: () => void
 
-  constructor(level: Level) {
+  /** @param purgeCopies removes copies of erased records that are outside the database's own files */
+  constructor(level: Level, purgeCopies: () => void) {
+    this.#purgeCopies = purgeCopies
     this.#level = level
     const stored = level.getSync(KEYS.counts)
     // Counts in the `etalon-gateway-1` format have no `migrated` field. The default `''` migrates from the start.
@@ -107,6 +110,7 @@ export class LevelEngine implements Engine, Transaction {
     // Wait for open iterators, which keep replaced table files on disk. The next compaction then deletes those files.
     await this.#lock.readsEnded()
     await this.compact([{ gt: '', lt: '' }])
+    this.#purgeCopies()
   }
 
   /** Waits for the writes in progress, closes the database, and rejects later writes. */

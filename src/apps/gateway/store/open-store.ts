@@ -4,18 +4,30 @@ import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
 import { newerText, refuseNewer } from '../../../base/file-formats.js'
 import { copyLiveDatabase } from '../../../ledger/copy/live-copy.js'
+import type { HolePolicy } from '../../../ledger/level/damaged-logs.js'
 import { openLevel } from '../../../ledger/level/open-level.js'
 import { isStoreError } from '../../../ledger/level/store-error.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
 import { replaceFile } from '../../../platform/replace-file.js'
+import type { Logger } from '../../../protocol/ports.js'
+import { unlessMalformed } from './checksums.js'
+import { KeptLogs } from './kept-logs.js'
 import { LevelEngine } from './level.js'
 import { Store } from './store.js'
+import { TableCheck } from './tables.js'
 
 const FORMAT = 'etalon-gateway-2'
 /** The older format, which migrate.ts converts. */
 const FIRST_FORMAT = 'etalon-gateway-1'
 export const MARKER_FILE = 'gateway.json'
 export const STORE_FOLDER = 'store'
+/** An empty file with which another process tells the gateway that it has found damage. */
+export const DAMAGE_NOTE = 'damage-found'
+/**
+ * Time for which a gateway checks the tables of its store before it starts.
+ * @limit ms. Beyond the limit: It checks the others while it runs.
+ */
+export const START_CHECK_MS = 5_000
 const LEVEL_OPTIONS = {
   /** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
   writeBufferSize: 16 * 1024 * 1024,
@@ -42,18 +54,30 @@ interface Marker {
 /** The open data folder of a gateway. */
 export interface DataFolder extends Omit<Marker, 'format'> {
   readonly store: Store
+  readonly keptLogs: KeptLogs
+  readonly tables: TableCheck
+  /** Path of the file `DAMAGE_NOTE`. */
+  readonly damageNote: string
   /** Stores the MQTT client id for later runs. */
   name(id: string): void
   markMoved(): void
+}
+
+export interface OpenOptions {
+  /** Given by a caller that completes a salvage (see `keptLogs`). If true, one may begin, because a log is damaged. */
+  readonly salvage?: boolean
+  /** Time limit for checking the tables, in ms. By default, all are checked. */
+  readonly checkMs?: number
+  readonly logger?: Logger
 }
 
 /**
  * Opens a gateway's data folder, or creates it.
  * @param network the expected network id. If omitted, the folder must exist, and is opened even if its archive was
  * moved to a database
- * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `release/newer`
+ * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `gateway/damaged`, `release/newer`
  */
-export async function openStore(folder: string, network?: string): Promise<DataFolder> {
+export async function openStore(folder: string, network?: string, options: OpenOptions = {}): Promise<DataFolder> {
   if (network === undefined) demandFolder(folder)
   const path = join(folder, MARKER_FILE)
   const found = existsSync(path) ? readMarker(path, network) : undefined
@@ -62,16 +86,33 @@ export async function openStore(folder: string, network?: string): Promise<DataF
   // Create the database only for a new folder. A store that has lost its files must not be mistaken for a new one, or
   // it would anchor records again.
   const createIfMissing = found === undefined
-  const options = { level: { createIfMissing, ...LEVEL_OPTIONS } }
-  const level = await openLevel<string, string>(join(folder, STORE_FOLDER), options).catch((error: Error) => {
+  const location = join(folder, STORE_FOLDER)
+  const keptLogs = new KeptLogs(location)
+  if (options.salvage === undefined && keptLogs.isSalvageDue) throw salvageError(folder)
+  // Check first, because a compaction would copy altered rows into a table with good checksums.
+  const tables = new TableCheck(location)
+  await tables.run(options.checkMs)
+  const drop: HolePolicy = { laterWrites: 'drop', onHole: () => keptLogs.beginSalvage() }
+  const holes = options.salvage === true ? drop : undefined
+  const own = { level: { createIfMissing, ...LEVEL_OPTIONS }, holes, logger: options.logger }
+  const level = await openLevel<string, string>(location, own).catch((error: Error) => {
+    if (isStoreError(error, 'damaged-log')) throw new EtalonError('gateway/damaged', error.message, { remedy: SALVAGE })
     if (!isStoreError(error, 'locked')) throw failed(`cannot open the store in ${folder}: ${error.message}`)
     const remedy = 'Stop the other gateway, or give this one its own data folder.'
     throw new EtalonError('gateway/store-failed', `another process is using ${folder}`, { remedy })
   })
+  const engine = unlessMalformed(() => new LevelEngine(level, () => keptLogs.empty()))
+  if (engine === undefined) {
+    await level.close()
+    throw failed(`the store in ${folder} is damaged: its counts cannot be read`)
+  }
   const write = (marker: Marker): void => replaceFile(path, `${JSON.stringify(marker)}\n`)
   const opened = (marker: Marker): DataFolder => ({
     ...marker,
-    store: new Store(new LevelEngine(level)),
+    store: new Store(engine),
+    keptLogs,
+    tables,
+    damageNote: join(folder, DAMAGE_NOTE),
     markMoved: () => write({ ...marker, isMoved: true }),
     name: (id) => write({ ...marker, id, isNamed: true }),
   })
@@ -100,6 +141,7 @@ export function copyDataFolder(from: string, to: string): string {
   demandFolder(from)
   const marker = readMarker(join(from, MARKER_FILE))
   if (marker.isMoved === true) throw movedError(from)
+  if (new KeptLogs(join(from, STORE_FOLDER)).isSalvageDue) throw salvageError(from)
   copyLiveDatabase(join(from, STORE_FOLDER), join(to, STORE_FOLDER))
   replaceFile(join(to, MARKER_FILE), `${JSON.stringify(marker)}\n`)
   return marker.network
@@ -110,6 +152,12 @@ function demandFolder(folder: string): void {
   const remedy = 'Name the folder that `etalon gateway --data` uses.'
   throw new EtalonError('gateway/store-failed', `${folder} is not a gateway data folder`, { remedy })
 }
+
+const SALVAGE =
+  'Start the gateway once with --salvage, which keeps every intact record: see "A damaged gateway log" in docs/how-to/back-up-and-recover.md.'
+
+const salvageError = (folder: string): EtalonError =>
+  new EtalonError('gateway/damaged', `the salvage of a damaged log in ${folder} is unfinished`, { remedy: SALVAGE })
 
 export const movedError = (folder: string): EtalonError =>
   new EtalonError('gateway/store-failed', `the archive of ${folder} was moved to PostgreSQL`, {

@@ -13,17 +13,29 @@ import {
   type RunSummary,
   type Selection,
 } from '../archive/archive-store.js'
-import { anchorKeys, anchorsOf, isTrimmedByCounter, recordsIn, trimBatch, trimRecord, unclosedOf } from './anchored.js'
+import {
+  anchorKeys,
+  anchorsOf,
+  isTrimmedByCounter,
+  recordKeys,
+  recordsIn,
+  trimBatch,
+  trimRecord,
+  unclosedOf,
+} from './anchored.js'
+import { damagedAmong, refuseDamaged } from './damage.js'
 import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
+import { Inspector } from './inspect.js'
 import { KEYS, type Key, RANGES, runOfKey } from './keys.js'
 import { migrate, reindex } from './migrate.js'
 import { type AnchoredGroup, numbersIn, pagesOf, type Span, streamName } from './rows.js'
-import { decodeRun, encodeRun, isListed, joinSpans, putRun, readRun, spanOf, summariesOf, unlistRun } from './runs.js'
+import { decodeRun, encodeRun, isListed, joinSpans, putRun, spanOf, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { type Change, need, type Store } from './store.js'
 
 /** Number of rows that are read or deleted at once. */
 const ROWS_AT_ONCE = 64
+const PAGES_AT_ONCE = 4
 /** The approximate maximum fraction of time that a gateway spends purging erased records in the background. */
 const PURGE_SHARE = 0.1
 
@@ -94,6 +106,7 @@ export class RowArchive implements ArchiveStore {
     const spill = new Spill(this.#spillFolder, prefixBits)
     try {
       for await (const done of this.#groupsIn({ first, next })) {
+        await this.#demandIntact(recordKeys(done))
         for await (const records of recordsIn(store, done)) {
           for (const it of records) if (it.isClosed !== true) spill.add(it)
           await yieldToEventLoop()
@@ -103,6 +116,28 @@ export class RowArchive implements ArchiveStore {
     } finally {
       spill.remove()
     }
+  }
+
+  /** Refuses to close over damaged records, and withdraws the pending closing so that it blocks no erasure. */
+  async #demandIntact(keys: readonly string[]): Promise<void> {
+    const store = this.#store
+    const damaged: string[] = []
+    const step = keys[0]?.startsWith(RANGES.pages.gt) ? PAGES_AT_ONCE : ROWS_AT_ONCE
+    for (let at = 0; at < keys.length; at += step) {
+      damaged.push(...(await damagedAmong(store, keys.slice(at, at + step))))
+      await yieldToEventLoop()
+    }
+    if (damaged.length === 0) return
+    // An attempt that has written runs must be completed with the same records.
+    const written = await store.keys(RANGES.runs(store.counts.books.closed + 1), 1).next()
+    if (written.done === true) {
+      await store.update(({ counts }) => {
+        counts.cut = null
+        // The closing stays due.
+        counts.books = { ...counts.books, sinceMs: 0 }
+      })
+    }
+    await refuseDamaged(store, damaged)
   }
 
   saveRuns(runs: readonly Run[]): Promise<void> {
@@ -156,12 +191,20 @@ export class RowArchive implements ArchiveStore {
     return summaries
   }
 
-  run(instrument: string, summary: RunSummary): Promise<Run | undefined> {
-    return this.#store.read((rows) => readRun(rows, instrument, summary))
+  async run(instrument: string, { sequence, part }: RunSummary): Promise<Run | undefined> {
+    const key = KEYS.run(sequence, instrument, part)
+    const { run, isDamaged } = await this.#store.read(
+      (rows) => {
+        const { run, altered } = new Inspector(rows).run(key)
+        return { run, isDamaged: run === undefined ? rows.stored(key) !== undefined : altered.length > 0 }
+      },
+      [key, KEYS.runIndex(instrument, sequence)],
+    )
+    return isDamaged ? await refuseDamaged(this.#store, [key]) : run
   }
 
   unclosed(instrument: string): AsyncIterable<ArchivedRecord> {
-    return unclosedOf(this.#store, instrument)
+    return unclosedOf(this.#store, instrument, 'refuse')
   }
 
   async bucket(sequence: number, prefix: number): Promise<Bucket | undefined> {

@@ -38,6 +38,8 @@ export interface Single extends Accepted {
   readonly anchored?: Anchored
   /** Whether the record is being anchored again, because a recovery discarded its first transaction. */
   readonly isAgain?: boolean
+  /** See `checksumOf`. Absent up to release 0.9.0. */
+  readonly checksum?: number
 }
 
 export interface Anchored {
@@ -46,6 +48,8 @@ export interface Anchored {
   readonly timeMs: TimeMs
   /** The content of the receipt file. */
   readonly receipt: string
+  /** See `anchorChecksumOf`. Absent up to release 0.9.0. */
+  readonly checksum?: number
 }
 
 /** The position of a batched record: its page number, and its index in that page. */
@@ -72,6 +76,8 @@ export type RunIndex = readonly (readonly [
   lastMs: TimeMs,
   low: number | null,
   high: number | null,
+  /** CRC-32 of the run as the closing wrote it. Absent up to release 0.9.0. */
+  checksum?: number | undefined,
 ])[]
 
 /** Number of closings covered by one row of the run index. */
@@ -118,6 +124,8 @@ export interface PageLeaves {
   readonly writtenMs: TimeMs
   /** The concatenated leaf hashes, in base64. */
   readonly leaves: string
+  /** The concatenated checksums of the records, in base64. Absent up to release 0.9.0. */
+  readonly checksums?: string | undefined
 }
 
 /** Consecutive pages that are anchored under one Merkle root. */

@@ -1,4 +1,4 @@
-import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { crc32, deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import {
   type ArchivedRecord,
@@ -9,7 +9,7 @@ import {
   type Run,
   type RunSummary,
 } from '../archive/archive-store.js'
-import { idPrefix, KEYS } from './keys.js'
+import { idPrefix, KEYS, type Key } from './keys.js'
 import { type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
 import type { Change, Rows } from './store.js'
 
@@ -106,7 +106,7 @@ export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const key = KEYS.runIndex(instrument, sequence)
   const index = change.get(key) ?? []
   if (index.some((it) => isEntryOf(it, run))) widenIndex(change, run, { firstMs, lastMs })
-  else change.put(key, [...index, [sequence, part, firstMs, lastMs, low, high]])
+  else change.put(key, [...index, [sequence, part, firstMs, lastMs, low, high, crc32(encoded)]])
   change.put(KEYS.run(sequence, instrument, part), encoded)
 }
 
@@ -116,14 +116,16 @@ export function widenIndex(change: Change, run: Omit<Run, 'entries'>, span: Time
   const index = change.get(key) ?? []
   const entry = index.find((it) => isEntryOf(it, run))
   if (entry === undefined) return
-  const [sequence, part, listedFirstMs, listedLastMs, low, high] = entry
+  const [sequence, part, listedFirstMs, listedLastMs, low, high, checksum] = entry
   const { firstMs, lastMs } = joinSpans(summaryOf(entry), span)
   if (firstMs === listedFirstMs && lastMs === listedLastMs) return
-  change.put(key, index.with(index.indexOf(entry), [sequence, part, firstMs, lastMs, low, high]))
+  change.put(key, index.with(index.indexOf(entry), [sequence, part, firstMs, lastMs, low, high, checksum]))
 }
 
-export const isListed = (rows: Rows, run: Omit<Run, 'entries'>): boolean =>
-  (rows.get(KEYS.runIndex(run.instrument, run.sequence)) ?? []).some((it) => isEntryOf(it, run))
+export const indexEntryOf = (rows: Rows, run: Omit<Run, 'entries'>): RunIndex[number] | undefined =>
+  rows.get(KEYS.runIndex(run.instrument, run.sequence))?.find((it) => isEntryOf(it, run))
+
+export const isListed = (rows: Rows, run: Omit<Run, 'entries'>): boolean => indexEntryOf(rows, run) !== undefined
 
 /** Takes a run out of the index. */
 export function unlistRun(change: Change, instrument: string, sequence: number, part: number): void {
@@ -152,22 +154,19 @@ export const summariesOf = (rows: Rows, instrument: string): readonly RunSummary
   [...indexOf(rows, instrument)].reverse().map(summaryOf)
 
 /**
- * Yields an instrument's closed records with this counter, newest run first. If `counter` is `null`, `sequence` selects
- * the closing to search.
+ * Yields the keys of an instrument's runs that may have a record with this counter, newest first. If `counter` is
+ * `null`, `sequence` selects the closing.
  */
-export function* closedRecords(
+export function* runsWith(
   rows: Rows,
   instrument: string,
   counter: number | null,
   sequence?: number,
-): Generator<ArchivedRecord> {
-  for (const it of indexOf(rows, instrument)) {
-    const [runSequence, , , , low, high] = it
+): Generator<Key<Uint8Array>> {
+  if (counter === null && sequence === undefined) return
+  for (const [runSequence, part, , , low, high] of indexOf(rows, instrument)) {
     const mayContain =
       counter === null ? runSequence === sequence : low !== null && high !== null && counter >= low && counter <= high
-    if (!mayContain) continue
-    for (const entry of readRun(rows, instrument, summaryOf(it))?.entries ?? []) {
-      if (hasContent(entry) && entry.counter === counter) yield entry
-    }
+    if (mayContain) yield KEYS.run(runSequence, instrument, part)
   }
 }

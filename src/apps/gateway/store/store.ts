@@ -10,6 +10,8 @@ const parsed = <T>(value: Value | undefined): T | undefined =>
 export interface Rows {
   readonly counts: Readonly<Counts>
   get<T>(key: Key<T>): T | undefined
+  /** Returns a row as it is stored, without decoding it. */
+  readonly stored: (key: string) => Value | undefined
 }
 
 /** Returns a row that must exist, because another row refers to it. @throws EtalonError `gateway/store-failed` */

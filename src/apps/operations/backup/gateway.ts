@@ -1,10 +1,18 @@
-import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
 import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
-import { copyDataFolder, MARKER_FILE, openStore, STORE_FOLDER } from '../../gateway/store/open-store.js'
+import { checkRecords, damageText } from '../../gateway/store/damage.js'
+import {
+  copyDataFolder,
+  DAMAGE_NOTE,
+  type DataFolder,
+  MARKER_FILE,
+  openStore,
+  STORE_FOLDER,
+} from '../../gateway/store/open-store.js'
 import type { Address } from '../../gateway/store/postgres/database.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
 
@@ -14,6 +22,8 @@ interface GatewayManifest extends Pick<Manifest, 'network' | 'time' | 'files'> {
   readonly format: typeof FORMAT
   /** Number of the newest closing in the current archive. */
   readonly closing: number
+  /** Describes the damage that the backup shares with its source, if any. */
+  readonly damage?: string
 }
 
 /** Copies an archive into a new data folder. Its gateways may keep running. @returns the id of its network */
@@ -22,16 +32,35 @@ export async function copyArchive(from: Address | string, folder: string): Promi
   return await (await import('../../gateway/store/postgres/copy.js')).copyDatabase(from, folder)
 }
 
+/**
+ * Checks the tables and records of a copy, and tells the gateways of its source about any damage.
+ * @returns a description of the damage
+ */
+export async function checkCopy(from: Address | string, { store, tables }: DataFolder): Promise<string | undefined> {
+  // LevelDB fails on a page that it cannot decompress.
+  await checkRecords(store).catch((error: unknown) => (tables.damage === undefined ? Promise.reject(error) : undefined))
+  const { damaged = {} } = store.counts
+  const damage = damageText(damaged) ?? tables.damage
+  if (damage === undefined) return undefined
+  try {
+    if (typeof from !== 'string') await (await import('../../gateway/store/postgres/copy.js')).noteDamage(from, damaged)
+    else if (!existsSync(join(from, BACKUP.manifest))) writeFileSync(join(from, DAMAGE_NOTE), '')
+    return damage
+  } catch (error) {
+    return `${damage}. The gateway could not be told: ${(error as Error).message}`
+  }
+}
+
 /** The files and folders that `copyGateway` creates. */
 export const GATEWAY_FILES = [STORE_FOLDER, MARKER_FILE]
 
 export async function copyGateway(from: Address | string, out: string): Promise<Omit<GatewayManifest, 'files'>> {
   const time = new Date().toISOString()
   const network = await copyArchive(from, out)
-  const { store } = await openStore(out, network)
-  const { closed, before } = store.counts.books
-  await store.close()
-  return { format: FORMAT, network, closing: closed - before, time }
+  const copy = await openStore(out, network)
+  const { closed, before } = copy.store.counts.books
+  const damage = await checkCopy(from, copy).finally(() => copy.store.close())
+  return { format: FORMAT, network, closing: closed - before, time, ...(damage === undefined ? {} : { damage }) }
 }
 
 /** Restores a gateway backup into an empty data folder. @throws EtalonError `backup/damaged`, `cli/exists` */

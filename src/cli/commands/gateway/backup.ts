@@ -1,6 +1,7 @@
 import { isDatabase } from '../../../apps/gateway/store/open-store.js'
 import { writeBackup } from '../../../apps/operations/backup/folder.js'
 import { copyGateway, GATEWAY_FILES, restoreGateway } from '../../../apps/operations/backup/gateway.js'
+import { EtalonError } from '../../../base/errors.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
@@ -15,6 +16,10 @@ export const backup = command('backup')
   .action(async ({ data, schema, out, json }) => {
     warnOfDamagedBackup(data)
     const result = await writeBackup(out, GATEWAY_FILES, (to) => copyGateway(addressOf({ data, schema }) ?? data, to))
+    // The backup stays, because it may be the only copy of the intact records.
+    if (result.damage !== undefined) {
+      throw new EtalonError('gateway/damaged', `${result.damage}. The backup in ${out} was written, with this damage`)
+    }
     printResult(json, result, `backup of the gateway in ${out}: ${result.closing} closings, ${result.bytes} bytes`)
     say('the backup contains customer records, and later erasures do not apply to it')
   })
@@ -27,7 +32,8 @@ export const restore = command('restore')
   .action((folder, { data, json }) => {
     if (isDatabase(data))
       throw usage('--data must be a folder', 'Restore into one, and then run `etalon gateway move`.')
-    const { network, closing, time } = restoreGateway(folder, data)
+    const { network, closing, time, damage } = restoreGateway(folder, data)
+    if (damage !== undefined) say(`warning: ${damage}`)
     printResult(
       json,
       { network, closing, time, folder: data },

@@ -25,6 +25,7 @@ export const move = command('move')
     const report = atMostEvery(REPORT_MS, say)
     const moved = await moveToDatabase(data, address, (rows) => report(`copied ${rows} rows`))
     printResult(json, moved, `moved the archive with ${moved.closings} closings in ${moved.rows} rows`)
+    if (moved.damage !== undefined) say(`warning: ${moved.damage}`)
     if (moved.mqttClientId !== null) {
       say(
         `start one gateway with --mqtt-client-id ${moved.mqttClientId}, so that it picks up the messages queued at the broker`,

@@ -41,6 +41,7 @@ const declared = submittingAs('gateway')
   .option('--backlog <n>', 'backlog size at which the inputs stop accepting records', '1000000')
   .option('--keep <duration>', 'delete records and their proofs at this age, such as 400d (default, and 0d: never)')
   .option('--close-every <duration>', 'time between closings, at most 1d; 0d: only on request', '1d')
+  .option('--salvage', 'if a log or a table in the data folder is damaged, continue with every intact record')
   .option('--folder <dir>', 'ingest files that appear in this folder')
   .optionsGroup('HTTP options:')
   .option('--host <address>', 'address to listen on; anything but loopback requires --operator-token-file', '127.0.0.1')
@@ -105,6 +106,7 @@ function gatewayOptions(options: Options): GatewayOptions {
     schema: addressOf({ ...options, data })?.schema,
     workers: wholeNumber('--workers', options.workers, 0, 64) ?? usualWorkers(),
     mode,
+    salvage: options.salvage,
     batchSize: readInteger('--batch-size', options.batchSize, 1, BATCH_RECORDS_MAX),
     waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),
     backlogMax: readInteger('--backlog', options.backlog, 1, Number.MAX_SAFE_INTEGER),

@@ -4,7 +4,7 @@ import { hasPostgres } from '../../../../bench/feed/postgres.js'
 import { shortOrLong } from '../../../support/search.js'
 import { World } from '../support.js'
 
-const FILES = ['gateway', 'erasure', ...shortOrLong([], ['series', 'recovery', 'time'])]
+const FILES = ['gateway', 'erasure', 'damage', ...shortOrLong([], ['series', 'recovery', 'time'])]
 
 /** Runs the tests of a single gateway again, with a schema in PostgreSQL in the place of each data folder. */
 describe.skipIf(!hasPostgres).each(FILES)('the %s tests, with the archive in PostgreSQL', async (name) => {

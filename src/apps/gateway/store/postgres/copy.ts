@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { type Counts, initialCounts } from '../counts.js'
+import { addDamage, checkRecords, type DamagedRows, damageText } from '../damage.js'
 import type { Transaction, Value } from '../engine.js'
 import { KEYS, within } from '../keys.js'
 import { movedError, openStore } from '../open-store.js'
@@ -52,6 +53,8 @@ export interface Moved {
   readonly closings: number
   /** The client id of the folder's broker session, if it had one. */
   readonly mqttClientId: string | null
+  /** Describes the damage that was found in the folder, if any. */
+  readonly damage?: string
 }
 
 /**
@@ -68,12 +71,14 @@ export async function moveToDatabase(
   const { store } = folder
   const database = new Database(address, { network: folder.network })
   const { named } = database
-  const counts = unshared(store.counts)
   const run = randomUUID()
   const demandOwn = ({ moving }: Header): void => {
     if (moving !== run) throw refused('another move into this database has begun', 'Wait for it to finish.')
   }
   try {
+    // The database takes over the list of damaged rows, but it cannot know of a damaged table.
+    await checkRecords(store)
+    const counts = unshared(store.counts)
     await database.transaction('write', async (client, header) => {
       if (header.moving === null) demandUnused(countsIn(header))
       if (folder.isMoved === true && (header.moving === null || header.id !== folder.id)) throw movedError(path)
@@ -95,7 +100,13 @@ export async function moveToDatabase(
       await new Statements(client, named, counts).write({ counts, written: new Map() })
       await client.query(`UPDATE ${named()} SET moving = NULL`)
     })
-    return { rows, closings: counts.books.closed, mqttClientId: (await store.get(KEYS.session))?.clientId ?? null }
+    const damage = damageText(counts.damaged) ?? folder.tables.damage
+    return {
+      rows,
+      closings: counts.books.closed,
+      mqttClientId: (await store.get(KEYS.session))?.clientId ?? null,
+      ...(damage === undefined ? {} : { damage }),
+    }
   } finally {
     database.close()
     await store.close()
@@ -105,6 +116,18 @@ export async function moveToDatabase(
 function demandUnused({ inbox, books, sharing }: Counts): void {
   if (inbox.next === 0 && books.id === null && Object.keys(sharing.members).length === 0) return
   throw usedAlready()
+}
+
+/** Adds rows to a database's list of damaged rows, which its gateways report. */
+export async function noteDamage(address: Address, damaged: DamagedRows): Promise<void> {
+  const database = new Database(address, {})
+  await database
+    .transaction('write', (client, header) => {
+      const counts = countsIn(header)
+      addDamage(counts, damaged)
+      return new Statements(client, database.named, counts).write({ counts, written: new Map() })
+    })
+    .finally(() => database.close())
 }
 
 /**
