@@ -132,6 +132,7 @@ describe('a signed container', () => {
     ['signingCertificate', '12', 'sha1', undefined],
     ['signingCertificateV2', '47', 'sha256', undefined],
     ['signingCertificateV2 with SHA-512', '47', 'sha512', '2.16.840.1.101.3.4.2.3'],
+    ['signingCertificateV2 with SHA3-512', '47', 'sha3-512', '2.16.840.1.101.3.4.2.10'],
   ] as const)('is valid only with the first certificate listed in its %s attribute', (_, type, hash, algorithm) => {
     const attribute = naming([named, other], type, hash, algorithm)
     expect(signatureOf(signed(named, attribute))).toMatchObject(AS_SIGNED)

@@ -7,11 +7,6 @@ import type { ParameterSet } from './post-quantum.js'
 /** The digests with which a CMS signature may cover its content. */
 
 const NIST = '2.16.840.1.101.3.4.2'
-const SHA_3: Readonly<Record<string, string>> = {
-  [`${NIST}.8`]: 'sha3-256',
-  [`${NIST}.9`]: 'sha3-384',
-  [`${NIST}.10`]: 'sha3-512',
-}
 
 /**
  * In CMS, SHAKE has a fixed output length (RFC 8702), which is twice Node's default. Each function has a second
@@ -23,7 +18,7 @@ const SHAKES = [
 ]
 
 /**
- * @param set the signature's parameter set, if it is post-quantum. Only those may use SHA-3 and SHAKE.
+ * @param set the signature's parameter set, if it is post-quantum. Only those may use SHAKE.
  * @returns `undefined` if the algorithm is unsupported, or too weak for the parameter set
  */
 export function contentDigestOf(
@@ -32,7 +27,7 @@ export function contentDigestOf(
   set: ParameterSet | undefined,
 ): Buffer | undefined {
   const { algorithm } = identifier
-  const hash = DIGESTS[algorithm] ?? (set && SHA_3[algorithm])
+  const hash = DIGESTS[algorithm]
   const digest = hash === undefined ? set && shakeOf(identifier, content) : createHash(hash).update(content).digest()
   return digest !== undefined && digest.length >= (set?.digestBytesMin ?? 0) ? digest : undefined
 }
