@@ -111,6 +111,8 @@ describe('`etalon fuel pool`', () => {
     ],
     ['Fuelly', FUELLY, '', 'first'],
     ['Spritmonitor', SPRITMONITOR, 'diesel', 'first'],
+    ['Spritmonitor with HVO100', SPRITMONITOR.replace(';1;1;', ';1;26;'), 'diesel', 'first'],
+    ['Spritmonitor with vegetable oil', SPRITMONITOR.replace(';2;4;', ';2;3;'), 'diesel', 'first'],
     ['Drivvo', DRIVVO, 'gasoline', 'yes'],
     ['Drivvo in British English', DRIVVO.replaceAll(/Gas(?:oline)?/g, 'Petrol'), 'gasoline', 'yes'],
   ])('reads an export from %s', async (_, text, product, last) => {

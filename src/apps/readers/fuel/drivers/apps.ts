@@ -151,8 +151,9 @@ const FUELLY: App = {
   followsGap: (row) => row.flag('missed'),
 }
 
+/** Biodiesel (2), vegetable oil (3) and HVO100 (26) are sold by the litre for diesel engines. */
 const SPRITMONITOR_PRODUCTS: Codes = [
-  ['diesel', [1, 2, 4, 25]],
+  ['diesel', [1, 2, 3, 4, 25, 26]],
   ['gasoline', [6, 7, 8, 9, 16, 18, 20, 22]],
   ['ethanol', [15]],
   ['gas', [12, 13, 14, 19, 23, 24]],
