@@ -174,4 +174,20 @@ the replica pauses reading from it, which \`etalon_peers_total{kind="paused.CLAS
 ${table(['class', 'signature checks', 'bytes'], rows)}`
 }
 
-export const limitsPage = () => `${[HEADER, ...sections(), costs(), budgets()].join('\n\n')}\n`
+const MEMORY = `## Memory for files
+
+A file that is read in one piece takes about twice its size outside the heap, for its bytes and its text, or three times if the text is not ASCII. A
+compressed file counts with its unpacked size. Lists, statements, level logs and block exports in plain files are streamed.
+
+| file | heap | peak memory |
+| --- | --- | --- |
+| A gateway's input file: one JSON message of 249 MiB with 167,000 records, without storing them | 256 MB | 570 MiB |
+| A table of 500,000 lines with seven columns, up to the check of its intervals | 256 MB | 420 MiB |
+| A workbook with ten million numbers, in 236 MiB of XML | 256 MB | 640 MiB |
+| A receipt with almost the maximum number of JSON values, up to the check of its network | 256 MB | 420 MiB |
+
+Each file was generated, and read by a new process of Node 26 on 64-bit Linux. The heap is the value of \`--max-old-space-size\` with which that succeeded.
+Peak memory is the process's largest resident set (\`VmHWM\`), of which Node and etalon take about 70 MiB. A command also needs heap for what it keeps,
+such as a survey's refuels or a logbook export's entries.`
+
+export const limitsPage = () => `${[HEADER, ...sections(), MEMORY, costs(), budgets()].join('\n\n')}\n`

@@ -11,26 +11,38 @@ import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } f
  */
 const FILE_DEPTH_MAX = 128
 /**
- * Base limit on the number of values in a proof, an export, or another JSON file from another party. One more value is
- * allowed for every 16 characters, or for every 3 in a receipt, an export or an observer's evidence.
+ * Maximum number of values in a JSON file without proofs, such as a genesis, config or key file. Each 32 characters of
+ * text count as a value too (16 if any is beyond Latin-1), and each new sequence of member names as six. White space
+ * does not count.
  * @limit values. Beyond the limit: The file is rejected without being parsed.
  */
 const FILE_VALUES_MAX = 1_048_576
+/**
+ * Maximum number of values, counted in the same way, in a proof, in an observer's evidence, in one line of a block
+ * export, or in one receipt of a logbook export.
+ * @limit values. Beyond the limit: The file is rejected without being parsed.
+ */
+const PROOF_VALUES_MAX = 4_194_304
 
-/** For a file without readable receipts. Only its view links have no fixed bound, and they consist of long strings. */
 export const FILE_JSON: JsonLimits = {
   depthMax: FILE_DEPTH_MAX,
   valuesMax: FILE_VALUES_MAX,
-  lengthPerValue: 16,
+  isWeighed: true,
   exemptLengthMax: SHORT_JSON_LENGTH_MAX,
   exemptDepthMax: VALUE_DEPTH_MAX,
 }
 
+export const PROOF_JSON: JsonLimits = { ...FILE_JSON, valuesMax: PROOF_VALUES_MAX }
+
 /**
- * For a file with readable receipts. A contract's output can have two values in three characters (`{},`), but the
- * file repeats those in four characters of base64.
+ * Like `JSON.parse`, for the text of a file without proofs.
+ * @throws SyntaxError if the text is not JSON, or exceeds the limits
  */
-export const RECEIPTS_JSON: JsonLimits = { ...FILE_JSON, lengthPerValue: 3 }
+export function parseFileJson(text: string): unknown {
+  const excess = jsonExcess(text, FILE_JSON)
+  if (excess !== undefined) throw new SyntaxError(`it has ${excess}`)
+  return JSON.parse(text)
+}
 
 /**
  * @param what names the file in the message

@@ -13,3 +13,31 @@ export const fileText = (bytes: Uint8Array): string => new TextDecoder(encodingO
 
 /** Removes the byte order mark that `readFile(path, 'utf8')` keeps. */
 export const withoutMark = (text: string): string => text.replace(/^\uFEFF/, '')
+
+/** Yields the lines of a text, with any kind of line break. A list of them could take many times the text's size. */
+export function* textLines(text: string): Generator<string> {
+  const lineBreak = /\r\n?|\n/g
+  let start = 0
+  for (let match = lineBreak.exec(text); match !== null; match = lineBreak.exec(text)) {
+    yield text.slice(start, match.index)
+    start = lineBreak.lastIndex
+  }
+  yield text.slice(start)
+}
+
+const CHUNK_LENGTH = 262_144
+
+/**
+ * Yields a text in chunks, without the characters that `unwanted` matches. Each chunk but the last has a multiple of
+ * eight characters, so that it can be decoded from hexadecimal, base32 or base64 by itself.
+ */
+export function* packedChunks(text: string, unwanted: RegExp): Generator<string> {
+  let rest = ''
+  for (let at = 0; at < text.length; at += CHUNK_LENGTH) {
+    const packed = rest + text.slice(at, at + CHUNK_LENGTH).replaceAll(unwanted, '')
+    const length = packed.length - (packed.length % 8)
+    yield packed.slice(0, length)
+    rest = packed.slice(length)
+  }
+  yield rest
+}

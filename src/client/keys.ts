@@ -2,6 +2,7 @@ import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
 import { fromHex, toHex } from '../base/bytes.js'
 import { newerText, refuseNewer } from '../base/file-formats.js'
+import { parseFileJson } from '../base/file-json.js'
 import { withoutMark } from '../base/file-text.js'
 import type { KeyType } from '../protocol/types/index.js'
 
@@ -59,7 +60,7 @@ const softwareSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
 export function readMemberKey(text: string, signerOf = softwareSigner): MemberKey | undefined {
   refuseNewer(newerText(text, 'the key file'))
   try {
-    const { format, organization, keyType, seed } = JSON.parse(withoutMark(text)) as Record<string, unknown>
+    const { format, organization, keyType, seed } = parseFileJson(withoutMark(text)) as Record<string, unknown>
     const bytes = typeof seed === 'string' ? fromHex(seed, 32) : undefined
     if (format !== 'etalon-member-key-1' || typeof organization !== 'string' || bytes === undefined) return undefined
     return keyType === 'ed25519' || keyType === 'p256' ? { organization, signer: signerOf(keyType, bytes) } : undefined

@@ -4,7 +4,7 @@ import { verifyStateProof } from '../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../base/errors.js'
 import { evictOldest } from '../base/evict-oldest.js'
 import { newerText } from '../base/file-formats.js'
-import { RECEIPTS_JSON } from '../base/file-json.js'
+import { PROOF_JSON } from '../base/file-json.js'
 import { jsonExcess } from '../base/json-limits.js'
 import {
   chainProblem,
@@ -277,7 +277,7 @@ export class LightClient {
   readReceipt(text: string): ReceiptFile | { readonly problem: string } {
     const file = parseProvenReceipt(this.#suite.sha256, this.networkId, text)
     if (file === undefined) {
-      const excess = jsonExcess(text, RECEIPTS_JSON)
+      const excess = jsonExcess(text, PROOF_JSON)
       if (excess !== undefined) return { problem: `it has ${excess}` }
       const newer = newerText(text, 'the receipt')?.message
       return { problem: newer ?? 'not a receipt file of this network, or changed after it was written' }

@@ -1,9 +1,10 @@
 import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { newerText } from '../base/file-formats.js'
-import { RECEIPTS_JSON } from '../base/file-json.js'
+import { PROOF_JSON } from '../base/file-json.js'
 import { withoutMark } from '../base/file-text.js'
 import { jsonExcess } from '../base/json-limits.js'
+import { withoutList } from '../base/json-parts.js'
 import { integer, list, oneOf, record, type Shape, text } from '../base/shape.js'
 import type { Height } from '../protocol/types/index.js'
 import { verifiedReceipt } from './calls/verified-receipt.js'
@@ -172,17 +173,25 @@ export function readLogExport(
   sha256: CryptoSuite['sha256'],
   text: string,
 ): LogExport | { readonly problem: string } {
-  const excess = jsonExcess(text, RECEIPTS_JSON)
+  const { rest, items } = withoutList(text, 'receipts')
+  const excess = jsonExcess(rest, PROOF_JSON)
   if (excess !== undefined) return { problem: `it has ${excess}` }
-  const document = readDocument(text)
+  const document = readDocument(rest)
   if (document === undefined)
-    return { problem: newerText(text, 'the export')?.message ?? 'this is not an export of a log' }
-  const { chain, filter, receipts, end } = document
+    return { problem: newerText(rest, 'the export')?.message ?? 'this is not an export of a log' }
+  const { chain, filter, end } = document
+  // Each receipt is parsed by itself, because all of them together may have any number of values.
+  const receipts = document.receipts.map((it) => JSON.stringify(it))
+  for (const { json } of items) {
+    if (receipts.push(json) > EXPORT_ENTRIES_MAX + 2) return { problem: 'this is not an export of a log' }
+    const costly = jsonExcess(json, PROOF_JSON)
+    if (costly !== undefined) return { problem: `receipt ${receipts.length} has ${costly}` }
+  }
   light.learnLinks([...receipts, end])
   const spec = logChain(chain)
   const events: ChainedEvent[] = []
   for (const receipt of receipts) {
-    const read = light.readReceipt(`${JSON.stringify(receipt, undefined, 2)}\n`)
+    const read = light.readReceipt(receiptFile(receipt))
     if ('problem' in read) return { problem: `receipt ${events.length + 1}: ${read.problem}` }
     const verified = verifiedReceipt(light.networkId, read.proven)
     const above = events.at(-1)
@@ -255,6 +264,19 @@ const exportShape = record<Record<keyof ExportDocument, unknown>>({
   receipts: list(anything, 0, EXPORT_ENTRIES_MAX + 2),
   end: optional(anything),
 })
+
+/** Restores the layout of a receipt's own file. Invalid JSON is left for the receipt's reader to report. */
+function receiptFile(json: string): string {
+  try {
+    const receipt: unknown = JSON.parse(json)
+    // Indenting multiplies the size of deep JSON, so only what has the size of a receipt is indented.
+    return json.length > INDENTED_LENGTH_MAX ? json : `${JSON.stringify(receipt, undefined, 2)}\n`
+  } catch {
+    return json
+  }
+}
+
+const INDENTED_LENGTH_MAX = 262_144
 
 function readDocument(text: string): ExportDocument | undefined {
   try {

@@ -1,7 +1,5 @@
 import { type FileHandle, open, truncate } from 'node:fs/promises'
-import { createInterface } from 'node:readline'
-import { Readable } from 'node:stream'
-import { encodingOf } from '../../base/file-text.js'
+import { encodingOf, textLines } from '../../base/file-text.js'
 import type { ViewLinkDocument } from '../../client/index.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import { unfinishedFile } from '../../node/files/unfinished-file.js'
@@ -9,7 +7,7 @@ import type { Height, ViewId } from '../../protocol/types/index.js'
 import type { StateLine, UnprovenLine } from '../ledger-format-2/index.js'
 import type { BlockRange } from '../operations/block-reader.js'
 import { atMostEvery, type Say } from '../progress.js'
-import type { BlockLine, LinkLine } from '../verify/block-export.js'
+import { type BlockLine, EXPORT_LINE_LENGTH_MAX, type LinkLine, lineTooLong } from '../verify/block-export.js'
 
 /** Writes and reads the JSON lines of `etalon export`. */
 
@@ -104,7 +102,7 @@ export async function writeUnproven(lines: AsyncIterable<UnprovenLine>, out: str
   }
 }
 
-/** @throws EtalonError `cli/unreadable` */
+/** @throws EtalonError `cli/unreadable`, `proof/too-large` */
 export async function* linesOf(path: string): AsyncGenerator<string> {
   let file: FileHandle | undefined
   try {
@@ -114,9 +112,27 @@ export async function* linesOf(path: string): AsyncGenerator<string> {
     await file?.close()
     throw unreadable(path, cause)
   }
-  const input = Readable.from(decoded(file.createReadStream()))
+  const input = file.createReadStream()
+  // The unfinished line is kept as UTF-8, so that a long one is not on the heap twice when its parts are joined.
+  let parts: Buffer[] = []
+  let length = 0
+  let endedInReturn = false
   try {
-    yield* createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })
+    for await (const chunk of decoded(input)) {
+      const lines = [...textLines(endedInReturn ? chunk.replace(/^\n/, '') : chunk)]
+      endedInReturn = chunk.endsWith('\r')
+      const unfinished = lines.pop() ?? ''
+      if (lines.length > 0) {
+        lines[0] = Buffer.concat([...parts, Buffer.from(lines[0] ?? '')]).toString()
+        parts = []
+        length = 0
+      }
+      yield* lines
+      parts.push(Buffer.from(unfinished))
+      length += unfinished.length
+      if (length > EXPORT_LINE_LENGTH_MAX) throw lineTooLong(path)
+    }
+    if (length > 0) yield Buffer.concat(parts.splice(0)).toString()
   } finally {
     input.destroy()
     await file.close()

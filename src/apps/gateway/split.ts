@@ -1,5 +1,6 @@
 import { parseExactJson } from '../../base/exact-json.js'
 import { isTooDeep } from '../../base/json-limits.js'
+import { jsonParts } from '../../base/json-parts.js'
 import { captureRecords } from '../../metrology/formats/containers/capture.js'
 import {
   CONTAINER_DEPTH_MAX,
@@ -8,7 +9,8 @@ import {
   readContainer,
 } from '../../metrology/formats/containers/container.js'
 import { encodedContents } from '../../metrology/formats/containers/encoded.js'
-import type { Found } from '../../metrology/formats/containers/found.js'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, peek } from '../../metrology/formats/containers/found.js'
+import { jsonSpan } from '../../metrology/formats/containers/json-span.js'
 import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { textRecords } from '../../metrology/formats/containers/text.js'
 import { xmlRecords } from '../../metrology/formats/containers/xml.js'
@@ -25,6 +27,13 @@ import { formatOf } from '../verify/signatures.js'
  */
 const DAMAGED_MAX = 100
 
+/**
+ * Number of parts that are too short for a record, at which a gateway stops reading a large file. Only the
+ * first 100 are set aside one by one.
+ * @limit parts. Beyond the limit: The rest is not read, and the set-aside entry says so.
+ */
+const SHORT_MAX = 262_144
+
 /** A record, or a small container. */
 export interface Piece {
   readonly text: string
@@ -35,10 +44,16 @@ export interface Piece {
 /** Yields the pieces of a text in order. If any part is damaged, the last item is a `Problem` that describes it. */
 export function* split(text: string): Generator<Piece | Problem> {
   const damaged: string[] = []
+  let short = 0
   for (const piece of piecesOf(text.trim(), undefined, 0)) {
     if (!isProblem(piece)) {
-      yield piece
-      continue
+      // A delivery is shorter, and has its own limit on records.
+      const isShort = text.length > CONTAINER_LENGTH_MAX && piece.text.length < CONTENT_LENGTH_MIN
+      short += Number(isShort)
+      if (!isShort || short <= DAMAGED_MAX) yield piece
+      if (short < SHORT_MAX) continue
+      damaged.push('the rest was not read')
+      break
     }
     damaged.push(piece.problem)
     if (damaged.length === DAMAGED_MAX) {
@@ -46,6 +61,7 @@ export function* split(text: string): Generator<Piece | Problem> {
       return
     }
   }
+  if (short > DAMAGED_MAX) damaged.unshift(`${short} parts are too short for a record`)
   if (damaged.length > 0) yield { problem: damaged.join('; ') }
 }
 
@@ -64,14 +80,15 @@ function* piecesOf(text: string, outerKey: string | undefined, depth: number): G
     const isRecord = piece.text.length <= RECORD_LENGTH_MAX && formatOf(piece.text) !== undefined
     const inner = isRecord ? undefined : readContainer(piece.text)
     const containsRecords = Array.isArray(inner) && inner.length > 0
-    if (isTooLarge(inner) && depth < CONTAINER_DEPTH_MAX) yield* piecesOf(piece.text, piece.publicKey, depth + 1)
+    const canSplit = depth < CONTAINER_DEPTH_MAX && piece.text !== text
+    if (isTooLarge(inner) && canSplit) yield* piecesOf(piece.text, piece.publicKey, depth + 1)
     else if (isRecord || containsRecords || content.doubt !== 'guess') yield piece
   }
 }
 
 function contentsOf(text: string): Found {
-  const whole = captureRecords(text) ?? [...encodedContents(text)]
-  if (whole.length > 0) return whole
+  const [[first], whole] = peek(captureRecords(text) ?? encodedContents(text), 1)
+  if (first !== undefined) return whole
   if (!text.startsWith('<')) return textRecords(text)
   const document = xmlRecords(text)
   if (!isProblem(document)) return document
@@ -109,6 +126,7 @@ function* elementsOf(xml: string, tooMany: Problem): Found {
  */
 export function jsonRecords(text: string): Iterable<string> | undefined {
   if (!text.includes('"message"')) return undefined
+  if (text.length > CONTAINER_LENGTH_MAX && isLargeList(text)) return largeItemsOf(text)
   const whole = parseJson(text)
   if (isBareRecord(whole)) return [text]
   if (Array.isArray(whole)) return whole.some(isBareRecord) ? itemsOf(whole) : undefined
@@ -125,6 +143,18 @@ function* itemsOf(list: readonly unknown[]): Generator<string> {
   for (const item of list) yield JSON.stringify(item)
 }
 
+function isLargeList(text: string): boolean {
+  if (!text.startsWith('[')) return false
+  const first = jsonParts(text).take(CONTAINER_RECORDS_MAX)
+  if (!first.some(({ json }) => isBareRecord(parseJson(json)))) return false
+  const { end, isClosed } = jsonSpan(text, 0)
+  return isClosed && end === text.length
+}
+
+function* largeItemsOf(list: string): Generator<string> {
+  for (const { json } of jsonParts(list)) yield JSON.stringify(parseJson(json)) ?? json
+}
+
 /** Yields the lines that are not blank. A list of them could take many times the text's size. */
 function* linesOf(text: string): Generator<string> {
   for (const [line] of text.matchAll(/[^\r\n]+/g)) if (line.trim() !== '') yield line
@@ -135,7 +165,7 @@ function* linesOf(text: string): Generator<string> {
  * an object, or contains a number that parsing would alter.
  */
 export function parseJson(text: string): unknown {
-  if (messageExcess(text) !== undefined) return undefined
+  if (text.length > CONTAINER_LENGTH_MAX || messageExcess(text) !== undefined) return undefined
   try {
     const value = parseExactJson(text)
     return isTooDeep(value) ? undefined : value

@@ -2,8 +2,10 @@ import { fromUtf8 } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
+import { textLines } from '../../base/file-text.js'
 import type { LightClient, ProvenReceipt } from '../../client/index.js'
 import { readCorrectedRecord } from '../../client/records/corrected-record.js'
+import { CONTAINER_LENGTH_MAX } from '../../metrology/formats/containers/found.js'
 import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
@@ -13,20 +15,32 @@ import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { BatchStatement } from '../../metrology/rules/pki/statements.js'
 import { readTextFile } from '../../node/files/whole-file.js'
 
+/**
+ * Maximum number of lines in a file with the records of a batch. The largest batch may have an empty line after each.
+ * @limit lines. Beyond the limit: `records/invalid`
+ */
+const LINES_MAX = 2_097_153
+
 /** Reads a file with one JSON record per line, as `meter sign` prints them. @throws EtalonError `records/invalid` */
 export function readRecords(path: string): readonly BareRecord[] {
-  const lines = readTextFile(path).split('\n')
-  return lines.flatMap((line, index) => {
-    if (line.trim() === '') return []
+  const records: BareRecord[] = []
+  const remedy = 'Write one JSON object per line, as printed by `etalon meter sign`.'
+  let number = 0
+  for (const line of textLines(readTextFile(path))) {
+    number += 1
+    if (number > LINES_MAX)
+      throw new EtalonError('records/invalid', `${path} has more than ${LINES_MAX} lines`, { remedy })
+    if (line.trim() === '') continue
     const record = parseRecord(line)
-    if (record !== undefined) return [record]
-    const remedy = 'Write one JSON object per line, as printed by `etalon meter sign`.'
-    throw new EtalonError('records/invalid', `line ${index + 1} of ${path} is not a record`, { remedy })
-  })
+    if (record === undefined)
+      throw new EtalonError('records/invalid', `line ${number} of ${path} is not a record`, { remedy })
+    records.push(record)
+  }
+  return records
 }
 
 function parseRecord(line: string): BareRecord | undefined {
-  if (messageExcess(line) !== undefined) return undefined
+  if (line.length > CONTAINER_LENGTH_MAX || messageExcess(line) !== undefined) return undefined
   try {
     const record = parseExactJson(line)
     return isBareRecord(record) ? record : undefined

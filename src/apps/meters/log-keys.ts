@@ -27,6 +27,7 @@ interface Found {
 
 /** Matches an OCPP call, or a JSON property that only OCPP messages have. */
 const OCPP = /\[\s*2\s*,\s*\\?"|setMeterConfiguration|"MeterPublicKey\[?\d|"(?:sampledValue|signedMeterData)\\?"/
+const ANNOUNCED = /meterSerial|MeterPublicKey/
 const SIGNED = /signed|OCMF\||\bAP;/i
 
 export const isOcppLog = (text: string): boolean => OCPP.test(text)
@@ -37,6 +38,12 @@ export const isOcppLog = (text: string): boolean => OCPP.test(text)
  * @limit keys. Beyond the limit: The meter's key is reported as missing.
  */
 const UNNAMED_KEYS_MAX = 1_024
+
+/**
+ * Maximum number of unreadable keys in an OCPP log whose lines are listed.
+ * @limit keys. Beyond the limit: The others are only counted.
+ */
+const UNREADABLE_KEYS_MAX = 1_000
 
 type Site = Pick<LogEntry, 'station' | 'connector'>
 
@@ -50,12 +57,14 @@ export function keysInLog(text: string): LogKeys {
     return entry
   }
   const notes: string[] = []
+  let unreadable = 0
   for (const { line, serial, stated, ...site } of announcements(text)) {
     const key = parseKey(stated, undefined) ?? parseKey(stated, 'p256')
     const entry = key && add(key, site)
-    if (entry === undefined) notes.push(`line ${line} announces a key that cannot be read`)
-    else entry.announced = serial ?? entry.announced
+    if (entry !== undefined) entry.announced = serial ?? entry.announced
+    else if (++unreadable <= UNREADABLE_KEYS_MAX) notes.push(`line ${line} announces a key that cannot be read`)
   }
+  if (unreadable > UNREADABLE_KEYS_MAX) notes.push(`${unreadable - UNREADABLE_KEYS_MAX} more keys cannot be read`)
   const signerOf = signerFinder([...found.values()])
   const keyless = new Set<string>()
   for (const [checked, site] of recordsIn(text)) {
@@ -115,8 +124,9 @@ type Announcement = Site & { readonly line: number; readonly serial?: string; re
 
 /** Yields the keys announced in `setMeterConfiguration` messages and in `MeterPublicKeyN` configuration entries. */
 function* announcements(text: string): Generator<Announcement> {
+  if (!ANNOUNCED.test(text)) return
   for (const { line, plain, station } of entriesOf(text)) {
-    for (const [object] of /meterSerial|MeterPublicKey/.test(plain) ? plain.matchAll(/\{[^{}]*\}/g) : []) {
+    for (const [object] of ANNOUNCED.test(plain) ? plain.matchAll(/\{[^{}]*\}/g) : []) {
       const serial = /"meterSerial"\s*:\s*"([^"]+)"/.exec(object)?.[1]
       const connector = /"MeterPublicKey\[?(\d+)\]?"/.exec(object)?.[1]
       const stated = (connector === undefined ? /"publicKey"\s*:\s*"([^"]{8,})"/ : /"value"\s*:\s*"([^"]{8,})"/).exec(
@@ -130,6 +140,7 @@ function* announcements(text: string): Generator<Announcement> {
 }
 
 function* recordsIn(log: string): Generator<readonly [Checked, Site]> {
+  if (!SIGNED.test(log)) return
   for (const { text, ...site } of entriesOf(log)) {
     if (SIGNED.test(text) && isContainer(text))
       for (const it of checkAll(nativeSuite, text, undefined)) yield [it, site]

@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { parseFileJson } from '../../base/file-json.js'
 import type { EtalonClient } from '../../client/client.js'
 import {
   type Disclosure,
@@ -48,7 +49,7 @@ export function openFile(path: string, network: string, secret: string): OpenedD
 
 export function readDisclosure(file: string): Disclosure {
   try {
-    const disclosure = JSON.parse(readTextFile(file)) as Disclosure
+    const disclosure = parseFileJson(readTextFile(file)) as Disclosure
     const { format, document, fields } = disclosure
     const whole = fields.every((field) => {
       const texts = [field.name, field.value, field.salt].every((it) => typeof it === 'string')

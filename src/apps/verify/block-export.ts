@@ -1,7 +1,8 @@
 import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
-import { RECEIPTS_JSON } from '../../base/file-json.js'
+import { PROOF_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { jsonExcess } from '../../base/json-limits.js'
 import type { LightClient, ViewLinkDocument } from '../../client/index.js'
@@ -40,18 +41,42 @@ export interface ExportSummary {
 }
 
 /**
+ * Maximum length of a line in a block export.
+ * @limit characters. Beyond the limit: `proof/too-large`
+ */
+export const EXPORT_LINE_LENGTH_MAX = 128 * 1_048_576
+/**
+ * Maximum number of lines in a block export that are empty or shorter than 32 characters.
+ * @limit lines. Beyond the limit: `proof/too-large`
+ */
+const SHORT_LINES_MAX = 1_048_576
+const SHORT_LENGTH = 32
+
+const tooLarge = (name: string, excess: string): EtalonError =>
+  new EtalonError('proof/too-large', `${name} has ${excess}`, { remedy: 'Ask for the original export.' })
+
+export const lineTooLong = (name: string): EtalonError =>
+  tooLarge(name, `a line of more than ${EXPORT_LINE_LENGTH_MAX} characters`)
+
+/**
  * Verifies an export, stopping at the first problem.
  * @param readLines returns the file's lines. They are read twice, because a later view link may be a recovery that
  * abandoned some earlier blocks.
  * @param name the file name to use in messages
- * @throws EtalonError `release/newer`
+ * @throws EtalonError `release/newer`, `proof/too-large`
  */
 export async function verifyExport(
   light: LightClient,
   readLines: () => AsyncIterable<string> | Iterable<string>,
   name: string,
 ): Promise<ExportSummary> {
-  for await (const text of readLines()) if (text.includes('"etalon-view-1"')) light.learnLinks([text])
+  let short = 0
+  for await (const text of readLines()) {
+    if (text.length > EXPORT_LINE_LENGTH_MAX) throw lineTooLong(name)
+    if (text.includes('"etalon-view-1"')) light.learnLinks([text])
+    if (text.length < SHORT_LENGTH && ++short > SHORT_LINES_MAX)
+      throw tooLarge(name, `more than ${SHORT_LINES_MAX} short or empty lines`)
+  }
   const archive = isFormat2(light.genesis)
     ? new (await import('../ledger-format-2/archive.js')).ArchiveCheck(light)
     : undefined
@@ -68,7 +93,7 @@ export async function verifyExport(
   for await (const text of readLines()) {
     number += 1
     if (text.trim() === '') continue
-    const excess = jsonExcess(text, RECEIPTS_JSON)
+    const excess = jsonExcess(text, PROOF_JSON)
     if (excess !== undefined) return summary(`line ${number}: it has ${excess}`)
     const line = parsed(text)
     refuseNewer(newerFormat(line, `line ${number} of ${name}`))

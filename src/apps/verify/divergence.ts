@@ -2,7 +2,7 @@ import { fromBase64, toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
-import { RECEIPTS_JSON, refuseCostly } from '../../base/file-json.js'
+import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
 import { LightClient } from '../../client/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../contracts/index.js'
 import { clientSignature, foreignVouching, isValidSignature, openBody } from '../../protocol/chain/index.js'
@@ -94,7 +94,7 @@ function reject(problem: string): never {
 const bytesOf = (text: string): Uint8Array => fromBase64(text) ?? reject('it contains invalid base64')
 
 function read(light: LightClient, text: string) {
-  refuseCostly(text, RECEIPTS_JSON, 'the evidence')
+  refuseCostly(text, PROOF_JSON, 'the evidence')
   try {
     return authenticate(light, parseExactJson(text) as DivergenceDocument)
   } catch (error) {

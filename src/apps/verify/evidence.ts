@@ -10,7 +10,7 @@ import { unwrap, type Wrapper } from '../readers/unwrap/unwrap.js'
 import { RecordingClient } from './age/recording-client.js'
 import type { Age } from './age/report.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
-import { type EvidenceKind, KINDS, kindOf } from './kind.js'
+import { type EvidenceKind, evidenceBytesMax, KINDS, kindOf } from './kind.js'
 import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
@@ -54,6 +54,7 @@ export async function verifyEvidence(
     code: 'receipt/not-a-receipt',
     part,
     bytesMax: WRAPPER_BYTES_MAX,
+    bytesMaxOf: evidenceBytesMax,
   })
   const verdict = await verifyKind(await kindOf(bytes, wrappers.at(-1)?.part ?? 'the file'), bytes, others)
   return wrappers.length === 0 ? verdict : { ...verdict, wrappers }

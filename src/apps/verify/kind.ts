@@ -1,9 +1,10 @@
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
-import { FILE_JSON, RECEIPTS_JSON, refuseCostly } from '../../base/file-json.js'
-import { fileText } from '../../base/file-text.js'
+import { FILE_JSON, PROOF_JSON, refuseCostly } from '../../base/file-json.js'
+import { fileText, textLines } from '../../base/file-text.js'
 import { type JsonLimits, jsonExcess } from '../../base/json-limits.js'
-import { isSignedData, isSmartMeterExport, isTrudiExport } from './smart-meter/container.js'
+import { withoutList } from '../../base/json-parts.js'
+import { isSignedData, isSmartMeterExport, isTrudiExport, SMART_METER_BYTES_MAX } from './smart-meter/container.js'
 
 /** Detects a file's kind from its content, ignoring its name. Nothing is verified here. */
 
@@ -100,17 +101,28 @@ export const HEAD_BYTES = 64 * 1024
 export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceKind> {
   const early = kindOfHead(bytes)
   if (early !== undefined) return early
+  if (bytes.length > evidenceBytesMax(bytes)) {
+    const remedy = 'Split the file, and keep the records of each transaction together.'
+    throw new EtalonError(
+      'receipt/not-a-receipt',
+      `${name} is too large: it has more than ${EVIDENCE_BYTES_MAX} bytes`,
+      { remedy },
+    )
+  }
   const text = fileText(bytes)
   if (rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
   // Only etalon's own files need the higher limits. For any other, the reader of records reports an excess.
-  const document = parsed(text, OWN_FORMAT.test(text) ? RECEIPTS_JSON : FILE_JSON)
+  // The receipts of a logbook export are parsed one by one when it is verified.
+  const named = OWN_FORMAT.test(text)
+  const outline = named && text.includes('"etalon-log-export-') ? withoutList(text, 'receipts').rest : text
+  const document = parsed(outline, named ? PROOF_JSON : FILE_JSON)
   refuseNewer(newerFormat(document, name))
   const kind = BY_FORMAT.get(document?.format)
   if (kind !== undefined) return kind
   if (beginsExport(text)) return 'block-export'
   const own = OWN_FORMAT.exec(text.slice(0, HEAD_BYTES))?.[1]
   if (own !== undefined && document === undefined) {
-    refuseCostly(text, RECEIPTS_JSON, name)
+    refuseCostly(outline, PROOF_JSON, name)
     throw unknownKind(name, `it names ${own}, but is not valid JSON`)
   }
   if (own !== undefined && own === document?.format) throw unknownKind(name, `it has the format ${own}`)
@@ -144,6 +156,25 @@ export function kindOfHead(
 }
 
 /**
+ * Maximum size of an evidence file, unless its first 64 KiB show that it is a smart meter gateway export or one of
+ * etalon's own files. It also applies inside a ZIP archive or PDF document, before the rest is unpacked.
+ * @limit bytes. Beyond the limit: `cli/unreadable`, or `receipt/not-a-receipt` if it is inside another file
+ */
+const EVIDENCE_BYTES_MAX = 16 * 1_048_576
+
+/**
+ * Returns the size limit of a file, judging by its first bytes. It is infinite if the reader has its own limits.
+ * @throws EtalonError as `kindOfHead`
+ */
+export function evidenceBytesMax(head: Uint8Array): number {
+  const kind = kindOfHead(head)
+  if (kind === 'smart-meter-export') return SMART_METER_BYTES_MAX
+  const text = fileText(head.subarray(0, HEAD_BYTES))
+  const isOwn = kind === 'series' || (/^\s*\{/.test(text) && OWN_FORMAT.test(text))
+  return isOwn ? Number.POSITIVE_INFINITY : EVIDENCE_BYTES_MAX
+}
+
+/**
  * Returns whether the text is the start of a series file. If a tool has sorted the JSON keys, the long `closings` list
  * comes before `format`, so that list is recognized too.
  */
@@ -156,7 +187,7 @@ const SERIES_MEMBER = /^\s*\{\s*"(?:format|instrument|fromMs|toMs|states|start|c
 const CLOSINGS = /"closings"\s*:\s*\[\s*\{\s*"(?:root|timeMs|proof|entries)"/
 
 function beginsExport(text: string): boolean {
-  const [line = ''] = text.trimStart().split(/[\r\n]/, 1)
+  const [line = ''] = textLines(text.trimStart())
   if (!line.startsWith('{')) return false
   // The first line may be truncated, because only the start of the file was read. In that case, use the first `format`
   // field, since the line's own `format` comes before any `format` field inside its transactions.

@@ -1,7 +1,7 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { defined } from '../../base/defined.js'
 import { usage } from '../../base/errors.js'
-import { fileText } from '../../base/file-text.js'
+import { fileText, textLines } from '../../base/file-text.js'
 import { type LightClient, readBatchRecord, readFleetRecord, readSeries, readStateFile } from '../../client/index.js'
 import { outcomeOf } from '../../client/records/batch-record.js'
 import type { Digest, Genesis, Height } from '../../protocol/types/index.js'
@@ -76,6 +76,6 @@ export async function verifyProven(
       // Loaded on demand, because only this kind of file needs the contracts, which are large.
       return { kind, ...(await (await import('./divergence.js')).verifyDivergence(light.genesis, text)) }
     case 'block-export':
-      return { kind, ...(await verifyExport(light, () => text.split(/\r\n?|\n/), 'the file')) }
+      return { kind, ...(await verifyExport(light, () => textLines(text), 'the file')) }
   }
 }

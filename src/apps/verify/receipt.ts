@@ -1,7 +1,7 @@
 import { toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import { RECEIPTS_JSON, refuseCostly } from '../../base/file-json.js'
+import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
 import { judgeAnchored, type LightClient, type ProvenState, readStateFile } from '../../client/index.js'
 import { judgeResult } from '../../client/measuring/result-verdict.js'
 import { resultSigner } from '../../client/records/anchored-key.js'
@@ -109,7 +109,7 @@ export function readInstrumentState(light: LightClient, { name, text }: NamedTex
 
 /** @param text a JSON object, which `kindOf` has already checked */
 function notProven(text: string, networkId: string, problem: string): EtalonError {
-  refuseCostly(text, RECEIPTS_JSON, 'the receipt')
+  refuseCostly(text, PROOF_JSON, 'the receipt')
   const { network } = JSON.parse(text) as { readonly network?: unknown }
   if (network === networkId) return new EtalonError('receipt/not-proven', problem)
   const named = typeof network === 'string' ? network.slice(0, 128) : '(none)'

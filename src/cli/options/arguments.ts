@@ -1,7 +1,8 @@
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
+import { FILE_JSON } from '../../base/file-json.js'
 import { fileText } from '../../base/file-text.js'
-import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
+import { jsonExcess, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
 import { usage } from '../output.js'
 
@@ -23,13 +24,14 @@ export const readJsonOrFile = (text: string): Readonly<Record<string, unknown>> 
 
 /** @throws EtalonError `cli/bad-arguments` */
 export function parseArguments(json: string, source: string): Readonly<Record<string, unknown>> {
+  const excess = jsonExcess(json, { ...FILE_JSON, depthMax: VALUE_DEPTH_MAX })
+  if (excess !== undefined) throw badArguments(`${source}: ${excess}`)
   let value: unknown
   try {
     value = parseExactJson(json)
   } catch (error) {
     throw badArguments(`${source}: ${error instanceof Error ? error.message : 'not JSON'}`)
   }
-  if (isTooDeep(value)) throw badArguments(`${source}: more than ${VALUE_DEPTH_MAX} levels of JSON`)
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>
   throw badArguments(`${source}: expected a JSON object`)
 }

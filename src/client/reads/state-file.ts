@@ -4,7 +4,7 @@ import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
-import { FILE_JSON, refuseCostly } from '../../base/file-json.js'
+import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { decodeHeader } from '../../protocol/codec/block.js'
 import { isSameJson } from '../../protocol/codec/same-json.js'
@@ -88,7 +88,7 @@ function openProblem(file: Partial<StateFile>, links: readonly ViewLink[]): stri
 }
 
 function parse(text: string): Partial<StateFile> {
-  refuseCostly(text, FILE_JSON, 'the state file')
+  refuseCostly(text, PROOF_JSON, 'the state file')
   try {
     return (parseExactJson(withoutMark(text)) ?? {}) as Partial<StateFile>
   } catch {

@@ -3,7 +3,7 @@ import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
-import { FILE_JSON, refuseCostly } from '../../base/file-json.js'
+import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
@@ -225,7 +225,7 @@ function parse(text: string): BatchRecordFile {
 
 /** Parses a record file. Returns an empty object if it is not JSON. @throws EtalonError `proof/too-large`, `release/newer` */
 export function parseRecordFile<T>(text: string): Partial<T> {
-  refuseCostly(text, FILE_JSON, 'the record of a batch')
+  refuseCostly(text, PROOF_JSON, 'the record of a batch')
   let file: Partial<T> = {}
   try {
     file = (parseExactJson(withoutMark(text)) ?? {}) as Partial<T>

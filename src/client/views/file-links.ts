@@ -1,5 +1,5 @@
 import type { CryptoSuite } from '../../base/crypto/index.js'
-import { RECEIPTS_JSON } from '../../base/file-json.js'
+import { PROOF_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { jsonExcess } from '../../base/json-limits.js'
 import { readViewLinks, type ViewLinkDocument } from '../../protocol/codec/view-links.js'
@@ -18,7 +18,7 @@ interface WithLinks {
  * @param file its text, or its parsed JSON
  */
 export function linksIn(sha256: CryptoSuite['sha256'], file: unknown): readonly ViewLink[] {
-  if (typeof file === 'string' && jsonExcess(file, RECEIPTS_JSON) !== undefined) return []
+  if (typeof file === 'string' && jsonExcess(file, PROOF_JSON) !== undefined) return []
   try {
     const { proof, views, link } = (typeof file === 'string' ? JSON.parse(withoutMark(file)) : file) as WithLinks
     return readViewLinks(sha256, proof?.views ?? views ?? (link ? [link] : [])).links

@@ -7,6 +7,7 @@ import type { TLocalizedValidationError } from 'typebox/error'
 import { Pointer } from 'typebox/value'
 import { type ErrorOptions, EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
+import { parseFileJson } from '../../base/file-json.js'
 import { fileText } from '../../base/file-text.js'
 import { parseTime } from '../../base/time-text.js'
 import { httpPathProblem, PEER_ADDRESS, parsePeerAddress, webSocketAddress } from '../../net/peer-address.js'
@@ -354,7 +355,7 @@ function readJson(path: string): unknown {
   // Users often pass the folder that `etalon init organization` created, instead of the config file in it.
   const inside = join(path, 'config.json')
   try {
-    return JSON.parse(readText(path, existsSync(inside) ? `Use ${inside}.` : undefined))
+    return parseFileJson(readText(path, existsSync(inside) ? `Use ${inside}.` : undefined))
   } catch (error) {
     if (error instanceof EtalonError) throw error
     throw fail(path, `not JSON: ${(error as Error).message}`)

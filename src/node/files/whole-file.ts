@@ -6,7 +6,7 @@ import { fileText } from '../../base/file-text.js'
 import { MIB } from '../../base/units.js'
 import { parseGenesis } from '../../protocol/codec/genesis.js'
 import type { Genesis } from '../../protocol/types/index.js'
-import { readBounded, TooLarge, unreadable } from './bounded-file.js'
+import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge, unreadable } from './bounded-file.js'
 
 /** Size limits for files that commands read into memory, by kind of content. */
 export const FILE_BYTES_MAX = {
@@ -57,7 +57,7 @@ export function readBinaryFile(
 
 /** @throws EtalonError `cli/unreadable`, `genesis/invalid` */
 export function readGenesisFile(path: string): Genesis {
-  return parseGenesis(readTextFile(path))
+  return parseGenesis(readTextFile(path, SETUP_FILE_BYTES_MAX))
 }
 
 /** Returns the SHA-256 of a file in hexadecimal. */

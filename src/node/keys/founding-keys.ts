@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path'
 import Type, { type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 import { EtalonError } from '../../base/errors.js'
+import { parseFileJson } from '../../base/file-json.js'
 import { fileText } from '../../base/file-text.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { Genesis } from '../../protocol/types/index.js'
@@ -137,7 +138,7 @@ function compare(genesis: Genesis, founder: Founder): KeyComparison | undefined 
  */
 function readIfValid<T extends TSchema>(schema: T, path: string): Static<T> | undefined {
   try {
-    const document: unknown = JSON.parse(fileText(readBounded(path, SETUP_FILE_BYTES_MAX)))
+    const document = parseFileJson(fileText(readBounded(path, SETUP_FILE_BYTES_MAX)))
     return Value.Check(schema, document) ? document : undefined
   } catch {
     return undefined

@@ -5,6 +5,7 @@ import { Compile } from 'typebox/compile'
 import { fromHex, toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, newerText, refuseNewer } from '../../base/file-formats.js'
+import { parseFileJson } from '../../base/file-json.js'
 import { fileText } from '../../base/file-text.js'
 import { OWNER_ONLY, remedyIfShared } from '../../platform/private-files.js'
 import { replaceFile } from '../../platform/replace-file.js'
@@ -150,7 +151,7 @@ export function parseSecret(path: string): unknown {
   const text = readSecretText(path)
   refuseNewer(newerText(text, path))
   try {
-    return JSON.parse(text)
+    return parseFileJson(text)
   } catch {
     throw new EtalonError('keys/invalid', `${path} is not JSON`, { remedy: 'Restore the key file from its backup.' })
   }

@@ -1,6 +1,6 @@
 import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../../base/bytes.js'
 import { parseExactJson } from '../../base/exact-json.js'
-import { RECEIPTS_JSON } from '../../base/file-json.js'
+import { PROOF_JSON } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { jsonExcess } from '../../base/json-limits.js'
 import type { Digest, Finality, FinalityCertificate, Height, Receipt, SealedHeader, ViewLink } from '../types/index.js'
@@ -135,7 +135,7 @@ export interface ReceiptFile {
  * formatting may differ, such as white space, key order or a byte order mark, since editors can change those.
  */
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
-  if (jsonExcess(text, RECEIPTS_JSON) !== undefined) return undefined
+  if (jsonExcess(text, PROOF_JSON) !== undefined) return undefined
   try {
     const document = parseExactJson(withoutMark(text))
     const read = readDocument(sha256, document as ReceiptDocument)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { parseLists } from '../../../src/apps/readers/tank/json-levels.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { toBase64, utf8 } from '../../../src/base/bytes.js'
-import { RECEIPTS_JSON } from '../../../src/base/file-json.js'
+import { PROOF_JSON } from '../../../src/base/file-json.js'
 import { jsonExcess } from '../../../src/base/json-limits.js'
 import { parseRecordFile } from '../../../src/client/records/batch-record.js'
 import { EVENTS_MAX, OUTPUT_LENGTH_MAX } from '../../../src/contracts/engine/call.js'
@@ -34,8 +34,8 @@ describe('a file that is too costly to parse', () => {
   })
 })
 
-it.each(['{}', '{"0":0}'])('the limits admit receipts whose events consist of %s, however many a file has', (item) => {
+it.each(['{}', '{"0":0}'])('the limits admit a receipt whose events consist of %s', (item) => {
   const data = `[${Array(Math.floor(OUTPUT_LENGTH_MAX / (item.length + 1)) - 1).fill(item)}]`
   const events = Array(EVENTS_MAX).fill(`{"data":${data},"encoded":"${toBase64(utf8(data))}"}`)
-  expect(jsonExcess(`[${events}]`, { ...RECEIPTS_JSON, valuesMax: 0 })).toBeUndefined()
+  expect(jsonExcess(`[${events}]`, PROOF_JSON)).toBeUndefined()
 })

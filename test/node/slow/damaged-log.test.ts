@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, statSync } from 'node:fs'
 import { afterEach, expect, it } from 'vitest'
 import { damagedLogsOf } from '../../../src/ledger/level/damaged-logs.js'
-import { createNode } from '../../../src/node/embed.js'
 import { readConfig } from '../../../src/node/config/config.js'
+import { createNode } from '../../../src/node/embed.js'
 import { spawned } from '../../cli/support.js'
 import { filesBelow, logOf, zero } from '../../support/level-files.js'
 import { RealNetwork } from '../../support/real-network.js'
@@ -50,7 +50,13 @@ it('a sole voter refuses to start, and the guide restarts it with every block', 
   const steps = 'cp -r data/ledger damaged-ledger\netalon ledger import damaged-ledger --config config.json\n'
   expect(readFileSync('docs/how-to/back-up-and-recover.md', 'utf8')).toContain(steps)
   cpSync(node.path('data', 'ledger'), node.path('damaged-ledger'), { recursive: true })
-  const imported = await spawned(['ledger', 'import', node.path('damaged-ledger'), '--config', node.path('config.json')])
+  const imported = await spawned([
+    'ledger',
+    'import',
+    node.path('damaged-ledger'),
+    '--config',
+    node.path('config.json'),
+  ])
   expect(imported.exit, imported.stderr).toBe(0)
   const verified = await spawned(['ledger', 'verify', '--replay', '--config', node.path('config.json')])
   expect(verified.exit, verified.stdout).toBe(0)

@@ -1,5 +1,7 @@
+import { createReadStream } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
+import { buffer } from 'node:stream/consumers'
+import { recordFileText, textUnlessBinary, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
 import { isUnsignedOcpp } from '../../../metrology/formats/containers/text.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { DELIVERY_BYTES_MAX, tooLarge, unreadable } from '../inbox.js'
@@ -19,13 +21,25 @@ export const FILE_BYTES_MAX = 250 * 1024 * 1024
  */
 export async function fileDeliveries(path: Buffer, source: string, size: number): Promise<Iterable<Delivery>> {
   if (size > FILE_BYTES_MAX) return [tooLarge(source, size, FILE_BYTES_MAX)]
+  const binary = `binary, and has ${size} bytes`
+  if (size > DELIVERY_BYTES_MAX) {
+    const head = await headOf(path)
+    const other = wrapperOf(recordFileText(head)) ?? (textUnlessBinary(head) === undefined ? binary : undefined)
+    if (other !== undefined) return [unreadable(source, `the file is ${other}`)]
+  }
   const bytes = await readFile(path)
-  const text = recordFileText(bytes)
-  if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text }]
-  // If the text is longer than the file, the file is binary and `recordFileText` has converted it to hexadecimal. Do
-  // not search such a text for records, which would need many times the file's size in memory.
-  const wrapper = wrapperOf(text) ?? (text.length > bytes.length ? `binary, and has ${size} bytes` : undefined)
-  return wrapper === undefined ? inPieces(text, source, size) : [unreadable(source, `the file is ${wrapper}`)]
+  if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text: recordFileText(bytes) }]
+  // A large binary file is not searched, because its hexadecimal form would need many times its size in memory.
+  const text = textUnlessBinary(bytes)
+  return text === undefined ? [unreadable(source, `the file is ${binary}`)] : inPieces(text, source, size)
+}
+
+const HEAD_BYTES = 65_536
+
+/** Reads the beginning of a file, without cutting a character of UTF-8 or UTF-16 in two. */
+async function headOf(path: Buffer): Promise<Buffer> {
+  const head = await buffer(createReadStream(path, { end: HEAD_BYTES - 1 }))
+  return head.subarray(0, head.findLastIndex((byte, at) => byte < 0x80 && at % 2 === 1) + 1 || undefined)
 }
 
 function* inPieces(text: string, source: string, size: number): Generator<Delivery> {

@@ -1,11 +1,12 @@
 import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../../base/errors.js'
-import { encodingOf } from '../../../base/file-text.js'
+import { encodingOf, textLines } from '../../../base/file-text.js'
 import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
 import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
 import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
 import { unwrap } from '../unwrap/unwrap.js'
+import { RowMeter } from './row-meter.js'
 import { detectSeparator } from './separator.js'
 
 /** Parses a file's bytes into rows of cells, handling the encoding, separator and quotes. */
@@ -23,7 +24,12 @@ export const TABLE_BYTES_MAX = 32 * 1_048_576
  */
 export const TABLE_LINES_MAX = 500_000
 /**
- * Maximum length of a table line.
+ * Maximum number of cells in the non-empty rows of a table that is loaded in one piece.
+ * @limit cells. Beyond the limit: `cli/bad-table`
+ */
+export const TABLE_CELLS_MAX = TABLE_BYTES_MAX / 2
+/**
+ * Maximum length of a table line, including its separators. A row that spans several lines may have as many cells.
  * @limit characters. Beyond the limit: `cli/bad-table`
  */
 export const LINE_LENGTH_MAX = 65_536
@@ -32,6 +38,22 @@ export const LINE_LENGTH_MAX = 65_536
  * @limit lines. Beyond the limit: The header is not found.
  */
 export const HEAD_LINES_MAX = 100
+
+/**
+ * Maximum number of filled cells in those lines. Each may be compared with all known titles.
+ * @limit cells. Beyond the limit: `cli/bad-table`
+ */
+const HEAD_CELLS_MAX = 262_144
+
+/** Returns a function that counts the cells of a table's leading rows. It throws EtalonError `cli/bad-table`. */
+export function headCounter(): (row: Row) => void {
+  let [rows, cells] = [0, 0]
+  return (row) => {
+    if (++rows > HEAD_LINES_MAX) return
+    cells += row.cells.filter((it) => it !== '').length
+    if (cells > HEAD_CELLS_MAX) throw badTable(`the first rows have more than ${HEAD_CELLS_MAX} cells`, SPLIT, row.line)
+  }
+}
 
 export interface Row {
   /** The line on which the row starts (1-based). */
@@ -128,14 +150,20 @@ export const CSV_DIALECT = {
 /**
  * Converts a CSV record to a row, or returns `undefined` if all its cells are empty.
  * @param last the line on which the record ends
+ * @param share returns the string to keep for a cell
  */
-export function rowOf(record: readonly string[], last: number): Row | undefined {
+export function rowOf(record: readonly string[], last: number, share = (cell: string) => cell): Row | undefined {
   const cells = record.map((cell) => {
     const text = cell.trim()
-    return /["\u2028]/.test(text) ? text.replaceAll(CELL_BREAK, '\n').replace(/^"(.*)"$/, '$1') : text
+    return share(/["\u2028]/.test(text) ? text.replaceAll(CELL_BREAK, '\n').replace(/^"(.*)"$/, '$1') : text)
   })
   const breaks = record.reduce((count, cell) => (cell.includes('\n') ? count + cell.split('\n').length - 1 : count), 0)
   return cells.some((cell) => cell !== '') ? { line: last - breaks, cells } : undefined
+}
+
+export function longRow(line: number): EtalonError {
+  const why = `the row has more than ${LINE_LENGTH_MAX} characters, or a quote is not closed`
+  return badTable(why, 'Correct the quotes, or export fewer columns.', line)
 }
 
 export const badQuotes = (line: number): EtalonError =>
@@ -165,29 +193,57 @@ export function refuseBinary(text: string): void {
  * @throws EtalonError `cli/bad-table`
  */
 export function rowsOf(text: string): Row[] {
-  refuseBinary(text)
-  const lines = text.split(LINE_BREAK, TABLE_LINES_MAX + 2)
-  if (lines.length > TABLE_LINES_MAX + 1) throw badTable(`the file has more than ${TABLE_LINES_MAX} lines`, SPLIT)
-  const long = lines.findIndex((line) => line.length > LINE_LENGTH_MAX)
-  if (long >= 0) throw badTable(`it has more than ${LINE_LENGTH_MAX} characters`, SPLIT, long + 1)
+  const { joined, delimiter } = withinLimits(text)
+  const share = cellSharer()
+  const count = headCounter()
   const rows: Row[] = []
   let line = 1
+  const add = (record: string[], last: number): null => {
+    const row = rowOf(record, last, share)
+    line = last + 1
+    if (row === undefined) return null
+    count(row)
+    rows.push(row)
+    return null
+  }
   try {
-    parse(lines.join('\n'), {
-      ...CSV_DIALECT,
-      delimiter: separatorOf(lines),
-      on_record: (record: string[], { lines: last }) => {
-        const row = rowOf(record, last)
-        if (row !== undefined) rows.push(row)
-        line = last + 1
-        return null
-      },
-    })
+    // Without quotes, each line is a row, and the CSV parser would take five times as long.
+    if (!joined.includes('"')) for (const plain of textLines(joined)) add(plain.split(delimiter), line)
+    else parse(joined, { ...CSV_DIALECT, delimiter, on_record: (record: string[], { lines }) => add(record, lines) })
   } catch (error) {
     if (!(error instanceof CsvError)) throw error
     throw badQuotes(line)
   }
   return rows
+}
+
+/** Checks a table's size, and returns its text as the CSV parser needs it. @throws EtalonError `cli/bad-table` */
+function withinLimits(text: string): { readonly joined: string; readonly delimiter: string } {
+  refuseBinary(text)
+  const lines = text.split(LINE_BREAK, TABLE_LINES_MAX + 2)
+  if (lines.length > TABLE_LINES_MAX + 1) throw badTable(`the file has more than ${TABLE_LINES_MAX} lines`, SPLIT)
+  const long = lines.findIndex((line) => line.length > LINE_LENGTH_MAX)
+  if (long >= 0) throw badTable(`it has more than ${LINE_LENGTH_MAX} characters`, SPLIT, long + 1)
+  const delimiter = separatorOf(lines)
+  const joined = text.includes('\r') ? lines.join('\n') : text
+  const meter = new RowMeter(delimiter, LINE_LENGTH_MAX)
+  if (!meter.read(joined)) throw longRow(meter.breaksBefore + 1)
+  if (meter.cells > TABLE_CELLS_MAX) throw badTable(`the table has more than ${TABLE_CELLS_MAX} cells`, SPLIT)
+  return { joined, delimiter }
+}
+
+/** Only short cells are shared, because only they take many times their size in the file. */
+const SHARED = { lengthMax: 5, countMax: 262_144 }
+
+/** Returns a function that gives equal cells the same string. */
+function cellSharer(): (cell: string) => string {
+  const known = new Map<string, string>()
+  return (cell) => {
+    if (cell.length < 2 || cell.length > SHARED.lengthMax) return cell
+    const shared = known.get(cell)
+    if (shared === undefined && known.size < SHARED.countMax) known.set(cell, cell)
+    return shared ?? cell
+  }
 }
 
 /** Returns a table's separator, judging by its first non-empty lines. */

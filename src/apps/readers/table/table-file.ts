@@ -12,8 +12,10 @@ import {
   CSV_DIALECT,
   encodingOfStart,
   HEAD_LINES_MAX,
+  headCounter,
   LINE_BREAK,
   LINE_LENGTH_MAX,
+  longRow,
   type PartOptions,
   type Row,
   refuseBinary,
@@ -21,6 +23,7 @@ import {
   separatorOf,
   unwrapTable,
 } from './records.js'
+import { RowMeter } from './row-meter.js'
 
 /**
  * Streams a text table of any size from its file in chunks, in as many passes as needed. A table inside a workbook or
@@ -29,6 +32,11 @@ import {
 
 /** Chunk size for reading. The separator is detected from the first chunk. */
 const PIECE_BYTES = 256 * 1024
+/**
+ * Maximum number of consecutive empty lines in a list, statement or level log. It is twice the rows of a worksheet.
+ * @limit lines. Beyond the limit: `cli/bad-table`
+ */
+const EMPTY_LINES_MAX = 2_097_152
 const LINE_BREAKS = new RegExp(LINE_BREAK, 'g')
 
 export class TableFile {
@@ -73,7 +81,9 @@ export class TableFile {
    */
   async head(): Promise<Row[]> {
     const head: Row[] = []
+    const count = headCounter()
     for await (const row of this.rows()) {
+      count(row)
       head.push(row)
       if (head.length === HEAD_LINES_MAX) break
     }
@@ -87,6 +97,7 @@ export class TableFile {
   async *rows(): AsyncGenerator<Row> {
     const texts = this.#texts()
     let linesRead = 0
+    let lastFilled = 0
     let rest = ''
     try {
       // Fast path, used as long as each line is a complete row. The CSV parser then continues with the same iterator,
@@ -100,8 +111,11 @@ export class TableFile {
         for (const record of records) {
           linesRead += 1
           const row = rowOf(record, linesRead)
-          if (row !== undefined) yield row
+          if (row === undefined) continue
+          lastFilled = linesRead
+          yield row
         }
+        refuseEmptyLines(lastFilled, linesRead)
         rest = unfinished
       }
       yield* this.#parsed(startingWith(rest, texts), linesRead)
@@ -113,6 +127,17 @@ export class TableFile {
   /** Parses the rest of the file, whose rows may span several lines. */
   async *#parsed(texts: AsyncIterable<string>, linesRead: number): AsyncGenerator<Row> {
     let line = linesRead + 1
+    let lastFilled = linesRead
+    const meter = new RowMeter(this.#separator, LINE_LENGTH_MAX)
+    async function* measured(): AsyncGenerator<string> {
+      for await (const text of texts) {
+        const { cells } = meter
+        if (!meter.read(text)) throw longRow(linesRead + meter.breaksBefore + 1)
+        if (meter.cells > cells) lastFilled = linesRead + meter.breaksBefore
+        refuseEmptyLines(lastFilled, linesRead + meter.breaksBefore)
+        yield text
+      }
+    }
     const parser = parse({
       ...CSV_DIALECT,
       delimiter: this.#separator,
@@ -125,12 +150,10 @@ export class TableFile {
     })
     try {
       // An error in the source stream destroys the parser, so it is caught here too.
-      yield* pipeline(Readable.from(texts, { highWaterMark: 1 }), parser, () => undefined)
+      yield* pipeline(Readable.from(measured(), { highWaterMark: 1 }), parser, () => undefined)
     } catch (error) {
       if (!(error instanceof CsvError)) throw error
-      if (error.code !== 'CSV_MAX_RECORD_SIZE') throw badQuotes(line)
-      const why = `the row has more than ${LINE_LENGTH_MAX} characters, or a quote is not closed`
-      throw badTable(why, 'Correct the quotes, or export fewer columns.', line)
+      throw error.code === 'CSV_MAX_RECORD_SIZE' ? longRow(line) : badQuotes(line)
     }
   }
 
@@ -201,6 +224,11 @@ function recordsOfLines(lines: readonly string[], delimiter: string): string[][]
   if (parsed.length !== quoted.length) return undefined
   const recordOfQuoted = new Map(quoted.map((line, i) => [line, parsed[i] ?? []]))
   return lines.map((line) => (line.includes('"') ? (recordOfQuoted.get(line) ?? []) : line.split(delimiter)))
+}
+
+function refuseEmptyLines(lastFilled: number, lines: number): void {
+  if (lines - lastFilled <= EMPTY_LINES_MAX) return
+  throw badTable(`more than ${EMPTY_LINES_MAX} empty lines follow each other`, 'Export the file again.', lastFilled + 1)
 }
 
 async function* startingWith(first: string, rest: AsyncIterable<string>): AsyncGenerator<string> {

@@ -1,4 +1,4 @@
-import { LINE_BREAK } from '../table/records.js'
+import { LINE_BREAK, LINE_LENGTH_MAX, TABLE_CELLS_MAX, TABLE_LINES_MAX } from '../table/records.js'
 import { isLogTitle } from './channels.js'
 
 /**
@@ -8,14 +8,15 @@ import { isLogTitle } from './channels.js'
 
 /**
  * Converts an irregular file to a regular table with the same line numbers.
- * @returns `undefined` if no chosen line ends in a number, or if a comma may be either a separator or a decimal mark
+ * @returns `undefined` if it exceeds the limits of a table, if no chosen line ends in a number, or if a comma may be either a separator or a decimal mark
  */
 export function regularTable(
   text: string,
   rowZeroLine: number,
   isChosen: (line: number) => boolean,
 ): string | undefined {
-  const lines = text.trimEnd().split(LINE_BREAK)
+  const lines = text.trimEnd().split(LINE_BREAK, TABLE_LINES_MAX + 1)
+  if (lines.length > TABLE_LINES_MAX || lines.some(({ length }) => length > LINE_LENGTH_MAX)) return undefined
   const chosen = lines.filter((_, i) => isChosen(i + 1))
   const separator = chosen.some((line) => /[;\t]/.test(line)) ? /[;\t]/ : ','
   const cellsOf = (line: string): string[] => line.split(separator).map((cell) => cell.replaceAll('"', '').trim())
@@ -28,6 +29,7 @@ export function regularTable(
   if (!chosen.some(hasLevel) || (separator === ',' && !hasPoints && chosen.some(maySplitLevel))) return undefined
   const [title = ''] = titles
   const header = title.startsWith('#') || (titles.length === 1 && !isLogTitle(title)) ? ['level'] : titles
+  if (header.length * lines.length > TABLE_CELLS_MAX) return undefined
   const rowOf = (cells: readonly string[]): string[] =>
     header.map((_, i) => (i === header.length - 1 ? cells.at(-1) : cells[i]) ?? '')
   const isRow = (line: string, number: number): boolean => isChosen(number) || hasLevel(line)

@@ -23,8 +23,28 @@ export interface Part {
   readonly name: string
   /** Other spellings of the name, by which the part can be chosen. */
   readonly aliases?: readonly string[]
-  /** @throws Refusal, or whatever error the underlying library throws for a damaged part */
-  read(): Promise<Uint8Array>
+  /**
+   * @param bytesMaxOf limits the size of a compressed part. It is asked before more than the head is unpacked.
+   * @throws Refusal, or whatever error the underlying library throws for a damaged part
+   */
+  read(bytesMaxOf?: SizeLimit): Promise<Uint8Array>
+}
+
+/** Returns the size limit of a file that begins with the given bytes, which are at least `HEAD_BYTES`. */
+export type SizeLimit = (head: Uint8Array) => number
+
+export const HEAD_BYTES = 64 * 1_024
+/** A part of up to this size is cheap to unpack, so its limit is checked afterwards. */
+export const SMALL_BYTES_MAX = 16 * 1_048_576
+
+/** Thrown if a part exceeds its `SizeLimit`. */
+export class LargePart extends Error {
+  readonly bytesMax: number
+
+  constructor(bytesMax: number) {
+    super(`it has more than ${bytesMax} bytes`)
+    this.bytesMax = bytesMax
+  }
 }
 
 /** Thrown if a wrapper cannot be opened. `unwrap` adds the file name and the error code. */

@@ -1,12 +1,19 @@
-import { inflateSync } from 'node:zlib'
+import { constants, inflateSync } from 'node:zlib'
 import { PDF, PdfArray, PdfDict, PdfName, PdfNumber, type PdfObject, type PdfRef, PdfStream } from '@libpdf/core'
-import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
-
-/**
- * Maximum number of objects in a PDF document, across all revisions.
- * @limit objects. Beyond the limit: The file is rejected.
- */
-const PDF_OBJECTS_MAX = 1_000_000
+import {
+  type Budget,
+  bufferOf,
+  encrypted,
+  HEAD_BYTES,
+  LargePart,
+  overLimit,
+  PARTS_MAX,
+  type Part,
+  Refusal,
+  type SizeLimit,
+  SMALL_BYTES_MAX,
+} from './part.js'
+import { checkObjects, countValues, PDF_OBJECT_BYTES_MAX, PDF_OBJECTS_MAX } from './pdf-syntax.js'
 
 /**
  * Maximum nesting depth of a PDF document's page tree.
@@ -22,6 +29,7 @@ interface Attached {
 
 /** Returns the files that are attached to the newest revision of a document, or to its pages. */
 export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attached> {
+  checkObjects(bytes)
   const pdf = await load(bytes, budget)
   if (pdf.isEncrypted && !pdf.isAuthenticated) throw encrypted()
   // Reject a truncated document, because the library would read whatever it finds, which may be an older revision or a
@@ -75,7 +83,10 @@ function attachedTo(pdf: PDF, budget: Budget): Attached {
     const name = (object.getString('UF', resolve) ?? object.getString('F', resolve))?.asString() ?? 'attachment'
     const stream = files.get('UF', resolve) ?? files.get('F', resolve)
     if (!(stream instanceof PdfStream)) throw new Error(`the attachment ${name} has no content`)
-    parts.set(stream, { name, read: async () => withinLimits(budget, () => stream.getDecodedData()) })
+    parts.set(stream, {
+      name,
+      read: async (bytesMaxOf = () => budget.left) => withinLimits(budget, () => stream.getDecodedData(), bytesMaxOf),
+    })
     if (parts.size > PARTS_MAX) throw overLimit(PARTS_MAX, 'attachments')
   }
   return { parts: [...parts.values()], isSigned }
@@ -104,8 +115,9 @@ const { getDecodedData } = PdfStream.prototype
  * Runs a synchronous library call with our resource limits enforced. The library has no limits of its own, and returns
  * partial data for a damaged stream. This function therefore patches `getDecodedData` to check each stream before the
  * library decodes it. The patch depends on the library's internals, so package.json pins its version.
+ * @param bytesMaxOf given if the call decodes an attachment. Any other stream holds objects or cross-references.
  */
-function withinLimits<Result>(budget: Budget, call: () => Result): Result {
+function withinLimits<Result>(budget: Budget, call: () => Result, bytesMaxOf?: SizeLimit): Result {
   let failure: unknown
   let objects = 0
   PdfStream.prototype.getDecodedData = function (this: PdfStream): Uint8Array {
@@ -113,19 +125,27 @@ function withinLimits<Result>(budget: Budget, call: () => Result): Result {
       if (failure !== undefined) throw failure
       objects += objectsListedBy(this)
       if (objects > PDF_OBJECTS_MAX) throw overLimit(PDF_OBJECTS_MAX, 'objects')
-      checkStream(this, budget)
+      const data = checkStream(this, budget, bytesMaxOf)
+      if (bytesMaxOf === undefined && this.has('First')) checkObjects(data)
+      // Without a predictor, the library would only unpack the same data again.
+      if (!this.has('DecodeParms')) return data
     } catch (error) {
       failure = error
       throw error
     }
     return getDecodedData.call(this)
   }
+  const stopCounting = countValues((refusal) => {
+    failure ??= refusal
+    throw failure
+  })
   try {
     const result = call()
     // The library may have caught the error, and gone on without the stream.
     if (failure !== undefined) throw failure
     return result
   } finally {
+    stopCounting()
     PdfStream.prototype.getDecodedData = getDecodedData
   }
 }
@@ -137,12 +157,13 @@ function objectsListedBy(stream: PdfStream): number {
   return [...counts, stream.get('N')].reduce((sum, it) => sum + (it instanceof PdfNumber ? Math.abs(it.value) : 0), 0)
 }
 
-function checkStream(stream: PdfStream, budget: Budget): void {
+/** Returns the data of a stream, with its filters undone but not their predictors. */
+function checkStream(stream: PdfStream, budget: Budget, bytesMaxOf: SizeLimit | undefined): Uint8Array {
   const filters = stream.get('Filter')
   let { data } = stream
   for (const filter of filters instanceof PdfArray ? filters : filters ? [filters] : []) {
     const name = filter instanceof PdfName ? filter.value : filter.type
-    if (name === 'FlateDecode') data = inflated(data, budget)
+    if (name === 'FlateDecode') data = inflated(data, budget, bytesMaxOf)
     else if (name.startsWith('ASCII')) data = getDecodedData.call(new PdfStream([['Filter', filter]], data))
     else
       throw new Refusal(`it uses the filter ${name}, which is not supported`, 'Save the attachment with a PDF viewer.')
@@ -153,13 +174,32 @@ function checkStream(stream: PdfStream, budget: Budget): void {
       throw new Refusal('it has a stream that is compressed twice', 'Save the attachment with a PDF viewer.')
     }
   }
+  return data
 }
 
-function inflated(data: Uint8Array, budget: Budget): Uint8Array {
-  try {
-    return inflateSync(data, { maxOutputLength: budget.left })
-  } catch (error) {
-    if (error instanceof RangeError) budget.spend(budget.left)
-    throw error
+function inflated(data: Uint8Array, budget: Budget, bytesMaxOf: SizeLimit | undefined): Uint8Array {
+  const within = (bytesMax: number): Uint8Array | undefined => {
+    try {
+      return inflateSync(data, { maxOutputLength: Math.min(bytesMax, budget.left) })
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error
+      if (bytesMax >= budget.left) budget.spend(budget.left)
+      return undefined
+    }
+  }
+  const small = within(bytesMaxOf === undefined ? PDF_OBJECT_BYTES_MAX : SMALL_BYTES_MAX)
+  if (small !== undefined) return small
+  if (bytesMaxOf === undefined) throw overLimit(PDF_OBJECT_BYTES_MAX, 'bytes in one stream of objects')
+  const bytesMax = bytesMaxOf(inflatedHead(data))
+  const large = bytesMax > SMALL_BYTES_MAX ? within(bytesMax) : undefined
+  if (large === undefined) throw new LargePart(bytesMax)
+  return large
+}
+
+/** Unpacks the beginning of a long stream. It takes small steps, because one byte can stand for a thousand. */
+function inflatedHead(data: Uint8Array): Uint8Array {
+  for (let length = 1_024; ; length += Math.min(length, 2 * HEAD_BYTES)) {
+    const head = inflateSync(data.subarray(0, length), { finishFlush: constants.Z_SYNC_FLUSH })
+    if (head.length >= HEAD_BYTES || length >= data.length) return head
   }
 }

@@ -1,7 +1,7 @@
 import { type NumberText, numberText } from './cell-text.js'
 import { CELL_END, fillMerged, type Range } from './merged-cells.js'
 import { overLimit } from './part.js'
-import { type Element, eachElement } from './xml-elements.js'
+import { appended, type Element, eachElement } from './xml-elements.js'
 
 /**
  * Converts one sheet of a workbook to semicolon-separated CSV. Empty rows are kept, so line numbers match row numbers.
@@ -15,7 +15,8 @@ export interface SheetOptions {
 }
 
 interface Workbook {
-  readonly strings: readonly string[]
+  /** Returns the shared string with the given index. */
+  readonly stringAt: (index: number) => string | undefined
   readonly styles: readonly NumberText[]
   /**
    * Whether the workbook was written by a program that does not compute formulas. Such programs store 0 as each
@@ -31,12 +32,17 @@ interface Cell {
 
 /** The highest row number that xlsx allows. */
 const LAST_ROW = 1_048_576
+/**
+ * Maximum number of ranges of merged cells in a sheet.
+ * @limit ranges. Beyond the limit: The file is rejected.
+ */
+const RANGES_MAX = 1_048_576
 const GENERAL = numberText('General', 1900)
 
 /** Returns whether an element holds cell text, as opposed to a phonetic guide. */
 export const isTextRun = ({ name, parent }: Element): boolean => name === 't' && parent?.name !== 'rPh'
 
-export function sheetText(xml: Uint8Array, workbook: Workbook, { bytesMax, cellBreak = '\n' }: SheetOptions): string {
+export function sheetBytes(xml: string, workbook: Workbook, { bytesMax, cellBreak = '\n' }: SheetOptions): Buffer {
   const rows: string[] = []
   const ranges: Range[] = []
   let cells: string[] = []
@@ -51,7 +57,7 @@ export function sheetText(xml: Uint8Array, workbook: Workbook, { bytesMax, cellB
   }
   eachElement(xml, (element) => {
     const { name, attributes } = element
-    if (name === 'v' || isTextRun(element)) cell.value += element.text
+    if (name === 'v' || isTextRun(element)) cell.value = appended(cell.value, element.text)
     else if (name === 'f') cell.isFormula = true
     else if (name === 'c') {
       column = nextPosition(column, attributes.r === undefined ? undefined : columnOf(attributes.r))
@@ -69,9 +75,14 @@ export function sheetText(xml: Uint8Array, workbook: Workbook, { bytesMax, cellB
       cells = []
       column = 0
     } else if (name === 'mergeCell') ranges.push(rangeOf(attributes.ref ?? ''))
+    if (ranges.length > RANGES_MAX) throw overLimit(RANGES_MAX, 'ranges of merged cells')
   })
   fillMerged(rows, ranges, spend)
-  return Array.from(rows, (it) => (it === undefined ? '\n' : lineOf(it.split(CELL_END), width))).join('')
+  // Each line is written by itself, because the whole text would be a second copy of the rows on the heap.
+  const bytes = Buffer.allocUnsafe(rows.reduce((sum, it) => sum + Buffer.byteLength(it) + width, rows.length))
+  let size = 0
+  for (const it of rows) size += bytes.write(it === undefined ? '\n' : lineOf(it.split(CELL_END), width), size)
+  return bytes.subarray(0, size)
 }
 
 const lineOf = (cells: readonly string[], width: number): string =>
@@ -110,7 +121,7 @@ function cellText(
   if (type === 'b') return value === '0' ? 'FALSE' : 'TRUE'
   if (type === 'n' && Number.isFinite(Number(value)))
     return (workbook.styles[Number(style ?? 0)] ?? GENERAL)(Number(value))
-  const text = type === 's' ? workbook.strings[Number(value)] : value
+  const text = type === 's' ? workbook.stringAt(Number(value)) : value
   if (text === undefined) throw new Error('a cell refers to a missing shared string')
   return text.replaceAll(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
 }

@@ -1,6 +1,16 @@
 import type { ErrorCode } from '../../../base/error-catalogue.js'
 import { EtalonError } from '../../../base/errors.js'
-import { Budget, bufferOf, encrypted, overLimit, type Part, Refusal, WRAPPER_BYTES_MAX } from './part.js'
+import {
+  Budget,
+  bufferOf,
+  encrypted,
+  LargePart,
+  overLimit,
+  type Part,
+  Refusal,
+  type SizeLimit,
+  WRAPPER_BYTES_MAX,
+} from './part.js'
 import type { SheetOptions } from './sheet.js'
 
 /**
@@ -33,6 +43,8 @@ export interface UnwrapOptions extends SheetOptions {
   readonly code: ErrorCode
   /** The name of the part to read. For nested wrappers, the names are joined with slashes. */
   readonly part?: string | undefined
+  /** Gives a lower limit than `bytesMax` for some kinds of part. */
+  readonly bytesMaxOf?: SizeLimit
 }
 
 export interface Unwrapped {
@@ -59,13 +71,22 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
   const budget = new Budget()
   let bytes = file
   let wanted = options.part
+  const bytesMaxOf: SizeLimit = (head) =>
+    wrapperFormatOf(head) === undefined
+      ? Math.min(options.bytesMax, options.bytesMaxOf?.(head) ?? options.bytesMax)
+      : WRAPPER_BYTES_MAX
   try {
     while (wrapperFormatOf(bytes) !== undefined) {
       if (bytes.length > WRAPPER_BYTES_MAX) throw overLimit(WRAPPER_BYTES_MAX, 'bytes')
       if (wrappers.length === WRAPPER_DEPTH_MAX) throw overLimit(WRAPPER_DEPTH_MAX, 'wrappers around its content')
       const { format, parts, rest = [] } = await open(bytes, budget, wanted, options)
       const { part, inner } = choose(parts, wanted, NOUNS[format])
-      bytes = await part.read()
+      bytes = await part.read(bytesMaxOf).catch((error: unknown) => {
+        if (!(error instanceof LargePart)) throw error
+        // The message then names the part.
+        wrappers.push({ format, part: part.name, notChecked: [] })
+        throw overLimit(error.bytesMax, 'bytes')
+      })
       if (inner !== undefined && wrapperFormatOf(bytes) === undefined) throw noSuch(parts, wanted, NOUNS[format])
       const others = parts.filter((it) => it !== part)
       wrappers.push({ format, part: part.name, notChecked: others.length > 0 ? [...rest, listOf(others)] : rest })
@@ -76,6 +97,7 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
     if (wrappers.length > 0 && bytes.length > options.bytesMax) throw overLimit(options.bytesMax, 'bytes')
     return { bytes, wrappers }
   } catch (cause) {
+    if (cause instanceof EtalonError) throw cause
     // A missing library does not mean that the file is damaged.
     if ((cause as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND') throw cause
     const damage = `it is damaged or cut off (${(cause as Error).message.slice(0, 200)})`

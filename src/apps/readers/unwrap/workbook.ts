@@ -1,9 +1,9 @@
 import { posix } from 'node:path'
 import { getFormatFromId } from 'numfmt'
 import { type NumberText, numberText } from './cell-text.js'
-import { bufferOf, overLimit, PARTS_MAX, type Part } from './part.js'
-import { isTextRun, type SheetOptions, sheetText } from './sheet.js'
-import { eachElement } from './xml-elements.js'
+import { overLimit, PARTS_MAX, type Part } from './part.js'
+import { isTextRun, type SheetOptions, sheetBytes } from './sheet.js'
+import { eachElement, WORKBOOK_TEXT_MAX, xmlText } from './xml-elements.js'
 
 /** Reads the sheets of an xlsx workbook (ECMA-376, part 1, section 18). */
 
@@ -12,6 +12,12 @@ import { eachElement } from './xml-elements.js'
  * @limit styles. Beyond the limit: The file is rejected.
  */
 const STYLES_MAX = 65_536
+
+/**
+ * Maximum number of shared strings in a workbook. The largest sheet uses fewer.
+ * @limit strings. Beyond the limit: The file is rejected.
+ */
+const STRINGS_MAX = 8_388_608
 
 const isTrue = (flag: string | undefined): boolean => flag === '1' || flag === 'true'
 const VALUE = /<(?:\w{1,32}:)?(?:v|is|f)[\s>]/
@@ -26,11 +32,11 @@ export async function sheetParts(
   wanted: string | undefined,
   options: SheetOptions,
 ): Promise<readonly Part[]> {
-  const read = async (target: string): Promise<Uint8Array> => {
+  const read = async (target: string): Promise<string> => {
     const path = posix.resolve('/xl', target).slice(1).toLowerCase()
     const [file, duplicate] = files.filter(({ name }) => name.toLowerCase() === path)
     if (file === undefined || duplicate !== undefined) throw new Error(`it needs exactly one ${path}`)
-    return await file.read()
+    return xmlText(await file.read())
   }
   const targets = new Map<string | undefined, string>()
   eachElement(await read('_rels/workbook.xml.rels'), ({ attributes: { Id, Type = '', Target = '' } }) => {
@@ -49,7 +55,7 @@ export async function sheetParts(
   })
   const [strings, styles] = [targets.get('type sharedStrings'), targets.get('type styles')]
   const workbook = {
-    strings: strings === undefined ? [] : stringsOf(await read(strings)),
+    stringAt: stringsOf(strings === undefined ? undefined : await read(strings)),
     styles: styles === undefined ? [] : stylesOf(await read(styles), epoch),
     isUncalculated,
   }
@@ -57,25 +63,33 @@ export async function sheetParts(
   const parts: Part[] = []
   for (const { name, target } of sheets) {
     const xml = isNamed ? undefined : await read(target)
-    if (xml !== undefined && !VALUE.test(bufferOf(xml).toString('latin1').replaceAll('\0', ''))) continue
-    parts.push({ name, read: async () => Buffer.from(sheetText(xml ?? (await read(target)), workbook, options)) })
+    if (xml !== undefined && !VALUE.test(xml)) continue
+    parts.push({ name, read: async () => sheetBytes(xml ?? (await read(target)), workbook, options) })
   }
   return parts
 }
 
-function stringsOf(xml: Uint8Array): readonly string[] {
-  const strings: string[] = []
-  let text = ''
+/** Keeps the shared strings in one buffer, because millions of short strings would take several times their size. */
+function stringsOf(xml: string | undefined): (index: number) => string | undefined {
+  if (xml === undefined) return () => undefined
+  // A character takes at most three bytes. The system provides the pages only when they are written.
+  const bytes = Buffer.alloc(3 * xml.length)
+  const starts = new Uint32Array(STRINGS_MAX + 1)
+  let [count, size] = [0, 0]
   eachElement(xml, (element) => {
-    if (isTextRun(element)) text += element.text
+    if (isTextRun(element)) size += bytes.write(element.text, size)
+    if (size - (starts[count] ?? 0) > WORKBOOK_TEXT_MAX) throw overLimit(WORKBOOK_TEXT_MAX, 'characters in a cell')
     if (element.name !== 'si') return
-    strings.push(text)
-    text = ''
+    if (count === STRINGS_MAX) throw overLimit(STRINGS_MAX, 'shared strings')
+    starts[++count] = size
   })
-  return strings
+  return (index) =>
+    Number.isInteger(index) && index >= 0 && index < count
+      ? bytes.toString('utf8', starts[index], starts[index + 1])
+      : undefined
 }
 
-function stylesOf(xml: Uint8Array, epoch: 1900 | 1904): readonly NumberText[] {
+function stylesOf(xml: string, epoch: 1900 | 1904): readonly NumberText[] {
   const patterns = new Map<string, string>()
   const ids: string[] = []
   eachElement(xml, ({ name, parent, attributes: { numFmtId = '0', formatCode = '' } }) => {

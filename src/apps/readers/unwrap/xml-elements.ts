@@ -1,11 +1,13 @@
 import { Parser } from 'saxen'
 import { fileText } from '../../../base/file-text.js'
+import { bufferOf, overLimit } from './part.js'
 
 export interface Element {
   /** The name without its namespace prefix. Prefixes are also stripped from attribute names. */
   readonly name: string
   readonly attributes: Readonly<Record<string, string | undefined>>
   readonly parent: Element | undefined
+  /** Collected only for the elements that hold a cell's value. */
   text: string
 }
 
@@ -14,6 +16,39 @@ export interface Element {
  * @limit levels. Beyond the limit: The file is rejected as damaged.
  */
 const WORKBOOK_DEPTH_MAX = 64
+
+/**
+ * Maximum length of a cell in a workbook, and of a tag with the text that follows it.
+ * @limit characters. Beyond the limit: The file is rejected.
+ */
+export const WORKBOOK_TEXT_MAX = 1_048_576
+/**
+ * Maximum number of tags in one XML file of a workbook. The largest sheet has fewer.
+ * @limit tags. Beyond the limit: The file is rejected.
+ */
+const WORKBOOK_TAGS_MAX = 50_331_648
+
+/** Appends to the text of a cell. @throws Refusal */
+export function appended(text: string, more: string): string {
+  if (text.length + more.length > WORKBOOK_TEXT_MAX) throw overLimit(WORKBOOK_TEXT_MAX, 'characters in a cell')
+  return text + more
+}
+
+const TAG_START = 0x3c
+
+/** Decodes an XML file after checking its tags, because the parser handles each tag and text in one piece. */
+export function xmlText(xml: Uint8Array): string {
+  const bytes = bufferOf(xml)
+  let [tags, last] = [0, 0]
+  for (let at = 0; at < bytes.length; at++) {
+    if (at - last > WORKBOOK_TEXT_MAX) throw overLimit(WORKBOOK_TEXT_MAX, 'characters in a tag or cell')
+    if (bytes[at] !== TAG_START) continue
+    last = at
+    tags += 1
+    if (tags > WORKBOOK_TAGS_MAX) throw overLimit(WORKBOOK_TAGS_MAX, 'tags')
+  }
+  return fileText(xml)
+}
 
 const local = (name: string): string => name.slice(name.indexOf(':') + 1)
 
@@ -25,11 +60,11 @@ const withAstral = (text: string): string =>
   })
 
 /** Visits each element at its closing tag. It builds no tree, because a sheet can have millions of elements. */
-export function eachElement(xml: Uint8Array, visit: (element: Element) => void): void {
+export function eachElement(xml: string, visit: (element: Element) => void): void {
   const open: Element[] = []
   const append = (text: string): void => {
     const element = open.at(-1)
-    if (element !== undefined) element.text += text
+    if (element?.name === 'v' || element?.name === 't') element.text = appended(element.text, text)
   }
   const parser = new Parser()
   parser.on('openTag', (name, stated, decode) => {
@@ -44,6 +79,6 @@ export function eachElement(xml: Uint8Array, visit: (element: Element) => void):
     const closed = open.pop() as Element
     visit(closed)
   })
-  parser.parse(fileText(xml))
+  parser.parse(xml)
   if (open.length > 0) throw new Error('its XML is cut off')
 }

@@ -1,7 +1,19 @@
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import yauzl, { type Entry, type ZipFile } from 'yauzl'
-import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
+import {
+  type Budget,
+  bufferOf,
+  encrypted,
+  HEAD_BYTES,
+  LargePart,
+  overLimit,
+  PARTS_MAX,
+  type Part,
+  Refusal,
+  type SizeLimit,
+  SMALL_BYTES_MAX,
+} from './part.js'
 
 /** Matches the entries to ignore: folders, and the metadata files that macOS and Windows add automatically. */
 const NO_CONTENT = /^$|\/$|(?:^|\/)(?:__MACOSX\/|\._[^/]*$|(?:\.DS_Store|Thumbs\.db|desktop\.ini)$)/
@@ -28,7 +40,7 @@ export async function zipParts(bytes: Uint8Array, budget: Budget): Promise<reado
     const name = decoded.replace(/^\/+/, '')
     if (NO_CONTENT.test(name)) continue
     const aliases = [stated, decoded, name.normalize('NFC'), name.normalize('NFD')]
-    parts.push({ name, aliases, read: () => read(zip, entry, name, budget) })
+    parts.push({ name, aliases, read: (bytesMaxOf) => read(zip, entry, name, budget, bytesMaxOf) })
   }
   return parts
 }
@@ -44,18 +56,29 @@ function withoutTail(bytes: Buffer): Buffer {
   return isOwn ? bytes.subarray(0, end) : bytes
 }
 
-async function read(zip: ZipFile, entry: Entry, name: string, budget: Budget): Promise<Uint8Array> {
+async function read(
+  zip: ZipFile,
+  entry: Entry,
+  name: string,
+  budget: Budget,
+  bytesMaxOf?: SizeLimit,
+): Promise<Uint8Array> {
   const { compressionMethod: method, uncompressedSize } = entry
   if (entry.isEncrypted()) throw encrypted()
   if (method !== STORED && method !== DEFLATED) {
     throw new Refusal(`it is compressed with method ${method}, not with Deflate`, 'Unpack it with another program.')
   }
   budget.spend(uncompressedSize)
+  // The system provides the pages only when they are written.
   const bytes = Buffer.alloc(uncompressedSize)
   let length = 0
   for await (const piece of await zip.openReadStreamPromise(entry)) {
     const copied = (piece as Buffer).copy(bytes, length)
+    const isHeadNew = length < HEAD_BYTES && length + copied >= HEAD_BYTES
     length += copied
+    if (!isHeadNew || uncompressedSize <= SMALL_BYTES_MAX) continue
+    const bytesMax = bytesMaxOf?.(bytes.subarray(0, length)) ?? uncompressedSize
+    if (uncompressedSize > bytesMax) throw new LargePart(bytesMax)
   }
   if (crc32(bytes) !== entry.crc32) throw new Error(`the checksum of ${name} is wrong`)
   return bytes

@@ -1,7 +1,7 @@
 import { fromBase64, toBase64, toHex } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { newerFormat, refuseNewer } from '../../../base/file-formats.js'
-import { FILE_JSON, refuseCostly } from '../../../base/file-json.js'
+import { PROOF_JSON, refuseCostly } from '../../../base/file-json.js'
 import { timeText } from '../../../base/time-text.js'
 import { isEachView, LightClient } from '../../../client/light-client.js'
 import { decodeHeader } from '../../../protocol/codec/block.js'
@@ -67,7 +67,7 @@ export function readFinal(document: FinalityDocument & { readonly header: string
  */
 export function readStampedFile(genesis: Genesis, bytes: Uint8Array): SealedHeader {
   const text = Buffer.from(bytes).toString()
-  refuseCostly(text, FILE_JSON, 'the file')
+  refuseCostly(text, PROOF_JSON, 'the file')
   const document = JSON.parse(text) as FinalHeader & {
     readonly views: readonly ViewLinkDocument[]
   }

@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { headOf, isWrapperFile } from '../../../apps/readers/unwrap/file.js'
 import type { Wrapper } from '../../../apps/readers/unwrap/unwrap.js'
-import { type EvidenceKind, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/verify/kind.js'
+import { type EvidenceKind, evidenceBytesMax, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/verify/kind.js'
 import { exportTooLarge, SMART_METER_BYTES_MAX } from '../../../apps/verify/smart-meter/container.js'
-import { encodingOf, fileText } from '../../../base/file-text.js'
+import { encodingOf } from '../../../base/file-text.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
 import { readCertificateBytes } from '../../files/certificate-files.js'
 import { readUnwrapped } from '../../files/wrapped-file.js'
@@ -38,6 +38,7 @@ export async function openEvidence(path: string, part?: string): Promise<Evidenc
       code: 'receipt/not-a-receipt',
       part,
       bytesMax: FILE_BYTES_MAX.text,
+      bytesMaxOf: evidenceBytesMax,
     })
     return {
       kind: await kindOf(bytes, wrappers.at(-1)?.part ?? path),
@@ -54,9 +55,6 @@ export async function openEvidence(path: string, part?: string): Promise<Evidenc
     const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)
     return { kind, bytes: readBinaryFile(path, bytesMax, () => tooLarge(`in ${path} has more than ${bytesMax} bytes`)) }
   }
-  // A file that may be a JSON object gets the higher size limit, because etalon's own files can be larger than record
-  // files.
-  const mayBeJson = /^\s*(?:\{|$)/.test(fileText(head))
-  const bytes = readBinaryFile(path, mayBeJson ? FILE_BYTES_MAX.text : FILE_BYTES_MAX.record)
+  const bytes = readBinaryFile(path, Math.min(evidenceBytesMax(head), FILE_BYTES_MAX.text))
   return { kind: await kindOf(bytes, path), bytes }
 }

@@ -3,7 +3,7 @@ import { verifyExport } from '../../../apps/verify/block-export.js'
 import { verifyLogExport } from '../../../apps/verify/log-export.js'
 import { verifyReceipt } from '../../../apps/verify/receipt.js'
 import type { ReceiptSummary } from '../../../apps/verify/receipt-summary.js'
-import { fileText } from '../../../base/file-text.js'
+import { fileText, textLines } from '../../../base/file-text.js'
 import { signedTimeOfReceipt } from '../../../client/index.js'
 import { resultSigner } from '../../../client/records/anchored-key.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
@@ -45,7 +45,7 @@ export async function printProven(
     case 'divergence':
       return await (await import('./divergence.js')).printDivergence(light.genesis, text, options.json)
     case 'block-export': {
-      const lines = () => (bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/))
+      const lines = () => (bytes === undefined ? linesOf(path) : textLines(text))
       const summary = { kind, ...(await verifyExport(light, lines, path)) }
       return printExport(options.json, summary)
     }

@@ -1,6 +1,7 @@
-import type { ContainedRecord } from './found.js'
+import { packedChunks } from '../../../base/file-text.js'
+import { CONTAINER_LENGTH_MAX, type ContainedRecord, peek } from './found.js'
 
-const START = '1b1b1b1b01010101'
+const START = new RegExp([...'1b1b1b1b01010101'].join('\\s*'), 'gi')
 const END = '1b1b1b1b1a'
 
 /**
@@ -8,11 +9,24 @@ const END = '1b1b1b1b1a'
  * truncated first or last file is dropped. Returns `undefined` if the text is not a capture. A single complete file
  * with nothing before it counts as a record, not as a capture.
  */
-export function captureRecords(text: string): readonly ContainedRecord[] | undefined {
-  if (!/^[\da-f\s]+$/i.test(text)) return undefined
-  const digits = text.replaceAll(/\s/g, '').toLowerCase()
-  const [cut, ...files] = digits.split(START)
-  if (files.at(-1)?.includes(END) === false) files.pop()
-  if (files.length === 0 || (files.length === 1 && cut === '')) return undefined
-  return files.map((file) => ({ format: 'sml', text: `${START}${file}`, publicKey: undefined }))
+export function captureRecords(text: string): Iterable<ContainedRecord> | undefined {
+  const cut = /[^\da-f\s]/i.test(text) ? -1 : text.search(START)
+  if (cut === -1) return undefined
+  const [first, all] = peek(filesFrom(text, cut), 2)
+  return first.length === 0 || (first.length === 1 && text.slice(0, cut).trim() === '') ? undefined : all
+}
+
+function* filesFrom(text: string, cut: number): Generator<ContainedRecord> {
+  // What exceeds the length of a container is no SML file, whatever the rest of it is.
+  const fileOf = (start: number, end: number): ContainedRecord => {
+    const chunks = packedChunks(text.slice(start, Math.min(end, start + CONTAINER_LENGTH_MAX)), /\s+/g)
+    return { format: 'sml', text: [...chunks].join('').toLowerCase(), publicKey: undefined }
+  }
+  let start = cut
+  for (const { index } of text.matchAll(START)) {
+    if (index > start) yield fileOf(start, index)
+    start = index
+  }
+  const last = fileOf(start, text.length)
+  if (last.text.includes(END)) yield last
 }

@@ -5,7 +5,16 @@ import { captureRecords } from './capture.js'
 import { type ChargeDetail, countChargeDetails, unreadChargeDetail } from './charge-detail.js'
 import { encodedContents } from './encoded.js'
 import { wrapperOf } from './file-text.js'
-import { type ContainedRecord, type Content, detailContent, type Found, isDetail, OverLimit, unnamed } from './found.js'
+import {
+  CONTAINER_LENGTH_MAX,
+  type ContainedRecord,
+  type Content,
+  detailContent,
+  type Found,
+  isDetail,
+  OverLimit,
+  unnamed,
+} from './found.js'
 import { jsonSpan } from './json-span.js'
 import { textRecords } from './text.js'
 import { xmlRecords } from './xml.js'
@@ -15,13 +24,8 @@ import { xmlRecords } from './xml.js'
  * nothing by itself. Containers often mislabel their format or encoding, so both are detected from the content.
  */
 
-export type { ContainedRecord }
+export { CONTAINER_LENGTH_MAX, type ContainedRecord }
 
-/**
- * Maximum length of a container.
- * @limit characters. Beyond the limit: The container is not read.
- */
-export const CONTAINER_LENGTH_MAX = 4_194_304
 /**
  * Maximum number of signed records per container.
  * @limit records. Beyond the limit: The container is not read.

@@ -1,8 +1,10 @@
 import { base64nopad } from '@scure/base'
 import { fromHex, fromUtf8 } from '../../../base/bytes.js'
+import { packedChunks } from '../../../base/file-text.js'
 import { fromBase32 } from '../frozen/binary-text.js'
+import { captureRecords } from './capture.js'
 import { recordFileText } from './file-text.js'
-import { CONTENT_LENGTH_MIN, type Found, guess, likely } from './found.js'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, likely, peek } from './found.js'
 
 /**
  * Decodes hexadecimal, base32, base64 or base64url text, and yields the contents. White space may appear anywhere.
@@ -11,14 +13,64 @@ import { CONTENT_LENGTH_MIN, type Found, guess, likely } from './found.js'
  */
 export function* encodedContents(text: string): Found {
   if (/[^\w+/=:\s-]/.test(text)) return
-  const blocks = text
-    .replaceAll(/[^\S\n]+/g, '')
-    .split(/(?<==)\n|\n\n/)
-    .filter((block) => block.length >= CONTENT_LENGTH_MIN)
-    .flatMap(unwrapped)
-  const [first] = blocks
-  if (blocks.length > 1) for (const block of blocks) yield* likely(block)
+  const [[first, second], items] = peek(itemsOf(text), 2)
+  if (second !== undefined) for (const item of items) yield* likely(item)
+  else if (first !== undefined && first.length > CONTAINER_LENGTH_MAX) yield* guess(largeText(first))
   else if (first !== undefined) yield* guess(recordFileText(bytesOf(first) ?? new Uint8Array()))
+}
+
+/** Yields the encoded items. One that is longer than a container keeps its white space. */
+function* itemsOf(text: string): Generator<string> {
+  const blockEnd = /(?<==)[^\S\n]*\n|\n\s*\n/g
+  for (let start = 0; start < text.length;) {
+    const match = blockEnd.exec(text)
+    const block = text.slice(start, match?.index)
+    start = match === null ? text.length : blockEnd.lastIndex
+    if (block.length > CONTAINER_LENGTH_MAX) yield* largeItemsOf(block)
+    else if (block.length >= CONTENT_LENGTH_MIN) {
+      const packed = withoutSpaces(block)
+      if (packed.length >= CONTENT_LENGTH_MIN) yield* unwrapped(packed)
+    }
+  }
+}
+
+const withoutSpaces = (text: string): string => text.replaceAll(/[^\S\n]+/g, '')
+
+/** Length of the beginning by which a block that is longer than a container is judged. */
+const SAMPLE_LENGTH = 262_144
+
+function sampleOf(block: string): readonly string[] {
+  const head = withoutSpaces(block.trimStart().slice(0, SAMPLE_LENGTH))
+  return unwrapped(head.includes('\n') ? head.slice(0, head.lastIndexOf('\n')) : head)
+}
+
+function* largeItemsOf(block: string): Generator<string> {
+  if (sampleOf(block).length === 1) return yield block
+  for (const [line] of block.matchAll(/^[^\n]{64}[^\n]*/gm))
+    yield line.length > CONTAINER_LENGTH_MAX ? line : withoutSpaces(line)
+}
+
+/** Decodes a large block in chunks. Returns an empty text unless its beginning decodes to text or to a capture. */
+function largeText(block: string): string {
+  const [sample = ''] = sampleOf(block)
+  const bytes = bytesOf(sample) ?? new Uint8Array()
+  const head = recordFileText(bytes)
+  const isText = head.length <= bytes.length && head.replaceAll(/[ -~\s]+/g, '').length * 10 < head.length
+  if (!isText && captureRecords(head) === undefined) return ''
+  const isHex = !/[^\da-f]/i.test(hexDigits(sample))
+  const decode = isHex ? bytesOf : /[^A-Z2-7=]/.test(sample) ? fromAnyBase64 : fromBase32
+  const all = new Uint8Array(block.length)
+  let length = 0
+  for (const chunk of packedChunks(
+    isHex ? block.slice(/^\s*0x/i.exec(block)?.[0].length) : block,
+    isHex ? /[\s:-]+/g : /\s+/g,
+  )) {
+    const decoded = decode(chunk)
+    if (decoded === undefined) return ''
+    all.set(decoded, length)
+    length += decoded.length
+  }
+  return recordFileText(all.subarray(0, length))
 }
 
 /** Joins a block's wrapped lines, unless they are separate items such as a title, a key and a record. */
@@ -34,8 +86,10 @@ function unwrapped(block: string): readonly string[] {
 /** Maximum line width at which text is still considered wrapped. */
 const WRAP_WIDTH = 160
 
+const hexDigits = (text: string): string => text.replace(/^0x/i, '').replaceAll(/[:-]/g, '')
+
 function bytesOf(text: string): Uint8Array | undefined {
-  const digits = text.replace(/^0x/i, '').replaceAll(/[:-]/g, '')
+  const digits = hexDigits(text)
   if (!/[^\da-f]/i.test(digits)) return fromHex(digits.slice(0, digits.length - (digits.length % 2)).toLowerCase())
   return (/[^A-Z2-7=]/.test(text) ? undefined : fromBase32(text)) ?? fromAnyBase64(text)
 }

@@ -6,17 +6,20 @@ import { encodingOf, type FileEncoding, withoutMark } from '../../../base/file-t
  * file is returned as hexadecimal. NUL characters after a text are dropped, because C firmware often sends a string's
  * terminator, or its whole buffer.
  */
-export function recordFileText(bytes: Uint8Array): string {
+export const recordFileText = (bytes: Uint8Array): string => textUnlessBinary(bytes) ?? toHex(bytes)
+
+/** Like `recordFileText`, but returns `undefined` for a binary file. */
+export function textUnlessBinary(bytes: Uint8Array): string | undefined {
   const encoding = unmarkedEncoding(bytes) ?? encodingOf(bytes)
   const strict = encoding === 'utf-8' ? fromUtf8(bytes) : undefined
   if (strict !== undefined && !strict.includes('\0')) return withoutMark(strict)
   const isSingleByte = encoding === 'utf-8' && strict === undefined
   const padded = strict ?? new TextDecoder(isSingleByte ? 'windows-1252' : encoding).decode(bytes)
   const text = withoutTrailingNuls(padded)
-  if (BINARY.test(text)) return toHex(bytes)
+  if (BINARY.test(text)) return undefined
   if (text.length === padded.length) return text
   // Almost any bytes decode as Windows-1252, so a short binary key that ends in zero could pass for text.
-  return text === '' || (isSingleByte && !isMostlyAscii(bytes, text.length)) ? toHex(bytes) : withoutMark(text)
+  return text === '' || (isSingleByte && !isMostlyAscii(bytes, text.length)) ? undefined : withoutMark(text)
 }
 
 function withoutTrailingNuls(text: string): string {

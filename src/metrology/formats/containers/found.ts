@@ -35,6 +35,28 @@ export class OverLimit implements Problem {
 /** The items found, in order. The search stops at the first problem, or at the record limit. */
 export type Found = Iterable<Content | Problem>
 
+/**
+ * Maximum length of a container.
+ * @limit characters. Beyond the limit: The container is not read.
+ */
+export const CONTAINER_LENGTH_MAX = 4_194_304
+
+/** Returns the first `count` items, and all items including those, without reading any further. */
+export function peek<T>(items: Iterable<T>, count: number): readonly [first: readonly T[], all: Iterable<T>] {
+  const iterator = items[Symbol.iterator]()
+  const first: T[] = []
+  while (first.length < count) {
+    const next = iterator.next()
+    if (next.done === true) return [first, first]
+    first.push(next.value)
+  }
+  function* all(): Generator<T> {
+    yield* first
+    yield* { [Symbol.iterator]: () => iterator }
+  }
+  return [first, all()]
+}
+
 /** Minimum length of a text that may be a record. A shorter one cannot hold a signature. */
 export const CONTENT_LENGTH_MIN = 64
 

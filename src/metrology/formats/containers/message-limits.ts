@@ -1,13 +1,13 @@
 import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../../base/json-limits.js'
 
 /**
- * Base limit on the number of values in a JSON message with signed records. One more value is allowed for every 8
- * characters.
+ * Maximum number of values in a JSON message with signed records. In a gateway's input file, it applies to each part of
+ * a message that is longer than a container.
+ *
+ * Known messages name their members, so they average more than eight characters per value.
  * @limit values. Beyond the limit: The message is not read. A gateway sets it aside as `gateway/unreadable`.
  */
-const MESSAGE_VALUES_MAX = 131_072
-/** Known messages name their members, so they average more than this many characters per value. */
-const VALUE_LENGTH_MIN = 8
+const MESSAGE_VALUES_MAX = 655_360
 /**
  * Maximum nesting depth of any part of a JSON message, including the parts that are not searched for records.
  * @limit levels. Beyond the limit: The message is not read. A gateway sets it aside as `gateway/unreadable`.
@@ -17,7 +17,6 @@ const PARSED_DEPTH_MAX = 1_024
 const MESSAGE_JSON: JsonLimits = {
   depthMax: PARSED_DEPTH_MAX,
   valuesMax: MESSAGE_VALUES_MAX,
-  lengthPerValue: VALUE_LENGTH_MIN,
   exemptLengthMax: SHORT_JSON_LENGTH_MAX,
 }
 

@@ -24,13 +24,11 @@ export const MESSAGE_DEPTH_MAX = 16
 
 type Members = Readonly<Record<string, unknown>>
 
-export const messageRecords = (message: unknown): Found => recordsIn(message, 0, undefined)
-
 /**
  * Yields the records and charge detail records in a JSON value, searching it recursively.
  * @param outerKey the public key given by the nearest enclosing object
  */
-function* recordsIn(value: unknown, depth: number, outerKey: string | undefined): Found {
+export function* messageRecords(value: unknown, depth = 0, outerKey?: string): Found {
   if (typeof value === 'string') yield* guess(value, outerKey)
   if (typeof value !== 'object' || value === null || depth > MESSAGE_DEPTH_MAX) return
   const key = (Array.isArray(value) ? undefined : statedKey(value as Members)) ?? outerKey
@@ -43,7 +41,7 @@ function* recordsIn(value: unknown, depth: number, outerKey: string | undefined)
 }
 
 function* recordsInEach(values: readonly unknown[], depth: number, key: string | undefined): Found {
-  for (const value of values) yield* recordsIn(value, depth, key)
+  for (const value of values) yield* messageRecords(value, depth, key)
 }
 
 /** Returns the records that an object explicitly labels as such, or `undefined` if it has no such fields. */
@@ -71,11 +69,11 @@ function* signedValues(values: readonly (Members | null)[], format: string, publ
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
 const nameOf = (format: unknown): string => textOf(format).toLowerCase()
 
-const KEY_NAME = /^(?:meter[_-]?)?(?:pub(?:lic)?[_-]?)?key$/i
+export const KEY_NAME = /^(?:meter[_-]?)?(?:pub(?:lic)?[_-]?)?key$/i
 /** Length in base64 of the shortest supported key, which is a compressed point of 25 bytes. */
 const KEY_LENGTH_MIN = 34
 
-function statedKey(members: Members): string | undefined {
+export function statedKey(members: Members): string | undefined {
   const isKey = (value: unknown): value is string => typeof value === 'string' && value.length >= KEY_LENGTH_MIN
   const named = Object.keys(members).filter((name) => KEY_NAME.test(name))
   // Prefer names that contain "pub", because a field named just `key` could be any identifier.

@@ -1,8 +1,9 @@
 import { isProblem } from '../frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../frozen/records/record.js'
 import { withExactTotals } from './charge-detail.js'
-import { CONTENT_LENGTH_MIN, type Found, guess, likely, OverLimit, unnamed } from './found.js'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, likely, OverLimit, unnamed } from './found.js'
 import { jsonSpan, parseJson } from './json-span.js'
+import { largeMessageRecords } from './large-message.js'
 import { messageExcess } from './message-limits.js'
 import { messageRecords } from './messages.js'
 import { TextPositions } from './text-positions.js'
@@ -138,6 +139,7 @@ function jsonAt(text: string, start: number, positions: TextPositions): Piece {
   }
   // Skip short fragments. Logs contain many small bracketed items, and a failed parse is slow.
   if (json.length < CONTENT_LENGTH_MIN && !SIGNED.test(json)) return { end, found: [] }
+  if (isClosed && json.length > CONTAINER_LENGTH_MAX) return { end, found: largeMessageRecords(json) }
   const excess = isClosed ? messageExcess(json) : undefined
   if (excess !== undefined) return { end, found: [new OverLimit(`a message has ${excess}`)] }
   const message = isClosed ? parseJson(withExactTotals(json)) : undefined

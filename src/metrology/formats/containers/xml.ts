@@ -1,6 +1,6 @@
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../frozen/xml-text.js'
-import { type Content, type Found, guess } from './found.js'
+import { CONTAINER_LENGTH_MAX, type Content, type Found, guess, OverLimit } from './found.js'
 
 /**
  * Extracts records from XML containers: the `values` document of the S.A.F.E. transparency software (XML_Format.md in
@@ -32,7 +32,29 @@ function hasTooManyReferences(xml: string): boolean {
   return references > XML_REFERENCES_MAX
 }
 
+/**
+ * Maximum length of an XML document that a gateway parses as a whole.
+ * @limit characters. Beyond the limit: Only the elements that are known to hold a record are read.
+ */
+const XML_LENGTH_MAX = 64 * 1_048_576
+/**
+ * Maximum number of tags, attributes and carriage returns in such a document, if it is longer than a container.
+ * @limit marks. Beyond the limit: Only the elements that are known to hold a record are read.
+ */
+const XML_MARKS_MAX = 1_048_576
+
+function excessOf(xml: string): string | undefined {
+  if (xml.length <= CONTAINER_LENGTH_MAX) return undefined
+  if (xml.length > XML_LENGTH_MAX) return `${XML_LENGTH_MAX} characters`
+  const marks = /[<=\r]/g
+  for (let count = 0; marks.test(xml); count++)
+    if (count === XML_MARKS_MAX) return `${XML_MARKS_MAX} tags and attributes`
+  return undefined
+}
+
 export function xmlRecords(xml: string): Found | Problem {
+  const excess = excessOf(xml)
+  if (excess !== undefined) return new OverLimit(`the XML cannot be read: it has more than ${excess}`)
   if (hasTooManyReferences(xml)) {
     return { problem: `the XML cannot be read: a text has more than ${XML_REFERENCES_MAX} references` }
   }
