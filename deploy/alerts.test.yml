@@ -472,8 +472,14 @@ tests:
   # One scrape a minute, between two evaluations, as in a Prometheus with its defaults.
   - interval: 10s
     input_series:
-      - { series: 'etalon_waiting_transactions{instance="a"}', values: "_ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _" }
-      - { series: 'etalon_finalized_height{instance="a"}', values: "_ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _" }
+      - {
+          series: 'etalon_waiting_transactions{instance="a"}',
+          values: "_ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _ _ 5 _ _ _ _",
+        }
+      - {
+          series: 'etalon_finalized_height{instance="a"}',
+          values: "_ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _ _ 7 _ _ _ _",
+        }
       - { series: 'up{job="etalon-replicas",instance="b"}', values: "_ 0x58" }
       - { series: 'up{job="etalon_gas_gateway",instance="c"}', values: "_ 0x58" }
       - { series: 'up{job="etalon-feed",instance="d"}', values: "_ 0x58" }

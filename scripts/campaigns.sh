@@ -126,6 +126,8 @@ storage() {
   done
   expect 'violations.length === 0 && ran >= 0.9 * readPoints' dist/bench/chaos/main.js storage --episode reading --json &
   pids+=($!)
+  expect 'violations.length === 0 && ran >= 0.9 * gatewayPoints' dist/bench/chaos/main.js storage --episode gateway --json &
+  pids+=($!)
   for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
   [ "$status" = 0 ]
 }
