@@ -1,3 +1,4 @@
+import { DigestMap } from '../../base/digest-map.js'
 import type { Digest, TimeMs, Transaction } from '../types/index.js'
 
 /** A transaction that is included in a block but not executed. It gets no receipt. */
@@ -9,7 +10,7 @@ export interface Skipped {
 export interface Selected {
   readonly transactions: readonly Transaction[]
   /** Maps each selected transaction's id to its index. */
-  readonly positions: ReadonlyMap<Digest, number>
+  readonly positions: Pick<DigestMap<number>, 'get'>
   readonly skipped: readonly Skipped[]
 }
 
@@ -34,7 +35,7 @@ export function selectTransactions(candidates: readonly Transaction[], rules: Se
   const { timeMs, dedupWindowMs, costMax, costOf, isExecuted } = rules
   const transactions: Transaction[] = []
   const skipped: Skipped[] = []
-  const positions = new Map<Digest, number>()
+  const positions = new DigestMap<number>()
   let cost = 0
   const reasonToSkip = (transaction: Transaction): Skipped['reason'] | undefined => {
     const { id, validUntilMs } = transaction

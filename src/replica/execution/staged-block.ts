@@ -1,4 +1,5 @@
 import type { MerkleTree } from '../../base/crypto/index.js'
+import type { DigestMap } from '../../base/digest-map.js'
 import type { Parts } from '../../base/parts.js'
 import type { Skipped } from '../../protocol/chain/index.js'
 import type { StagedState, StateChange } from '../../protocol/ports.js'
@@ -15,7 +16,7 @@ export interface StagedBlock {
   /** The transactions themselves. Their bytes are views of the batches. */
   readonly executed: readonly Transaction[]
   /** Maps each transaction id to its index in the block. */
-  readonly positions: ReadonlyMap<Digest, number>
+  readonly positions: Pick<DigestMap<number>, 'get'>
   /** Encoded receipts, in the same order. */
   readonly receipts: readonly Uint8Array[]
   /** Merkle tree over the receipts. */

@@ -93,7 +93,8 @@ export class Admission {
    * @returns the retry delay in ms, or `undefined` if the transaction is admitted
    */
   refusal(id: Digest, waiting: number, uplinkShare = 0): number | undefined {
-    const isReturning = this.#returning.delete(id)
+    // Asking a set interns the id (see `DigestMap`), and this one is usually empty.
+    const isReturning = this.#returning.size > 0 && this.#returning.delete(id)
     const hasPriority = isReturning || this.#returning.size === 0
     if (Math.max(waiting / this.capacity, uplinkShare) < (hasPriority ? 1 : NEW_SHARE)) return undefined
     this.#returning.add(id)

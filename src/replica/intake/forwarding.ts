@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.js'
+import { DigestMap } from '../../base/digest-map.js'
 import type { Digest, Transaction } from '../../protocol/types/index.js'
 import { problemText } from '../common/problem-text.js'
 import type { ReplicaModules } from '../context.js'
@@ -24,7 +25,7 @@ type ForwardingModules = Pick<ReplicaModules, 'clock' | 'forwarder' | 'logger'>
 export class Forwarding {
   readonly #modules: ForwardingModules
   readonly #onRefusal: (id: Digest, refusal: Refusal) => void
-  readonly #inFlight = new Map<Digest, { readonly bytes: number }>()
+  readonly #inFlight = new DigestMap<{ readonly bytes: number }>()
   #bytes = 0
 
   constructor(modules: ForwardingModules, onRefusal: (id: Digest, refusal: Refusal) => void) {

@@ -1,6 +1,6 @@
 import { equalBytes } from '../../base/bytes.js'
 import { damageText, isDamage } from '../../base/damage.js'
-import { renewed } from '../../base/renewed.js'
+import { DigestMap } from '../../base/digest-map.js'
 import { timeText } from '../../base/time-text.js'
 import type { Skipped } from '../../protocol/chain/index.js'
 import { type Decoded, decodeTransactions, isRefused } from '../../protocol/codec/transaction.js'
@@ -68,7 +68,7 @@ interface Incoming {
  */
 export class Submissions {
   readonly #modules: SubmissionModules
-  #waiting = new Map<Digest, Waiting>()
+  readonly #waiting = new DigestMap<Waiting>()
   readonly #admission: Admission
   readonly #backlog: Backlog
   readonly #quota = new CodeQuota()
@@ -372,7 +372,7 @@ export class Submissions {
       this.#latencies.add(nowMs - waiting.sinceMs, nowMs)
       this.#settle(id, { kind: 'final', block, index })
     })
-    this.#waiting = renewed(this.#waiting)
+    this.#waiting.renew()
     const voters = this.#modules.context.views.current.view.replicas.length
     this.#admission.finished(size - this.#waiting.size, block.transactions.length / voters)
   }
