@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Latencies } from '../../src/apps/benchmark/latencies.js'
 import { sumOf } from '../../src/apps/benchmark/results.js'
+import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 import type { NodeConfigFile } from '../../src/node/config/config.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { BenchError } from '../report/bench-error.js'
@@ -24,15 +25,6 @@ export interface HostTotals {
   readonly fullCollections: number
   readonly latencies: string
 }
-
-/** The flags that docs/how-to/embed.md recommends for this version of Node. */
-export const V8_FLAGS = [
-  '--heap-growing-percent=100',
-  '--no-allocation-site-pretenuring',
-  ...(Number.parseInt(process.versions.node, 10) >= 24
-    ? ['--external-memory-accounted-in-global-limit', '--max-semi-space-size=32']
-    : []),
-]
 
 const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 

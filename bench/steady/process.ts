@@ -18,6 +18,7 @@ async function meet(): Promise<void> {
 const job = JSON.parse(process.argv[2] ?? '') as Job
 // Set at run time, as `etalon start` does.
 for (const flag of process.argv.slice(3)) setFlagsFromString(flag)
+// Releases up to 0.9.0 also limit the young generation.
 if (hasModule(job.root, 'cli/young-generation'))
   (await moduleOf(job.root, 'cli/young-generation')).limitYoungGeneration()
 if ('record' in job) {

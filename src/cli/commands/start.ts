@@ -9,7 +9,6 @@ import { command } from '../command.js'
 import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
 import { handleSignals } from '../signals.js'
 import { V8_FLAGS } from '../v8-flags.js'
-import { limitYoungGeneration } from '../young-generation.js'
 
 /** A umask that makes new files accessible only to their owner. */
 const OWNER_ONLY = 0o077
@@ -42,7 +41,6 @@ export const start = command('start')
       process.exit(exitOf(error) === EXIT.diskFailed ? EXIT.diskFailed : EXIT.failed)
     })
     for (const flag of V8_FLAGS) setFlagsFromString(flag)
-    limitYoungGeneration()
     // Set the umask, because LevelDB has no option for the permissions of its files.
     process.umask(OWNER_ONLY)
     const node = await RestartingNode.start(config, {

@@ -1,6 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
 import { V8_FLAGS } from '../../../node/machine/v8-flags.js'
-import { limitYoungGeneration } from '../../../node/machine/young-generation.js'
 import { BEHAVIOURS } from '../behaviours.js'
 import { ATTACKS } from './attacks.js'
 import { runAttacker } from './run.js'
@@ -19,7 +18,6 @@ if (behaviour === undefined || configPath === undefined || !process.connected) {
 // Use the same V8 settings as `etalon start`, so that any extra CPU time that this process takes from shared cores is
 // due to the attack.
 for (const flag of V8_FLAGS) setFlagsFromString(flag)
-limitYoungGeneration()
 await runAttacker(configPath, (insider) => {
   const attack = ATTACKS[behaviour](insider)
   process.on('message', (message) => {
