@@ -25,8 +25,10 @@ export async function servedBlock(site: Site, id: number, height: number): Promi
   const answer = await site.get<Partial<ProvenBlockDocument>>(id, `blocks/${height}/receipts`)
   if (answer?.proof !== undefined)
     return JSON.stringify({ ...answer, proof: [answer.proof.header, answer.proof.receipts] })
+  // A replica restarts itself to replace a table, and refuses the reads that wait at that moment.
+  const isRestarting = answer?.code === 'read/behind' && JSON.stringify(answer).includes('the replica is stopping')
   ok(
-    answer?.code === undefined || REFUSALS.includes(answer.code),
+    answer?.code === undefined || REFUSALS.includes(answer.code) || isRestarting,
     `replica ${id} answered ${answer?.code} for block ${height}`,
   )
   return undefined

@@ -29,7 +29,7 @@ interface Waiting {
   readonly speculative: boolean
   readonly release: () => void
   /** Ends the read with the error that its height has not been reached. */
-  readonly refuse: () => void
+  readonly refuse: (why?: string) => void
 }
 
 /**
@@ -98,13 +98,13 @@ export class HeightGate {
           clearTimeout(timer)
           resolve()
         },
-        refuse: () => {
+        refuse: (why = '') => {
           clearTimeout(timer)
           this.#waiting.delete(waiting)
           const detail = Number.isFinite(height)
             ? `height ${height} is not final here yet; the newest final height is ${this.#height()}`
             : 'this replica cannot tell yet which blocks it has voted for'
-          reject(new ProblemError(code, detail, RETRY_AFTER_MS))
+          reject(new ProblemError(code, why + detail, RETRY_AFTER_MS))
         },
       }
       const timer = setTimeout(waiting.refuse, FINAL_WAIT_MS)
@@ -153,7 +153,7 @@ export class HeightGate {
     this.#end()
     clearTimeout(this.#recheck)
     this.#open()
-    for (const { refuse } of this.#waiting) refuse()
+    for (const { refuse } of this.#waiting) refuse('the replica is stopping, and ')
     for (const release of this.#released.splice(0)) release()
   }
 }
