@@ -44,6 +44,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   },
   'the campaign checks the code and the remedy that an operator reads': {
     'bench/chaos/disks/trial.ts': 2,
+    'bench/chaos/storage/gateway.ts': 3,
     'bench/chaos/storage/trial.ts': 2,
   },
 }

@@ -276,6 +276,7 @@ function receiptFile(json: string): string {
   }
 }
 
+/** Longer receipts are not indented, because that could multiply their size. In characters. */
 const INDENTED_LENGTH_MAX = 262_144
 
 function readDocument(text: string): ExportDocument | undefined {

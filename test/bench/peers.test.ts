@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { contestSmartBft } from '../../bench/peers/contest.js'
-import { V8_FLAGS } from '../../bench/peers/log.js'
 import { drawRatios, summarize } from '../../bench/peers/summary.js'
+import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 
 const runsOf = (...rates: number[]) => rates.map((perSecond) => ({ perSecond, p50Ms: 1, p99Ms: 2 }))
 

@@ -17,6 +17,7 @@ import type { Change, Store } from './store.js'
 const DAMAGED_ROWS_MAX = 64
 /** Number of rows that one task checks. It is small because a page or a run can have a megabyte. */
 const ROWS_AT_ONCE = 16
+/** Number of damaged rows that a report names. It counts the others. */
 const ROWS_NAMED_MAX = 8
 
 export type DamagedRows = NonNullable<Counts['damaged']>
