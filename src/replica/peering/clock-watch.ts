@@ -33,6 +33,10 @@ export class ClockWatch {
   readonly #samples = new Map<ReplicaId, Sample>()
   #isWarned = false
   #hasJumped = false
+  /** This replica's time minus its monotonic clock, at the last reading. */
+  #offsetMs: number | undefined
+  /** The monotonic time at which the last step of this clock was noticed. */
+  #steppedAtMs = Number.NEGATIVE_INFINITY
 
   /**
    * @param driftMsMax the clock offset at which peers start rejecting this replica's proposals
@@ -51,6 +55,9 @@ export class ClockWatch {
     const roundTripMs = atMs - ping
     if (roundTripMs < 0 || roundTripMs > PONG_VALID_MS) return
     const nowMs = clock.nowMs()
+    this.#noteStep(nowMs, atMs)
+    // If the machine slept or its clock was set during the round trip, the peer's time may be from before that.
+    if (ping < this.#steppedAtMs) return
     this.#samples.set(from, { aheadMs: nowMs - roundTripMs / 2 - peerMs, offsetMs: nowMs - atMs, atMs, isInDoubt })
     this.#confirmJump()
   }
@@ -96,8 +103,16 @@ export class ClockWatch {
 
   /** Warns once when the clock jumps or becomes wrong. Called periodically. */
   check(): void {
+    const { clock } = this.#modules
+    this.#noteStep(clock.nowMs(), clock.monotonicMs())
     this.#checkJump()
     this.#checkOffset()
+  }
+
+  #noteStep(nowMs: TimeMs, monotonicMs: number): void {
+    const offsetMs = nowMs - monotonicMs
+    if (Math.abs(offsetMs - (this.#offsetMs ?? offsetMs)) >= CLOCK_WARN_MS) this.#steppedAtMs = monotonicMs
+    this.#offsetMs = offsetMs
   }
 
   #checkJump(): void {
