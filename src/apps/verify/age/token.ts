@@ -6,8 +6,9 @@ import { Certificate, id_ce_subjectKeyIdentifier, SubjectKeyIdentifier } from '@
 import { isUnverifiable, LINKS_MAX, mayBeSignedBy } from '../x509/chain.js'
 import { attributeOf, openSigned } from '../x509/cms.js'
 import { bytesOf, der, isWellFormed, membersOf, oid, parse, TAG, tagOf, toDer } from '../x509/der.js'
+import type { Profile } from '../x509/profile.js'
 import { parseRevocationList, type RevocationList } from '../x509/revocation-list.js'
-import { extensionFlawOf, extensionOf, nameOf, type Profile, profileOf } from '../x509/x509.js'
+import { extensionFlawOf, extensionOf, nameOf, profileOf } from '../x509/x509.js'
 import { HASH_IDS, type HashName } from './hash-tree.js'
 
 /** A time stamp token (RFC 3161). Whether its signer is trusted is checked separately. */

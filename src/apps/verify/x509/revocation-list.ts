@@ -3,7 +3,8 @@ import * as asn from '@peculiar/asn1-x509'
 import { fromBER, Integer } from 'asn1js'
 import { isSignatureOf, signatureFlawOf, signatureSchemeOf } from './algorithms.js'
 import { ASN1_DEPTH_MAX } from './der.js'
-import { extensionFlawOf, extensionOf, nameOf, type Profile, pointNamesOf, reasonsOf, serialOf } from './x509.js'
+import type { Profile } from './profile.js'
+import { extensionFlawOf, extensionOf, nameOf, pointNamesOf, reasonsOf, serialOf } from './x509.js'
 
 /** Reads a certificate revocation list (RFC 5280, section 5). */
 

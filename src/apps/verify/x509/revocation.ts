@@ -1,7 +1,8 @@
 import type { Chain } from './chain.js'
+import type { Profile } from './profile.js'
 import type { TrustReport } from './report.js'
 import type { Entry, RevocationList } from './revocation-list.js'
-import { ALL_REASONS, type Profile } from './x509.js'
+import { ALL_REASONS } from './x509.js'
 
 /**
  * Decides whether a chain is revoked (RFC 5280, section 6.3). An entry in any authentic list proves a revocation. The

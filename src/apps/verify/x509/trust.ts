@@ -3,12 +3,13 @@ import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
 import { type Chain, chainFlawOf, findChains, isUnverifiable, missingSupportIn, type Purpose } from './chain.js'
 import { bundledCertificates } from './cms.js'
+import type { Profile } from './profile.js'
 import type { TrustFinding, TrustReport } from './report.js'
 import { isSignerRevoked, revocationOf } from './revocation.js'
 import { parseRevocationList, type RevocationList } from './revocation-list.js'
-import { type Profile, profileOf } from './x509.js'
+import { profileOf } from './x509.js'
 
-export { oneLine } from './x509.js'
+export { oneLine } from './profile.js'
 
 /** Decides whether the signer of a certificate is trusted, from trust anchors and revocation lists (RFC 5280). */
 

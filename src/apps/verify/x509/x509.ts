@@ -3,6 +3,7 @@ import { AsnConvert, AsnProp, AsnPropTypes } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { keyFlawOf, signatureFlawOf } from './algorithms.js'
 import { parameterSetOf } from './post-quantum.js'
+import { oneLine, type Profile } from './profile.js'
 
 /** Reads the fields of an X.509 certificate that path validation needs (RFC 5280, section 4). */
 
@@ -11,44 +12,6 @@ AsnProp({ type: AsnPropTypes.Any, context: 3, implicit: true, repeated: 'sequenc
   asn.GeneralName.prototype,
   'x400Address',
 )
-
-export interface Profile {
-  readonly x509: X509Certificate
-  /** The subject in human-readable form. */
-  readonly name: string
-  /** The subject and issuer names, normalized by `nameOf`. */
-  readonly subject: string
-  readonly issuer: string
-  readonly serial: string
-  /** The object identifiers of the subject's key type and of the issuer's signature algorithm. */
-  readonly keyAlgorithm: string
-  readonly signatureAlgorithm: string
-  readonly fromMs: number
-  readonly toMs: number
-  readonly isCa: boolean
-  /**
-   * Maximum number of CAs that a chain may have between this CA and the signer. Self-issued certificates do not count.
-   */
-  readonly pathLength: number
-  readonly maySign: boolean
-  readonly maySignCertificates: boolean
-  readonly maySignLists: boolean
-  /** Whether the extended key usage is absent or allows signing documents. */
-  readonly isForDocuments: boolean
-  /** Whether the extended key usage is critical and allows only time stamping (RFC 3161, section 2.3). */
-  readonly isForTimeStamps: boolean
-  /** The distribution points at which the issuer itself publishes revocation lists for this certificate. */
-  readonly points: readonly Point[]
-  /** Why no chain may contain the certificate, phrased to follow the words "the certificate of X". */
-  readonly flaw: string | undefined
-  /** Why the issuer's signature algorithm is unacceptable. This is ignored for a trust anchor. */
-  readonly signatureFlaw: string | undefined
-}
-
-interface Point {
-  readonly names: readonly string[]
-  readonly reasons: number
-}
 
 /** A bit mask of all revocation reasons. Bit 0 is unused. */
 export const ALL_REASONS = 0x1fe
@@ -208,6 +171,3 @@ function bitsOf({ value }: { readonly value: ArrayBuffer }): number {
 }
 
 export const serialOf = (serial: ArrayBuffer): string => Buffer.from(serial).toString('hex').replace(/^0+/, '')
-
-/** @param name a name as Node returns it: one line per part, or `undefined` if the name is empty */
-export const oneLine = (name: string | undefined): string => (name ?? '').split('\n').join(', ')
