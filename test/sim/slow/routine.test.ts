@@ -60,11 +60,8 @@ it('V3: three organizations that rotate their keys at the same time all keep vot
 it('a block that is dated by a wrong time server is a violation', async () => {
   const faults = [fault('time-server', 3_000, 7_000, 0, { errorMs: 200_000_000 })]
   expect((await run(faults)).violations).toEqual([])
-  const { nowMs } = GuardedClock.prototype
+  // Without a jump to hide, the guard passes the machine's time through.
   vi.spyOn(GuardedClock.prototype, 'jump', 'get').mockReturnValue(undefined)
-  vi.spyOn(GuardedClock.prototype, 'nowMs').mockImplementation(function (this: GuardedClock) {
-    return nowMs.call(this) + (this.monotonicMs() >= 3_000 ? 200_000_000 : 0)
-  })
   expect((await run(faults)).violations[0]?.kind).toBe('misdated')
 })
 
