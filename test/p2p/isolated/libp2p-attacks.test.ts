@@ -17,6 +17,9 @@ import type { ReplicaInfo } from '../../../src/protocol/types/index.js'
 import { frameOf, mesh, NETWORK_ID, sendAll, type TestNode, until } from '../harness.js'
 import { Libp2pFabric } from '../libp2p-fabric.js'
 
+// This file needs a process of its own. `@libp2p/tls` and other tests load different major versions of
+// `@peculiar/x509`, which register their classes in one shared container.
+
 const PROTOCOLS = protocolIds(NETWORK_ID)
 const fabrics: Libp2pFabric[] = []
 const hosts: Libp2p[] = []
