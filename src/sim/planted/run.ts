@@ -1,5 +1,15 @@
 import { spawn } from 'node:child_process'
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -186,9 +196,12 @@ interface TestReport {
   readonly testResults: readonly { readonly assertionResults: readonly { readonly failureMessages: string[] }[] }[]
 }
 
-function runTests(root: string, files: readonly string[]) {
-  const paths = files.map((file) => `test/${file}`)
-  return resultOf<TestReport>(root, ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', '--bail=1', ...paths])
+async function runTests(root: string, files: readonly string[]): Promise<TestReport | undefined> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'etalon-report-'))
+  const report = join(folder.path, 'report.json')
+  const options = ['--reporter=json', `--outputFile=${report}`, '--bail=1']
+  await resultOf(root, ['node_modules/vitest/vitest.mjs', 'run', ...options, ...files.map((file) => `test/${file}`)])
+  return existsSync(report) ? (JSON.parse(readFileSync(report, 'utf8')) as TestReport) : undefined
 }
 
 /** Runs a program that prints a JSON object as its last line. Returns `undefined` if it prints none. */
