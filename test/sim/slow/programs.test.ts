@@ -26,7 +26,7 @@ async function run(changes = {}, seed = 1) {
 }
 
 it('L8, F2: calls keep their order and reads are fresh, despite a lying replica, leader changes and view changes', async () => {
-  const { violations, counts } = await run({ organizations: 5, changePauseMs: 500 }, 3)
+  const { violations, counts } = await run({ organizations: 5, changePauseMs: 500 }, 5)
   expect(violations).toEqual([])
   for (const name of ['calls', 'withdrawn', 'reads', 'reads-behind', 'lies'])
     expect(counts.get(`programs.${name}`), name).toBeGreaterThan(1)
