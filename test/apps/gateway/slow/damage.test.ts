@@ -149,7 +149,10 @@ describe('an altered record', () => {
     await expectRepaired(gateway, site)
   })
 
-  it.runIf(world.inFolders)('in a table is reported at the start, and no more after its repair', async () => {
+  // PostgreSQL has no table files to alter.
+  if (!world.inFolders) return
+
+  it('in a table is reported at the start, and no more after its repair', async () => {
     const site = await filled()
     await site.gateway.stop()
     const { store } = await openStore(site.data)
