@@ -51,6 +51,15 @@ export const ERROR_GROUPS = {
         title: 'An output file already exists',
         remedy: 'Choose another file. Existing files are never overwritten.',
       },
+      'cli/not-confirmed': {
+        title: 'A step that cannot be undone was not confirmed',
+        remedy: 'Read the warning. To go on, answer the question on a terminal, or pass `--yes`.',
+      },
+      'cli/personal-data': {
+        title: 'The command would publish personal data, which can never be erased',
+        remedy:
+          'Anchor only hashes, with `meter anchor-batch` or a gateway. To publish the data itself, pass `--publish-personal-data`.',
+      },
       'cli/no-ledger': {
         title: 'The folder contains no ledger',
         remedy: "Pass the replica's data folder, as named in its config.",
@@ -569,6 +578,11 @@ export const ERROR_GROUPS = {
         title: 'The proof is invalid or was changed',
         remedy: 'Do not rely on it. Request it from a replica again.',
       },
+      'proof/not-decided': {
+        title: 'The signature is good, but only the file itself says whose key it is',
+        remedy:
+          'Confirm the key with `--public-key`, `--proof` or `--trust`. To accept the key in the file, pass `--trust-file-key`.',
+      },
       'proof/bad-time-stamp': {
         title: 'The time stamps do not prove the age of the file',
         remedy:
@@ -645,6 +659,10 @@ export const ERROR_GROUPS = {
       'measure/input-differs': {
         title: 'The raw data or the parameters do not match the result',
         remedy: 'Pass the data from which the result was computed.',
+      },
+      'measure/ignores-value': {
+        title: "A software version would ignore a system's stored calibration value",
+        remedy: 'Declare the parameter in the new version, or have it approved with `--retire-parameter NAME`.',
       },
       'measure/no-result': {
         title: 'The receipt contains no result',
@@ -935,6 +953,11 @@ export const ERROR_GROUPS = {
         title: 'The bearer token or signature is missing, unknown, or belongs to someone else',
         remedy:
           "Send the token that the replica's organization issued to this client, or sign with the key of a member. Commands take --token-file or --key.",
+      },
+      'api/foreign-host': {
+        status: 403,
+        title: 'An API that anyone may read was addressed by a host name that is not its own',
+        remedy: 'Use `localhost` or the address. If a proxy forwards the request, list it in `api.trustedProxies`.',
       },
       'api/invalid-request': {
         status: 400,

@@ -3,6 +3,7 @@
 
 REMEDIES: dict[str, str] = {
     "api/bad-certificate": "Check `api.tls` in the config: both files in PEM, readable by the replica.",
+    "api/foreign-host": "Use `localhost` or the address. If a proxy forwards the request, list it in `api.trustedProxies`.",
     "api/internal": "Tell the operator. The log contains the cause.",
     "api/invalid-request": "Compare it with `/openapi.json`.",
     "api/not-found": "See `/openapi.json` for all resources.",
@@ -23,6 +24,8 @@ REMEDIES: dict[str, str] = {
     "cli/bug": "Report it with the output on standard error.",
     "cli/exists": "Choose another file. Existing files are never overwritten.",
     "cli/no-ledger": "Pass the replica's data folder, as named in its config.",
+    "cli/not-confirmed": "Read the warning. To go on, answer the question on a terminal, or pass `--yes`.",
+    "cli/personal-data": "Anchor only hashes, with `meter anchor-batch` or a gateway. To publish the data itself, pass `--publish-personal-data`.",
     "cli/unreadable": "Check the path, the permissions and the size of the file.",
     "cli/usage": "Follow the message. Add `--help` to the command to see its options.",
     "client/bad-arguments": "Pass an object with finite numbers only.",
@@ -226,6 +229,7 @@ REMEDIES: dict[str, str] = {
     "logbook/dcc-unknown": "Check the identifier with `etalon query logbook dccs`.",
     "logbook/empty": "Add a payload, a payload hash, or quantities.",
     "logbook/hash-mismatch": "Hash the exact bytes of the payload, or omit the hash.",
+    "measure/ignores-value": "Declare the parameter in the new version, or have it approved with `--retire-parameter NAME`.",
     "measure/input-differs": "Pass the data from which the result was computed.",
     "measure/no-result": "Pass a receipt from `etalon measure run` whose outcome is `measured`.",
     "measure/not-attesting": "Use other voters, or ask the replica operator to check `attestation` in its config and its log.",
@@ -368,6 +372,7 @@ REMEDIES: dict[str, str] = {
     "privacy/unknown-recipient": "Have the member register a key with `etalon privacy recipient`.",
     "proof/bad-time-stamp": "Check --tsa-trust, and that the files are unchanged and belong to this evidence. If a certificate has expired, ask for renewed ones.",
     "proof/not-a-proof": "Pass a file written by `etalon meter proof` or `etalon meter extract`.",
+    "proof/not-decided": "Confirm the key with `--public-key`, `--proof` or `--trust`. To accept the key in the file, pass `--trust-file-key`.",
     "proof/not-proven": "Do not rely on it. Request it from a replica again.",
     "proof/not-stamped-in-time": "Do not rely on the file, unless someone has an earlier time stamp for it.",
     "proof/other-network": "Use the genesis file of the network that the proof names.",
