@@ -165,7 +165,8 @@ function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: reado
       ...changes,
       ...role,
       peers,
-      api: { ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
+      // Folders from releases up to 0.9.0 do not set `reads`.
+      api: { reads: 'open', ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
     }
     // Write a temporary file and rename it, so that the old config stays intact if the process is killed.
     writeFileSync(`${configPath}.new`, `${JSON.stringify(changed, undefined, 2)}\n`, {

@@ -53,7 +53,7 @@ export async function prepareObservers(root: string, genesis: Genesis, count: nu
     const organization = genesis.organizations[index % genesis.organizations.length]?.id as string
     if (!existsSync(folder)) {
       const { clients = [] } = read(root, organization, 'config.json') as NodeConfigFile
-      const api = { host: '127.0.0.1', port: 0 }
+      const api = { host: '127.0.0.1', port: 0, reads: 'open' } as const
       await createObserver(folder, { organization, api, observer: {}, genesis: '../genesis.json', clients })
     }
     const { peerId } = read(folder, 'public.json') as { readonly peerId: string }

@@ -117,7 +117,8 @@ export class RealNetwork {
 
   async #createFiles(organization: string): Promise<string> {
     const [port = 0] = await freePorts(1)
-    const settings = { organization, api: { host: '127.0.0.1', port }, observer: {}, genesis: '../genesis.json' }
+    const api = { host: '127.0.0.1', port, reads: 'open' } as const
+    const settings = { organization, api, observer: {}, genesis: '../genesis.json' }
     return (await createObserver(join(this.folder, `node-${this.nodes.length}`), settings)).config
   }
 

@@ -87,7 +87,7 @@ export async function startNetwork(
   const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
     const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
     const listen = [multiaddrOf({ address, port: p2p, webSocket })]
-    const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api }, logLevel }
+    const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api, reads: 'open' }, logLevel }
     const behaviour = unloadedOf(settings, founding).includes(id) ? byzantine : undefined
     return { id, host, organization, url: urlOf(address, api), token, order: { config, keys, behaviour } }
   })
@@ -102,7 +102,7 @@ export async function startNetwork(
   for (const [index, { config: usual, keys }] of observerFiles.entries()) {
     const { host, address } = sites[index % sites.length] as Site
     const [port = 0] = await host.call('ports', 1)
-    const config: NodeConfigFile = { ...usual, api: { host: address, port }, logLevel }
+    const config: NodeConfigFile = { ...usual, api: { host: address, port, reads: 'open' }, logLevel }
     observers.push({ host, url: urlOf(address, port), order: { config, keys } })
   }
   if (observers.length > 0) {

@@ -159,7 +159,7 @@ function writeReplica(options: DevelopmentOptions, replica: MadeReplica): Develo
     keys: 'keys.json',
     data: 'data',
     listen: [`/ip4/127.0.0.1/tcp/${options.ports[index]?.p2p ?? 0}`],
-    api: { host: '127.0.0.1', port: options.ports[index]?.api ?? 0 },
+    api: { host: '127.0.0.1', port: options.ports[index]?.api ?? 0, reads: 'open' },
     clients: [{ name: 'client', tokenHash: tokenHash(token) }],
   }
   const path = join(folder, 'config.json')
