@@ -63,7 +63,7 @@ async function writeProofs() {
     for (const [index, { record, proof }] of batch.entries()) {
       const siblings = path(index).map((hash) => Buffer.from(hash).toString('base64'))
       const file = { format: 'etalon-batch-record-1', record, index, path: siblings, receipt, instrument: state }
-      writeFileSync(`${proof}.new`, JSON.stringify(file))
+      writeFileSync(`${proof}.new`, JSON.stringify(file), { mode: 0o600 })
       renameSync(`${proof}.new`, proof)
     }
   }

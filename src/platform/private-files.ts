@@ -6,6 +6,8 @@ import { isSharedOnWindows, restrictOnWindows, windowsRemedy } from './windows-a
 
 /** The mode of a file that only its owner can read. */
 export const OWNER_ONLY = 0o600
+/** The mode of a file that holds no secrets, records or personal data, so that the umask decides who can read it. */
+export const PUBLIC = 0o666
 
 /**
  * Writes a new file and syncs it. With `OWNER_ONLY`, the file is made private before anything is written. It is removed

@@ -3,7 +3,7 @@ import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { type Declaration, isCodeFile, readCodeFile } from '../../contracts/code/code-file.js'
 import { hashText } from '../../contracts/engine/text.js'
-import { writeNewFile } from '../../node/files/new-file.js'
+import { writePublicFile } from '../../node/files/new-file.js'
 import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.js'
 import { replaceFile } from '../../platform/replace-file.js'
 import { checkLoads } from './build.js'
@@ -53,5 +53,5 @@ export function readBuiltFile<K extends Declaration['kind']>(path: string, kind?
  */
 export function writeBuiltFile(path: string, text: string): void {
   if (isBuiltFile(path)) replaceFile(path, text, 0o666)
-  else writeNewFile(path, text)
+  else writePublicFile(path, text)
 }

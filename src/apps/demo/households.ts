@@ -92,7 +92,7 @@ export async function saveSeries(gateway: string, [first]: readonly Household[],
     `${gateway}/v1/instruments/${first?.meter.id}/series?from=${midnight(DAYS)}&to=${midnight(0)}`,
   )
   const path = join(folder, SERIES_FILE)
-  replaceFile(path, text, 0o666)
+  replaceFile(path, text)
   return true
 }
 

@@ -36,8 +36,8 @@ export async function downloadFromSmartMeter(stage: Stage, series: string): Prom
   const type = await approveType(stage, 'DE-26-M-0105', 'smart meter gateway')
   await enroll(stage, { instrument, pem, ...type }, dayMs)
   const proof = await stage.clientOf('notified').stateFile(instrumentStateKey(instrument))
-  replaceFile(join(stage.folder, PROOF_FILE), proof, 0o666)
-  replaceFile(join(stage.folder, SMART_METER_FILE), exportOf(gateway, dayMs), 0o666)
+  replaceFile(join(stage.folder, PROOF_FILE), proof)
+  replaceFile(join(stage.folder, SMART_METER_FILE), exportOf(gateway, dayMs))
 }
 
 function exportOf({ privateKey, point }: Meter, dayMs: number): string {

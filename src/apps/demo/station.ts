@@ -67,9 +67,5 @@ export async function chargeAtStation(stage: Stage, series: string, gateway: str
 /** Saves the driver's series, which hides the other drivers' sessions. The archive must have been closed first. */
 export async function saveSession(gateway: string, { id, dayMs }: Station, folder: string): Promise<void> {
   const query = `from=${dayMs}&to=${dayMs + DAY_MS}&user=${DRIVER}`
-  replaceFile(
-    join(folder, SESSION_FILE),
-    await callDemoGateway(`${gateway}/v1/instruments/${id}/series?${query}`),
-    0o666,
-  )
+  replaceFile(join(folder, SESSION_FILE), await callDemoGateway(`${gateway}/v1/instruments/${id}/series?${query}`))
 }

@@ -3,6 +3,7 @@ import { encodingOf, textLines } from '../../base/file-text.js'
 import type { ViewLinkDocument } from '../../client/index.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import { unfinishedFile } from '../../node/files/unfinished-file.js'
+import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Height, ViewId } from '../../protocol/types/index.js'
 import type { StateLine, UnprovenLine } from '../ledger-format-2/index.js'
 import type { BlockRange } from '../operations/block-reader.js'
@@ -39,7 +40,7 @@ export async function writeExport(
   say: Say,
 ): Promise<{ readonly transactions: number; readonly stateKeys?: number }> {
   const unfinished = unfinishedFile(out)
-  const file = await open(unfinished.path, 'ax')
+  const file = await open(unfinished.path, 'ax', OWNER_ONLY)
   let transactions = 0
   let view = 0
   let wholeBytes = 0
@@ -89,7 +90,7 @@ async function appendState(file: FileHandle, lines: AsyncIterable<StateLine>): P
 export async function writeUnproven(lines: AsyncIterable<UnprovenLine>, out: string): Promise<void> {
   const unfinished = unfinishedFile(out)
   try {
-    const file = await open(unfinished.path, 'ax')
+    const file = await open(unfinished.path, 'ax', OWNER_ONLY)
     try {
       for await (const line of lines) await file.appendFile(textOf(line))
       await file.sync()

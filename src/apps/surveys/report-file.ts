@@ -5,7 +5,7 @@ import { EtalonError } from '../../base/errors.js'
 import { encodeCanonical } from '../../contracts/engine/canonical.js'
 import { MONTH_PATTERN } from '../../contracts/fuel/v1-1/months.js'
 import { readDocument } from '../../node/files/json-document.js'
-import { writeNewJson } from '../../node/files/new-file.js'
+import { jsonFileText, writeNewFile } from '../../node/files/new-file.js'
 
 /**
  * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. The record
@@ -90,6 +90,6 @@ export function keepReport(path: string, unsalted: ReportFile): ReportFile {
   const kept = existsSync(path) ? readReportFile(path) : undefined
   if (kept !== undefined && surveyIdOf({ ...kept, salt: '' }) === surveyIdOf(unsalted)) return kept
   const report = { ...unsalted, salt: randomBytes(32).toString('hex') }
-  writeNewJson(path, report)
+  writeNewFile(path, jsonFileText(report))
   return report
 }

@@ -3,7 +3,7 @@ import { writeBuiltFile } from '../../apps/code/built-file.js'
 import { sampleGenesisWarnings } from '../../apps/code/initial-state.js'
 import { writeSourceMap } from '../../apps/code/source-map-file.js'
 import { findCode } from '../../apps/operations/deployment.js'
-import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
+import { refuseExisting, writePublicFile } from '../../node/files/new-file.js'
 import { command, group, reading } from '../command.js'
 import { printResult, say, usage, wholeNumber } from '../output.js'
 import { PROPOSAL_MAX } from '../submit/org-change.js'
@@ -34,7 +34,7 @@ const show = reading('show')
     if (name === undefined && proposal === undefined) throw usage('no code given', 'Give a name, a hash or --proposal.')
     refuseExisting(options.out)
     const file = await findCode(readerOf(options), name, proposal)
-    if (options.out !== undefined) writeNewFile(options.out, file.text)
+    if (options.out !== undefined) writePublicFile(options.out, file.text)
     printResult(options.json, { ...codeDocument(file), file: options.out }, codeCard(file))
     say(`proven by the signatures of a quorum${options.out === undefined ? '' : `; written to ${options.out}`}`)
   })

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { writeNewFile } from '../../node/files/new-file.js'
+import { writePublicFile } from '../../node/files/new-file.js'
 import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/keys/founding-keys.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import { command } from '../command.js'
@@ -22,7 +22,7 @@ export const genesis = command('genesis')
     const comparison = compareKeys(genesis, options.founder, path)
     refuseWrongKeys(comparison)
     if (options.page !== undefined) {
-      writeNewFile(options.page, verificationPage(JSON.stringify(genesis)))
+      writePublicFile(options.page, verificationPage(JSON.stringify(genesis)))
       say(`page written to ${options.page}`)
     }
     const summary = genesisSummary(genesis)

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import { syncFolderOf } from '../../platform/files.js'
-import { writeNewSynced } from '../../platform/private-files.js'
+import { OWNER_ONLY, writeNewSynced } from '../../platform/private-files.js'
 
 /**
  * Errors to ignore when syncing a folder: the folder is writable but not readable, or the file system does not support
@@ -11,8 +11,9 @@ const CANNOT_SYNC = ['EACCES', 'EPERM', 'EINVAL', 'ENOTSUP']
 /**
  * Writes a new file, and syncs it and its folder. After a failure it removes the file, because a leftover file would
  * block a retry.
+ * @param mode by default, only the owner can read the file
  */
-export function createFile(path: string, content: string | Uint8Array, mode = 0o666): void {
+export function createFile(path: string, content: string | Uint8Array, mode = OWNER_ONLY): void {
   writeNewSynced(path, content, mode)
   try {
     syncFolderIfPossible(path)

@@ -1,11 +1,16 @@
 import { existsSync } from 'node:fs'
 import { EtalonError } from '../../base/errors.js'
+import { OWNER_ONLY, PUBLIC } from '../../platform/private-files.js'
 import { createFile } from './create-file.js'
 
-/** Writes a new file. @throws EtalonError `cli/exists` */
-export function writeNewFile(path: string, content: string | Uint8Array): void {
+/**
+ * Writes a new file.
+ * @param mode by default, only the owner can read the file
+ * @throws EtalonError `cli/exists`
+ */
+export function writeNewFile(path: string, content: string | Uint8Array, mode = OWNER_ONLY): void {
   try {
-    createFile(path, content)
+    createFile(path, content, mode)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw exists(path)
     throw error
@@ -22,5 +27,10 @@ function exists(path: string): EtalonError {
   return new EtalonError('cli/exists', `${path} already exists`)
 }
 
-export const writeNewJson = (path: string, value: object): void =>
-  writeNewFile(path, `${JSON.stringify(value, undefined, 2)}\n`)
+/** Writes a new file that holds no secrets, records or personal data, such as a genesis or code. */
+export const writePublicFile = (path: string, content: string | Uint8Array): void => writeNewFile(path, content, PUBLIC)
+
+export const jsonFileText = (value: object): string => `${JSON.stringify(value, undefined, 2)}\n`
+
+/** Writes a public document, such as a public key or a config, as `writePublicFile` does. */
+export const writeNewJson = (path: string, value: object): void => writePublicFile(path, jsonFileText(value))

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { OWNER_ONLY } from '../../../platform/private-files.js'
 import { replaceFile } from '../../../platform/replace-file.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { csvFile, readCsv } from './csv.js'
@@ -15,7 +16,7 @@ const HEIGHT_DIGITS = 12
 export const PART_NAME = /^\d{12,}\.(parquet|csv)(\.unfinished)?$/
 
 export const writeWhole = (path: string, content: string | Uint8Array): void =>
-  replaceFile(path, content, 0o666, UNFINISHED)
+  replaceFile(path, content, OWNER_ONLY, UNFINISHED)
 
 /** Reads and writes the part files, which hold the rows of an export folder's tables. */
 export class Parts {

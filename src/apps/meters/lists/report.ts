@@ -1,5 +1,6 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { csvLine } from '../../../metrology/formats/spreadsheet.js'
+import { OWNER_ONLY } from '../../../platform/private-files.js'
 import type { ListFile } from '../../readers/lists/list-file.js'
 import type { Row } from '../../readers/table/records.js'
 import type { Refusal } from './action.js'
@@ -18,7 +19,7 @@ export class Report {
   constructor(path: string, list: ListFile) {
     this.#path = path
     this.#list = list
-    this.#descriptor = openSync(path, 'wx')
+    this.#descriptor = openSync(path, 'wx', OWNER_ONLY)
     // The byte order mark makes Excel read the file as UTF-8.
     writeFileSync(this.#descriptor, `\uFEFF${this.#line(REPORT_TITLES, list.titles)}`)
   }

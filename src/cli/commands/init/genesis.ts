@@ -4,7 +4,7 @@ import { defined } from '../../../base/defined.js'
 import { parseTime } from '../../../base/time-text.js'
 import { foundingVersions } from '../../../contracts/index.js'
 import { loadContracts } from '../../../node/config/contract-modules.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
+import { refuseExisting, writePublicFile } from '../../../node/files/new-file.js'
 import { DEFAULT_PARAMETERS } from '../../../protocol/codec/genesis.js'
 import type { Genesis } from '../../../protocol/types/index.js'
 import { collect, command, MODULE, type OptionsOf } from '../../command.js'
@@ -45,7 +45,7 @@ export const genesis = declared.action(async (paths, options) => {
   const genesis = { ...assemble(founders, settings), contracts: foundingVersions(contracts) }
   const text = `${JSON.stringify(genesis, undefined, 2)}\n`
   checkGenesis(text, contracts, say)
-  writeNewFile(options.out, text)
+  writePublicFile(options.out, text)
   const summary = genesisSummary(genesis)
   printResult(options.json, { file: options.out, ...summary }, `wrote ${options.out}\n${genesisText(summary)}`)
   warnOfFewFounders(genesis)

@@ -4,7 +4,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { discloseFields, sealDocument, verifyDisclosure } from '../../../client/index.js'
 import { type DocumentRecord, privacyKeys } from '../../../contracts/index.js'
 import { networkOf } from '../../../node/config/network-id.js'
-import { refuseExisting, writeNewFile, writeNewJson } from '../../../node/files/new-file.js'
+import { jsonFileText, refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { checking, collect, reading, submitting } from '../../command.js'
 import { genesisOf } from '../../network.js'
 import { readArguments } from '../../options/arguments.js'
@@ -85,7 +85,7 @@ export const disclose = checking('disclose')
         `Use --field with one of: ${opened.fields.map(({ name }) => name).join(', ')}.`,
       )
     }
-    writeNewJson(options.out, discloseFields(opened, names))
+    writeNewFile(options.out, jsonFileText(discloseFields(opened, names)))
     printResult(options.json, { file: options.out, fields: names }, `${names.join(', ')} disclosed in ${options.out}`)
   })
 
