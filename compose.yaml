@@ -37,7 +37,8 @@ x-gateway: &gateway
   entrypoint: [sh, -c, 'PGPASSWORD=$$(cat database.token) exec etalon "$$@"', etalon]
   command:
     - gateway
-    - --data=postgres://etalon@postgres/etalon
+    # The database has no certificate, and only this project's containers can reach it.
+    - --data=postgres://etalon@postgres/etalon?sslmode=disable
     - --key=admin.key.json
     - --host=0.0.0.0
     - --operator-token-file=operator.token

@@ -78,7 +78,7 @@ gateway:
     passwordSecret: ""
   # Further options of `etalon gateway`, such as [--schema=archive, --workers=1, --keep=400d]
   args: []
-  # Further variables, such as { PGSSLMODE: verify-full, PGSSLROOTCERT: /etc/etalon/gateway/ca.pem }
+  # Further variables, such as { PGSSLROOTCERT: /etc/etalon/gateway/ca.pem }
   env: {}
   # Name of a Secret of type kubernetes.io/tls. Without it, the gateways serve plain HTTP.
   tlsSecret: ""

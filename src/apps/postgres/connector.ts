@@ -9,6 +9,9 @@ const KEEP_ALIVE_MS = 10_000
 /** node-postgres's error message for a server without TLS. The error has no code, so it is recognized by this text. */
 const NO_TLS = 'The server does not support SSL connections'
 
+const UNVERIFIED =
+  'without an sslmode, this host needs verify-full: add sslrootcert=FILE to the URL, or sslmode=disable for a private network'
+
 const CONDITIONS = {
   'read-write': "current_setting('transaction_read_only') = 'off'",
   'read-only': "current_setting('transaction_read_only') = 'on'",
@@ -64,7 +67,7 @@ export class Connector {
   }
 
   async #negotiate(host: Host, session: Session): Promise<pg.Client> {
-    const { sslMode } = this.#settings
+    const { sslMode } = host
     if (sslMode === 'disable' || host.address.startsWith('/')) return this.#attempt(host, session, false)
     const tls = tlsOf(this.#settings, host)
     if (sslMode !== 'allow' && sslMode !== 'prefer') return this.#attempt(host, session, tls)
@@ -114,6 +117,8 @@ export class Connector {
       destroy(client)
       const isRefusal =
         isOfTls || /^ERR_(O?SSL|CRYPTO)_/.test(code) || message === NO_TLS || message.startsWith('SASL:')
+      const isByDefault = !this.#settings.hasSslMode && host.sslMode === 'verify-full'
+      if (isByDefault && (isOfTls || message === NO_TLS)) throw new Refused(`${message.trim()} (${UNVERIFIED})`)
       throw isRefusal ? new Refused(message.trim()) : error
     } finally {
       clearTimeout(timer)

@@ -51,7 +51,7 @@ export function passwordOf({ parameters, database, user }: Settings, { name, por
 }
 
 /** Returns which check of the server's certificate these settings skip, or `undefined` if it is fully verified. */
-function uncheckedOf({ parameters, sslMode }: Settings): 'certificate' | 'name' | undefined {
+function uncheckedOf({ parameters }: Settings, { sslMode }: Host): 'certificate' | 'name' | undefined {
   if (sslMode === 'no-verify') return 'certificate'
   // Anyone can get a certificate from a public CA, so with the system's roots the host name is checked too.
   if (sslMode === 'verify-full' || parameters.sslrootcert === 'system') return undefined
@@ -60,21 +60,23 @@ function uncheckedOf({ parameters, sslMode }: Settings): 'certificate' | 'name' 
 }
 
 /**
- * Returns a warning if another server could impersonate the right one, unless TLS is disabled or only Unix sockets are
- * used.
+ * Returns a warning if the chosen `sslmode` lets another server impersonate the right one, unless it disables TLS or
+ * only Unix sockets are used.
  */
 export function tlsWarningOf(settings: Settings): string | undefined {
-  const { sslMode, hosts } = settings
-  const unchecked = uncheckedOf(settings)
+  const host = settings.hosts.find(({ address }) => !address.startsWith('/'))
+  if (host === undefined || !settings.hasSslMode) return undefined
+  const { sslMode } = host
+  const unchecked = uncheckedOf(settings, host)
   if (unchecked === undefined || sslMode === 'disable') return undefined
-  if (hosts.every(({ address }) => address.startsWith('/'))) return undefined
   const what = unchecked === 'name' ? "the name in the server's certificate" : "the server's certificate"
   const plain = sslMode === 'allow' || sslMode === 'prefer' ? ', and may use plain text' : ''
   return `the connection to PostgreSQL does not check ${what}${plain}; write sslmode=verify-full in its URL`
 }
 
 /** Returns the TLS options for a host. @throws Refused if a certificate or key file is unreadable or empty */
-export function tlsOf(settings: Settings, { name }: Host): ConnectionOptions {
+export function tlsOf(settings: Settings, host: Host): ConnectionOptions {
+  const { name } = host
   const { parameters } = settings
   const file = (named: string | undefined, usual: string): string | undefined => {
     const path = named ?? atHome(`.postgresql/${usual}`)
@@ -86,7 +88,7 @@ export function tlsOf(settings: Settings, { name }: Host): ConnectionOptions {
   const isSystem = parameters.sslrootcert === 'system'
   const ca = isSystem ? undefined : file(parameters.sslrootcert, 'root.crt')
   const cert = file(parameters.sslcert, 'postgresql.crt')
-  const unchecked = uncheckedOf(settings)
+  const unchecked = uncheckedOf(settings, host)
   return {
     ca,
     crl: ca && file(parameters.sslcrl, 'root.crl'),

@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os'
 import { unescape as decode } from 'node:querystring'
+import { isLoopback } from '../../node/checkup/open-reads.js'
 import { Refused } from './permanent-errors.js'
 
 /**
@@ -48,7 +49,9 @@ const MODE_OF_SSL: Readonly<Record<string, string>> = { true: 'verify-full', 1: 
 /** The folder in which Linux distributions' `psql` looks for the Unix socket. */
 export const SOCKET_FOLDER = '/var/run/postgresql'
 
-export interface Host {
+type SslMode = (typeof SSL_MODES)[number]
+
+interface Place {
   /** The host name to match against the certificate and the password file. */
   readonly name: string
   /** The address to connect to: a host name, an IP address, or the folder of a Unix socket. */
@@ -56,11 +59,16 @@ export interface Host {
   readonly port: number
 }
 
+export interface Host extends Place {
+  readonly sslMode: SslMode
+}
+
 export interface Settings {
   readonly hosts: readonly Host[]
   readonly user: string
   readonly database: string
-  readonly sslMode: (typeof SSL_MODES)[number]
+  /** Whether the URL or the environment chose the `sslmode`. Otherwise each host has its default. */
+  readonly hasSslMode: boolean
   readonly negotiation: 'postgres' | 'direct'
   readonly binding: 'disable' | 'prefer' | 'require'
   readonly session: (typeof SESSIONS)[number]
@@ -85,13 +93,18 @@ export function settingsOf(url: string, env: NodeJS.ProcessEnv = process.env): S
   if (!/^-?\d{1,6}$/.test(seconds)) throw new Refused('connect_timeout is not a whole number of seconds')
   const session = parameters.target_session_attrs ?? (hosts.length > 1 ? 'read-write' : 'any')
   const unknown = Object.keys(given).filter((name) => !Object.hasOwn(VARIABLES, name))
+  const places = hosts.flatMap((host) =>
+    host.address === '' ? ['localhost', SOCKET_FOLDER].map((name) => ({ ...host, name, address: name })) : host,
+  )
+  const chosen = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? parameters.sslmode
   return {
-    hosts: hosts.flatMap((host) =>
-      host.address === '' ? ['localhost', SOCKET_FOLDER].map((name) => ({ ...host, name, address: name })) : host,
-    ),
+    hosts: places.map((it) => ({
+      ...it,
+      sslMode: sslModeOf(chosen ?? usualSslMode(it, given, parameters), parameters),
+    })),
     user,
     database: parameters.dbname ?? user,
-    sslMode: oneOf('sslmode', sslModeOf(given, parameters), SSL_MODES),
+    hasSslMode: chosen !== undefined,
     negotiation: oneOf('sslnegotiation', parameters.sslnegotiation ?? 'postgres', ['postgres', 'direct']),
     binding: oneOf('channel_binding', parameters.channel_binding ?? 'disable', ['disable', 'prefer', 'require']),
     session: oneOf('target_session_attrs', session, SESSIONS),
@@ -123,7 +136,7 @@ function parametersOf(url: string): Parameters {
   return Object.fromEntries([...named, ...new URLSearchParams(query)].filter(([, value]) => value !== ''))
 }
 
-function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
+function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Place[] {
   const names = (host ?? hostaddr ?? '').split(',')
   const addresses = hostaddr?.split(',') ?? names
   const ports = port.split(',').map((it) => Number(it || 5432))
@@ -134,15 +147,20 @@ function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
   return names.map((name, i) => ({ name, address: addresses[i] || name, port: ports[i % ports.length] as number }))
 }
 
-function sslModeOf(given: Parameters, all: Parameters): string {
-  const mode = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode ?? usualSslMode(given, all)
+function sslModeOf(text: string, all: Parameters): SslMode {
+  const mode = oneOf('sslmode', text, SSL_MODES)
   // If a root certificate is given, upgrade `allow` and `prefer` to `require`. In those two modes, libpq could use an
   // unencrypted connection even though the server's certificate fails verification.
   return all.sslrootcert !== undefined && (mode === 'allow' || mode === 'prefer') ? 'require' : mode
 }
 
-function usualSslMode(given: Parameters, all: Parameters): string {
-  if (all.sslrootcert === 'system') return 'verify-full'
+/** Both must be local, because `hostaddr` can lead a remote name to a local tunnel, or a local name to a remote address. */
+const isLocal = ({ name, address }: Place): boolean =>
+  [name || address, address].every((it) => it.startsWith('/') || isLoopback(it))
+
+function usualSslMode(place: Place, given: Parameters, all: Parameters): SslMode {
+  // With any weaker mode, whatever answers at that address could ask for the password.
+  if (!isLocal(place) || all.sslrootcert === 'system') return 'verify-full'
   // Default to `require` if there is a client certificate or `sslnegotiation` is `direct`, because release 0.2.0 never
   // connected without TLS in those cases.
   return given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'

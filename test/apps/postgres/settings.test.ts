@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { Connector } from '../../../src/apps/postgres/connector.js'
 import { Refused } from '../../../src/apps/postgres/permanent-errors.js'
 import { settingsOf } from '../../../src/apps/postgres/settings.js'
 
@@ -17,14 +20,47 @@ describe('a PostgreSQL URL', () => {
     ['u@/', { hosts: [{ address: 'localhost' }, { address: '/var/run/postgresql' }], database: 'u', session: 'any' }],
     ['u@realm:p@s:s%zz 100%@h/d', { user: 'u@realm', parameters: { password: 'p@s:s%zz 100%' } }],
     ['h/d?user=u@realm&options=-c+a%3Db#note', { user: 'u@realm', parameters: { options: '-c a=b' } }],
-    ['u@h/d?ssl=true', { sslMode: 'verify-full' }],
-    ['u@h/d?ssl=0', { sslMode: 'disable' }],
-    ['u@h/d?ssl=no-verify', { sslMode: 'no-verify' }],
-    ['u@h/d?sslrootcert=ca.pem', { sslMode: 'require' }],
     ['u@h/d?schema=public&uselibpqcompat=true', { ignored: ['schema'] }],
     ['u@h/d?password=se&cret=1', { ignored: ['an unknown parameter'] }],
   ])('is parsed into connection settings: %s', (rest, expected) => {
     expect(settingsOf(`postgres://${rest}`, {})).toMatchObject(expected)
+  })
+
+  it.each([
+    ['h,localhost,127.0.0.2,[::1],127.0.0.1.example/d', {}, 'verify-full prefer prefer prefer verify-full'],
+    ['/d?host=/run,10.0.0.1', {}, 'prefer verify-full'],
+    ['/d', {}, 'prefer prefer'],
+    ['/d', { PGHOST: 'h', PGSSLMODE: '' }, 'verify-full'],
+    ['h/d?hostaddr=127.0.0.1', {}, 'verify-full'],
+    ['localhost/d', { PGHOSTADDR: '10.0.0.1' }, 'verify-full'],
+    ['h,localhost/d?sslrootcert=ca.pem', {}, 'verify-full require'],
+    ['h,localhost/d?sslcert=own.pem', {}, 'verify-full require'],
+    ['h/d', { PGSSLMODE: 'disable' }, 'disable'],
+    ['h/d?sslmode=prefer', { PGSSLMODE: 'disable' }, 'prefer'],
+    ['h/d?ssl=true', {}, 'verify-full'],
+    ['h/d?ssl=0', {}, 'disable'],
+    ['h/d?ssl=no-verify', {}, 'no-verify'],
+  ])('gives each host its sslmode: %s with %j', (rest, env, modes) => {
+    const { hosts } = settingsOf(`postgres://u@${rest}`, env)
+    expect(hosts.map(({ sslMode }) => sslMode).join(' ')).toBe(modes)
+  })
+
+  it('never sends the password to a remote host without TLS, and names the remedy', async () => {
+    let received = ''
+    const server = createServer((socket) => {
+      socket
+        .on('error', () => undefined)
+        .on('data', (data) => {
+          received += data
+          socket.write('N')
+        })
+    }).listen(0, '127.0.0.1')
+    onTestFinished(() => void server.close())
+    await once(server, 'listening')
+    const url = `postgres://u:secret@db.example:${(server.address() as AddressInfo).port}/d?hostaddr=127.0.0.1`
+    await expect(new Connector(settingsOf(url, {}), 'test').connect()).rejects.toThrow(/sslrootcert.*sslmode=disable/)
+    // That is the request for TLS.
+    expect(received).toHaveLength(8)
   })
 
   it.each([

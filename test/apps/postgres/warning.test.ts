@@ -16,12 +16,11 @@ describe('the weak TLS warning', () => {
   afterEach(() => vi.unstubAllEnvs())
 
   it.each([
-    ['h/d', PLAIN],
+    ['h/d?sslmode=prefer', PLAIN],
     ['h/d?sslmode=allow', PLAIN],
-    ['/d?host=/run,h', PLAIN],
+    ['/d?host=/run,h&sslmode=prefer', PLAIN],
     ['h/d?sslmode=require', CERTIFICATE],
     ['h/d?sslmode=no-verify&sslrootcert=system', CERTIFICATE],
-    ['h/d?sslrootcert=ca.pem', NAME],
     ['h/d?sslmode=prefer&sslrootcert=ca.pem', NAME],
     ['h/d?sslmode=verify-ca&sslrootcert=ca.pem', NAME],
   ])('states which certificate check is missing for the URL %s', (rest, expected) => {
@@ -30,6 +29,9 @@ describe('the weak TLS warning', () => {
 
   it.each([
     'h/d?sslmode=verify-full&sslrootcert=ca.pem',
+    'h/d',
+    'localhost/d',
+    'h/d?sslrootcert=ca.pem',
     'h/d?ssl=true',
     'h/d?sslmode=verify-ca',
     'h/d?sslmode=require&sslrootcert=system',
@@ -41,7 +43,7 @@ describe('the weak TLS warning', () => {
 
   it('takes environment variables and the root certificate in the home folder into account', () => {
     expect(warningOf('h/d', { PGSSLMODE: 'verify-full' })).toBeUndefined()
-    expect(warningOf('h/d', { PGSSLROOTCERT: 'ca.pem' })).toContain(NAME)
+    expect(warningOf('h/d', { PGSSLMODE: 'require', PGSSLROOTCERT: 'ca.pem' })).toContain(NAME)
     mkdirSync(at('home/.postgresql'), { recursive: true })
     writeFileSync(at('home/.postgresql/root.crt'), 'root')
     vi.stubEnv('HOME', at('home'))
