@@ -81,10 +81,29 @@ it('etalon meter correct-endorsement backdates the endorsements of a list of met
   expect(await anchor(reading(1, 1))).toMatchObject({ exit: 0, stderr: '' })
 })
 
-it('etalon meter anchor warns if a record has a user id, without printing the id', async () => {
-  const { exit, stderr } = await anchor(reading(1, 2, { IS: true, IT: 'ISO14443', ID: '1F2D3A4F' }))
-  expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: the record has a user id/)])
-  expect(stderr).not.toContain('1F2D3A4F')
+it('no command sends a user id without --publish-personal-data, or prints it', async () => {
+  const record = reading(1, 2, { IS: true, IT: 'ISO14443', ID: '1F2D3A4F' })
+  const values = [reading(1, 3), record].map((it) => `<value><signedData>${it}</signedData></value>`)
+  const key = ['--public-key', file(keyOf(1).key), '--curve', 'p256', '--record', file(record)]
+  const rows = file('instrument,public-key,record', `m-9,${keyOf(1).key},"${record.replaceAll('"', '""')}"`)
+  const height = await readerOf({}).height()
+  for (const args of [
+    ['meter', 'anchor', 'm-1', record],
+    ['meter', 'anchor', 'm-1', `@${file(`<values>${values.join('')}</values>`)}`],
+    ['meter', 'propose', 'm-9', '--type', 'charger', ...key],
+    ['meter', 'import', rows, ...IMPORT],
+    ['log', 'append', 'note', 'm-1', record],
+    ['tx', 'submit', 'pki', 'anchor', JSON.stringify({ instrument: 'm-1', format: 'ocmf', message: record })],
+  ]) {
+    const { exit, stdout, stderr } = await by('maker', ...args)
+    expect([exit > 0, stdout + stderr], args.join(' ')).toEqual([
+      true,
+      expect.stringContaining('--publish-personal-data'),
+    ])
+    expect(stdout + stderr).not.toContain('1F2D3A4F')
+  }
+  expect(await readerOf({}).height()).toBe(height)
+  expect(await by('utility', 'meter', 'anchor', 'm-1', record, '--publish-personal-data')).toMatchObject({ exit: 0 })
 })
 
 it("a reading taken after the meter's legal verification expired gets a finding, whether it was anchored alone or in a fleet batch", async () => {

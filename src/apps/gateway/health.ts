@@ -29,7 +29,6 @@ export const WARNINGS = [
   'client-id',
   'old-topic',
   'not-closing',
-  'personal-data',
   'held',
   'not-deleting',
   'not-purged',

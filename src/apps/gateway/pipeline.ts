@@ -49,6 +49,8 @@ export interface PipelineOptions {
   readonly waitMs: number
   /** Age at which anchored and set-aside records are deleted, in ms. If absent or 0, they are kept forever. */
   readonly keepMs?: number | undefined
+  /** Whether a record that names a user may be anchored in its own transaction. Otherwise it goes into a batch. */
+  readonly publishPersonalData?: boolean | undefined
   /** Overrides `PASS_MS`. */
   readonly passMs?: number
 }
@@ -103,7 +105,7 @@ export class Pipeline implements PipelineStatus {
     this.#networkClock = networkClockOf(network)
     // Create `Singles` and `Batches` whichever anchoring mode is configured, because a previous run in the other mode
     // may have left records waiting.
-    this.#singles = new Singles(store, network, events)
+    this.#singles = new Singles(options, store, network, events)
     this.#batches = new Batches(options, store, network, events)
     this.#budget = new BudgetWait(modules.health, BACKOFF_PASSES * this.#passMs)
     this.#repair = new Repair(modules, modules.recoveries, this.#follower, this.#batches)

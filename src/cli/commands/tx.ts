@@ -4,6 +4,7 @@ import { refuseExisting } from '../../node/files/new-file.js'
 import { unpackCommands } from '../../protocol/codec/commands.js'
 import { group, reading, submitting } from '../command.js'
 import { readArguments } from '../options/arguments.js'
+import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../options/personal-data.js'
 import { CheckFailed, printResult, readDuration, say, usage } from '../output.js'
 import { forget, outcomeOf, pendingTransaction } from '../submit/pending-transactions.js'
 import { printReceipt, readerOf, submitCall } from '../submit/submit-call.js'
@@ -15,7 +16,12 @@ export const submit = submitting('submit')
   .argument('<contract>', 'name of the contract')
   .argument('<method>', 'name of the method')
   .argument('[args]', 'arguments as JSON; @FILE reads a file, - standard input', '{}')
-  .action((contract, method, argsText, options) => submitCall(contract, method, readArguments(argsText), options))
+  .option(...PUBLISH_PERSONAL_DATA)
+  .action((contract, method, argsText, options) => {
+    const args = readArguments(argsText)
+    checkPersonalData({ contract, method, args }, options)
+    return submitCall(contract, method, args, options)
+  })
 
 const show = reading('show')
   .description('show the verified receipt of a final transaction')

@@ -4,6 +4,7 @@ import { isJsonObject, parseJsonText } from './frozen/json-text.js'
 import { isProblem } from './frozen/problem.js'
 import type { Reading } from './frozen/reading.js'
 import { CUSTOMER_LENGTH } from './frozen/records/edl40.js'
+import { meterFormatOf } from './frozen/records/formats.js'
 import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
 
 /**
@@ -38,6 +39,26 @@ export function userOf({ format, message }: Message): string | undefined {
 
 /** Returns whether a record contains a user id. */
 export const namesUser = (record: Message): boolean => userOf(record) !== undefined
+
+/** Matches a user that is not blank in OCMF, also if the record is quoted in JSON or XML. */
+const OCMF_USER = /(?:"|&quot;)ID\\*(?:"|&quot;)\s*:\s*(?:[-\d]|\\*(?:"|&quot;)\s*(?!\s|\\*(?:"|&quot;)))/
+/** Matches the user in PCDF, in a Mennekes bill, and in the OCPP message around a record. */
+const OTHER_USER = /\(SI:[^()*]|CustomerIdent>[^<\s]|"id(?:Tag|Token)\\*"\s*:/
+/** The formats whose user is visible only once the record is decoded. */
+const ENCODED_FORMATS: readonly MeterFormatName[] = ['alfen', 'sml', 'mennekes', 'signed-meter-value']
+
+/**
+ * Returns whether publishing a message may reveal a user. Unlike `namesUser`, it relies neither on the stated format nor
+ * on a readable record, because a call that the contract refuses is published too.
+ */
+export function mayNameUser({ format, message }: Message): boolean {
+  if (OTHER_USER.test(message)) return true
+  if (message.includes('OCMF|') && OCMF_USER.test(message)) return true
+  const actual = meterFormatOf(message) ?? format
+  const encoded = ENCODED_FORMATS.find((name) => name === actual)
+  if (encoded !== undefined && signedBytes(encoded, message).length === 0) return true
+  return namesUser({ format: actual, message })
+}
 
 /** Returns the charge point that a record names. Only OCMF has a field for it. */
 export const outletOf = ({ format, message }: Message): string | undefined =>

@@ -117,7 +117,9 @@ describe('etalon measure', () => {
     const unsent = await measure('run', 'e-1', '1.0.0', `@${table}`, '--key', key)
     expect([unsent.exit, unsent.stderr]).toEqual([2, expect.stringMatching(/line 2: .* no time zone.*--zone/s)])
     const zone = ['--zone', 'Europe/Berlin']
-    const billed = await measure('run', 'e-1', '1.0.0', `@${table}`, ...zone, '--key', key, '--out', receipt)
+    const run = ['run', 'e-1', '1.0.0', `@${table}`, ...zone, '--key', key, '--out', receipt]
+    expect((await measure(...run)).stderr).toContain('error cli/personal-data')
+    const billed = await measure(...run, '--publish-personal-data')
     expect(billed.stderr).toContain('2 of 15 minutes, from 2026-03-02T04:45:00Z')
     expect(billed.stdout).toMatch(/energy-low +0.250 .*energy-high +1.500 /s)
     await inProcess('measure', 'read', table, ...zone, '--out', json)

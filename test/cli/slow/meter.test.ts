@@ -544,18 +544,19 @@ describe('records', () => {
 
 describe('for meters that are already installed, etalon meter', () => {
   const since = ['--since', '2026-01-01T00:00:00Z']
+  const publish = '--publish-personal-data'
 
   it("registers a charger from its record, and detects the record's format when anchoring", async () => {
     const key = testKey('secp192r1', 71)
     writeFileSync(at('mennekes.xml'), mennekesXml(key))
     writeFileSync(at('mennekes.pub'), key.key)
     const proof = ['--public-key', at('mennekes.pub'), '--curve', 'secp192r1', '--record', at('mennekes.xml')]
-    await done('maker', 'propose', 'amtron', '--type', 'charger', ...proof)
+    await done('maker', 'propose', 'amtron', '--type', 'charger', ...proof, publish)
     await done('notified', 'endorse', 'amtron', ...since)
     expect(lastJson(await meter('verify', 'amtron', at('mennekes.xml'), '--json'))).toMatchObject({
       cryptographic: { verdict: 'good' },
     })
-    const { result } = await done('utility', 'anchor', 'amtron', `@${at('mennekes.xml')}`)
+    const { result } = await done('utility', 'anchor', 'amtron', `@${at('mennekes.xml')}`, publish)
     expect(result).toMatchObject({
       counter: 34,
       legal: { verdict: 'entitled' },
@@ -568,7 +569,7 @@ describe('for meters that are already installed, etalon meter', () => {
     writeFileSync(at('edl.pub'), key.key)
     await done('maker', 'propose', 'edl', '--type', 'charger', '--public-key', at('edl.pub'), '--curve', 'secp192r1')
     await done('notified', 'endorse', 'edl', '--attest', 'register', '--since', '2026-03-01T08:00:00Z')
-    await done('utility', 'anchor', 'edl', edl40Sml(key), '--out', at('edl.receipt.json'))
+    await done('utility', 'anchor', 'edl', edl40Sml(key), publish, '--out', at('edl.receipt.json'))
     expect((await meter('proof', 'edl', '--out', at('edl.proof.json'))).exit).toBe(0)
     for (const proof of [[], ['--proof', at('edl.proof.json')]]) {
       const { exit, stdout } = await inProcess('verify', at('edl.receipt.json'), ...proof)

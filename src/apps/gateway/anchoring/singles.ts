@@ -1,5 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
 import { type EncodedTransaction, OutcomeUnknownError, type VerifiedReceipt } from '../../../client/index.js'
+import { mayNameUser } from '../../../metrology/formats/user.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import { timeOf } from '../archive/archive-store.js'
 import { setAside } from '../aside.js'
@@ -30,11 +31,19 @@ export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0):
   change.counts.singles += 1
 }
 
-interface Submission {
+interface Waiting {
   /** The key of the row that lists the record as waiting to be anchored. */
   readonly waitingKey: string
   readonly single: Single
+}
+
+interface Submission extends Waiting {
   readonly transaction: EncodedTransaction
+}
+
+interface SinglesOptions {
+  readonly batchSize: number
+  readonly publishPersonalData?: boolean | undefined
 }
 
 type Result =
@@ -54,6 +63,7 @@ type Result =
  * SDK has evidence that it was not executed.
  */
 export class Singles {
+  readonly #options: SinglesOptions
   readonly #store: Store
   readonly #network: Network
   readonly #events: AnchoringEvents
@@ -63,7 +73,8 @@ export class Singles {
    */
   #after = RANGES.waitingSingles.gt
 
-  constructor(store: Store, network: Network, events: AnchoringEvents) {
+  constructor(options: SinglesOptions, store: Store, network: Network, events: AnchoringEvents) {
+    this.#options = options
     this.#store = store
     this.#network = network
     this.#events = events
@@ -92,7 +103,10 @@ export class Singles {
     // An arrival time in the future means that the clock was set back, so such a record is due too.
     const due = waiting.filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
     if (due.length === 0) return last !== undefined || !isFromStart
-    const encoded = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
+    const allowed = await this.#batchPersonal(due)
+    const encoded = await Promise.all(
+      allowed.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })),
+    )
     const submissions = await store.update((change) => {
       const remaining = encoded.filter(({ single }) => !isGone(change, single))
       for (const { single, transaction } of remaining) {
@@ -123,6 +137,29 @@ export class Singles {
     // slow down the others.
     if (failure !== undefined && ids.length === 0) throw failure
     return true
+  }
+
+  /**
+   * Moves the records that may not be published into batches. An earlier run or another gateway may have queued them.
+   * @returns the other records
+   */
+  async #batchPersonal(due: readonly Waiting[]): Promise<readonly Waiting[]> {
+    const { batchSize, publishPersonalData } = this.#options
+    if (publishPersonalData === true) return due
+    // A record that was already sent may be on the ledger, so its outcome comes first.
+    const personal = due.filter(({ single }) => single.sent === undefined && mayNameUser(single.record))
+    if (personal.length === 0) return due
+    await this.#store.update((change) => {
+      const remaining = personal.filter(({ single }) => !isGone(change, single))
+      for (const { waitingKey } of remaining) change.delete(waitingKey)
+      change.counts.singles -= remaining.length
+      addPages(
+        change,
+        remaining.map(({ single }) => single),
+        batchSize,
+      )
+    })
+    return due.filter((it) => !personal.includes(it))
   }
 
   async #encode({ sent, instrument, key, record }: Single): Promise<EncodedTransaction> {

@@ -4,7 +4,7 @@ import { readCorrectedRecord } from '../../../client/records/corrected-record.js
 import { fleetLeaf } from '../../../client/records/fleet-batch.js'
 import { chainTimeOf } from '../../../client/series/chain.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { namesUser } from '../../../metrology/formats/user.js'
+import { mayNameUser } from '../../../metrology/formats/user.js'
 import { judgeInAllZones } from '../../../metrology/rules/pki/batch-verdict.js'
 import type { InstrumentKey, InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { judgedTime, judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
@@ -26,6 +26,8 @@ export interface Judging {
   /** The queue rows to judge. Each is a JSON array of deliveries. */
   readonly rows: readonly string[]
   readonly mode: Mode
+  /** Whether a record that names a user may be anchored in its own transaction. Otherwise it goes into a batch. */
+  readonly publishPersonalData?: boolean | undefined
   /** The organization that anchors the records. */
   readonly organization: string
   readonly nowMs: TimeMs
@@ -38,7 +40,7 @@ export interface Approved {
   /** The record's leaf hash in a batch's Merkle tree, in base64. */
   readonly leaf: string
   /** Present if the record is to be anchored in its own transaction. */
-  readonly single?: { readonly timeMs: TimeMs | undefined; readonly namesUser: boolean } | undefined
+  readonly single?: { readonly timeMs: TimeMs | undefined } | undefined
 }
 
 export interface Refused {
@@ -155,7 +157,7 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
       if (signer === undefined) continue
       const accepted = acceptedOf(signer, delivery, read)
       const against = objection(judging, signer)
-      if (against === undefined) return approved(accepted, signer.signed, delivery.again ?? judging.mode, objected)
+      if (against === undefined) return approved(accepted, signer.signed, modeOf(judging, delivery, accepted), objected)
       objected.push(accepted)
       reason ??= against
     }
@@ -169,11 +171,15 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
   }
 }
 
+function modeOf({ mode, publishPersonalData }: Judging, { again = mode }: Delivery, { record }: Accepted): Mode {
+  return again === 'single' && publishPersonalData !== true && mayNameUser(record) ? 'batch' : again
+}
+
 const approved = (accepted: Accepted, signed: SignedRecord, mode: Mode, objected: readonly Accepted[]): Judgement => ({
   accepted,
   facts: trackedFactsOf(accepted.record, signed),
   leaf: Buffer.from(fleetLeaf(nativeSuite.sha256, accepted)).toString('base64'),
-  single: mode === 'batch' ? undefined : { timeMs: signed.timeMs, namesUser: namesUser(accepted.record) },
+  single: mode === 'batch' ? undefined : { timeMs: signed.timeMs },
   objected,
 })
 

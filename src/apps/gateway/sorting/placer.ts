@@ -51,8 +51,6 @@ export function keysFor(rows: readonly JudgedRow[], { isTrimmed, hasErased }: Ch
  */
 export class Placer {
   readonly sorted: Sorted[] = []
-  /** Whether any record that contains a user id is about to be published on the ledger. */
-  namesUser = false
   /** The ids of the altered records that a new copy has repaired. */
   readonly repaired: string[] = []
   readonly #mender: Mender
@@ -128,7 +126,6 @@ export class Placer {
       return { code: 'pki/counter-missing', detail: 'a record without a counter needs a batch' }
     } else {
       addSingle(change, isAgain ? { ...accepted, isAgain } : accepted, single.timeMs)
-      this.namesUser ||= single.namesUser
     }
     const findings = this.#tracker.note(accepted, facts)
     return findings.length === 0 ? { outcome: 'accepted', id } : { outcome: 'accepted', id, findings }

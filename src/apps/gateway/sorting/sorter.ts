@@ -24,11 +24,10 @@ const RUNNING_LENGTH_MAX = 4 * 1024 * 1024
 /** How many times per pass an idle sorter checks for work. */
 const LOOKS_PER_PASS = 20
 
-const USER_ON_LEDGER =
-  'records with a user id go on the ledger, where every organization keeps them forever; run without --single'
-
 export interface SorterOptions {
   readonly mode: Mode
+  /** See `Judging`. */
+  readonly publishPersonalData?: boolean | undefined
   /** Maximum number of records in a batch. */
   readonly batchSize: number
   /** Number of threads that parse records and check signatures. If absent or 0, the main thread does this. */
@@ -135,7 +134,7 @@ export class Sorter {
    */
   async #sort(round: Round, signal: AbortSignal): Promise<boolean> {
     const { store, network } = this.#modules
-    const { mode, workers = 0 } = this.#options
+    const { mode, publishPersonalData, workers = 0 } = this.#options
     const own = round.left.filter((key) => this.#isOwn(key))
     // A gateway advances the queue's head only past rows that it knows have been processed, so the head of a shared
     // queue can lag. If this gateway has no rows of its own, advance the head with an empty write.
@@ -145,7 +144,13 @@ export class Sorter {
       const { admitted } = store.counts
       if (signal.aborted || admitted === null) return false
       const job = this.#judges
-        .judge({ rows: rows.map(({ text }) => text), mode, organization: network.organization, nowMs: admitted.nowMs })
+        .judge({
+          rows: rows.map(({ text }) => text),
+          mode,
+          publishPersonalData,
+          organization: network.organization,
+          nowMs: admitted.nowMs,
+        })
         .then((judged) => rows.map((row, index) => ({ ...row, deliveries: judged[index] ?? [] })))
       // The job is awaited later, in order. Until then, a failure must not count as an unhandled rejection.
       job.catch(() => undefined)
@@ -175,7 +180,7 @@ export class Sorter {
   }
 
   async #write(round: Round, rows: readonly JudgedRow[]): Promise<void> {
-    const { store, events, health, logger } = this.#modules
+    const { store, events, logger } = this.#modules
     const { placer, left } = await store.update(
       (change) => {
         const placer = new Placer(change)
@@ -194,7 +199,6 @@ export class Sorter {
       keysFor(rows, store.counts),
     )
     round.left = left
-    if (placer.namesUser) health.warn('personal-data', USER_ON_LEDGER)
     if (placer.repaired.length > 0) logger.warn({ ids: placer.repaired.join(' ') }, 'repaired records from new copies')
     events.sorted(placer.sorted)
   }

@@ -1,12 +1,13 @@
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
+import { mayNameUser } from '../../../metrology/formats/user.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import { BadRow, type Cells } from '../../readers/lists/cells.js'
 import { type ListedMeter, METER_FIELDS, meterOf } from '../../readers/lists/meter.js'
 import { fieldRecords } from '../field-records.js'
-import { type Action, conflict, type Request } from './action.js'
+import { type Action, conflict, type Refusal, type Request } from './action.js'
 
 export interface Registration extends ListedMeter {
   readonly record?: BareRecord
@@ -31,6 +32,21 @@ export const register: Action<Registration> = {
     if (record === null) return { send: request.args }
     const difference = differenceOf(request, record, organization)
     return difference === undefined ? 'already' : conflict(`${record.instrument} is registered ${difference}`)
+  },
+}
+
+const NAMES_USER: Refusal = {
+  code: 'cli/personal-data',
+  reason: 'the record may name a user; use another one or none, or pass --publish-personal-data',
+}
+
+/** Like `register`, but refuses a row whose record would put a user id on the ledger. */
+export const registerWithoutUsers: Action<Registration> = {
+  ...register,
+  plan(request, record, submitter) {
+    const proof = request.args.record
+    const isPersonal = record === null && proof !== undefined && mayNameUser(proof)
+    return isPersonal ? NAMES_USER : register.plan(request, record, submitter)
   },
 }
 

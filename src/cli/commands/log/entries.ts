@@ -16,6 +16,7 @@ import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'
 import { readArguments } from '../../options/arguments.js'
+import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { readPeriod } from '../../options/times.js'
 import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
@@ -33,6 +34,7 @@ export const append = submitting('append')
     '--unlisted',
     'do not index the entry by subject and category; it uses no state, and can be found only by transaction id',
   )
+  .option(...PUBLISH_PERSONAL_DATA)
   .action(async (category, subject, payload, options) => {
     const { file, quantities, reference, unlisted } = options
     if (file !== undefined && payload !== undefined)
@@ -43,7 +45,9 @@ export const append = submitting('append')
     const payloadHash = file === undefined ? undefined : hashOfFile(file)
     const list = quantities === undefined ? undefined : readQuantities(quantities)
     const args = defined({ category, subject, payload, payloadHash, quantities: list, references: reference })
-    await submitCall('logbook', unlisted === true ? 'append' : 'record', args, options)
+    const method = unlisted === true ? 'append' : 'record'
+    checkPersonalData({ contract: 'logbook', method, args }, options)
+    await submitCall('logbook', method, args, options)
   })
 
 /** Parses a JSON list, by wrapping it in the object that `readArguments` expects. */

@@ -17,7 +17,8 @@ import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '.
 import { Inputs } from '../../../contracts/measuring/schemas.js'
 import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.js'
 import { submitting } from '../../command.js'
-import { say, usage, wholeNumber } from '../../output.js'
+import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
+import { usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { resultRows } from '../../text/code-text.js'
@@ -47,6 +48,11 @@ export const run = withTableOptions(submitting('run'))
   .option('--signature <base64>', 'signature of the instrument')
   .option('--instrument-key <file>', "the instrument's private key (PEM), to sign the raw data")
   .option('--salt <hex>', "salt that the instrument hashed with a program's raw data (default: random)")
+  .option(...PUBLISH_PERSONAL_DATA)
+  .addHelpText(
+    'after',
+    '\nUnless the version is a program, the raw data goes on the ledger, where every organization keeps it.',
+  )
   .action(async (system, version, inputsText, options) => {
     const client = readerOf(options)
     const record = (await currentState(client, measuringKeys.system(system))).value as SystemRecord | undefined
@@ -69,19 +75,13 @@ export const run = withTableOptions(submitting('run'))
     const inputs = await readRawData(inputsText, options)
     const signed = signedOf(options, (counter) => rawDataStatement({ ...about, counter, inputs }))
     const args = { system, version, ...defined({ signed }) }
-    say('warning: the raw data goes on the ledger, where every organization can read it and nobody can erase it')
     // If the version is unknown, the attempt must still be logged, and only `measureCode` accepts raw data of any
     // shape.
     const isOwnShape = used === undefined ? explain(Inputs, inputs) !== undefined : isCode(used)
-    if (isOwnShape)
-      return submitCall('measuring', 'measureCode', { ...args, inputs: JSON.stringify(inputs) }, options, resultText)
-    await submitCall(
-      'measuring',
-      'signed' in args ? 'measureSigned' : 'measure',
-      { ...args, inputs },
-      options,
-      resultText,
-    )
+    const method = isOwnShape ? 'measureCode' : 'signed' in args ? 'measureSigned' : 'measure'
+    const all = { ...args, inputs: isOwnShape ? JSON.stringify(inputs) : inputs }
+    checkPersonalData({ contract: 'measuring', method, args: all }, options)
+    await submitCall('measuring', method, all, options, resultText)
   })
 
 /**

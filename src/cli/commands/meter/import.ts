@@ -4,6 +4,7 @@ import { timeText } from '../../../base/time-text.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
 import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
 import { collect, submitting, submittingAs } from '../../command.js'
+import { PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { readTime } from '../../options/times.js'
 import { say, usage } from '../../output.js'
 import { LIST_OPTIONS, type ListOptions, withListOptions } from './list-options.js'
@@ -40,6 +41,7 @@ export const importList = withListOptions(
     .option('--valid-until <time>', 'when the keys expire')
     .option('--curve <name>', `curve, if the public keys are raw points: ${KEY_CURVES.join(', ')}`)
     .option('--format <format>', 'record format, if it cannot be detected (default: ocmf)')
+    .option(...PUBLISH_PERSONAL_DATA)
     .option('--endorse', 'endorse the keys for your organization, instead of registering them')
     .option(
       '--attest <source>',
@@ -63,13 +65,14 @@ export const importList = withListOptions(
   }
   if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
   if (isEndorsing) return await asList(path, (list) => submitEvents('endorse', list, options))
-  const [{ submitList }, { register }] = await Promise.all([
+  const [{ submitList }, { register, registerWithoutUsers }] = await Promise.all([
     import('./submit-list.js'),
     import('../../../apps/meters/lists/register.js'),
   ])
   const validUntil = isoTime('--valid-until', options.validUntil)
   const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
-  await asList(path, (list) => submitList(list, register, defaults, options))
+  const action = options.publishPersonalData === true ? register : registerWithoutUsers
+  await asList(path, (list) => submitList(list, action, defaults, options))
 })
 
 type EventOptions = ListOptions & { readonly reserved?: true } & Partial<

@@ -13,6 +13,7 @@ import { hashOfFile } from '../../../node/files/whole-file.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
 import { recordText } from '../../files/record-file.js'
 import { PART } from '../../files/wrapped-file.js'
+import { checkPersonalData, type PersonalDataOptions, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { optionalTime, readTime } from '../../options/times.js'
 import { printResult, say, usage } from '../../output.js'
 import { submitCall } from '../../submit/submit-call.js'
@@ -42,6 +43,7 @@ const withNewKey = (name: string) =>
     .option('--record <file>', 'a record signed with the key, if the instrument can sign nothing else')
     .option(...PART)
     .option('--format <format>', "the record's format, if it cannot be detected", 'ocmf')
+    .option(...PUBLISH_PERSONAL_DATA)
     .option('--valid-until <time>', 'when the key expires')
 
 interface NewKeyOptions extends OptionsOf<ReturnType<typeof withNewKey>> {
@@ -84,10 +86,12 @@ async function firstRecord(
 }
 
 /** Submits a call with a new key. */
-const submitKey = (method: string, args: object, options: SubmitOptions): Promise<void> =>
-  explainingFormat((args as { record?: { format: string } }).record?.format, () =>
+function submitKey(method: string, args: object, options: SubmitOptions & PersonalDataOptions): Promise<void> {
+  checkPersonalData({ contract: 'pki', method, args }, options)
+  return explainingFormat((args as { record?: { format: string } }).record?.format, () =>
     submitCall('pki', method, args, options),
   )
+}
 
 /** @throws EtalonError `cli/usage` for an RSA key */
 function registrable(key: PublicKey): CurveKey {

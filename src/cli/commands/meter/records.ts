@@ -7,7 +7,6 @@ import { EtalonError } from '../../../base/errors.js'
 import { FIRMWARE_FORMATS } from '../../../metrology/formats/firmware.js'
 import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../metrology/formats/frozen/reading.js'
-import { namesUser } from '../../../metrology/formats/user.js'
 import { RECORD_FORMATS } from '../../../metrology/rules/pki/any-record.js'
 import {
   type BareRecord,
@@ -20,6 +19,7 @@ import { readTextFile } from '../../../node/files/whole-file.js'
 import { addingOptions, command, reading, submitting } from '../../command.js'
 import { recordText } from '../../files/record-file.js'
 import { PART } from '../../files/wrapped-file.js'
+import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { optionalTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
@@ -102,6 +102,7 @@ function signatureOf(instrument: string, record: BareRecord, path: string | unde
 export const anchor = withRecord(submitting('anchor'))
   .description("anchor a signed record, or a container's records in counter order")
   .option(...NUMBER)
+  .option(...PUBLISH_PERSONAL_DATA)
   .addHelpText(
     'after',
     `
@@ -116,7 +117,7 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
       throw usage(`--out writes one receipt, but the file has ${records.length} records`, remedy)
     }
     const named = { instrument, ...defined({ key: keyNumber(options.number) }) }
-    warnOfUsers(records)
+    for (const args of records) checkPersonalData({ contract: 'pki', method: 'anchor', args }, options)
     let refused = 0
     for (const record of records) {
       // Continue with the other records if one is refused, for example because it is already anchored.
@@ -132,19 +133,6 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
       await sayNewFirmware(readerOf(options), instrument, records.length - refused)
     failUnless(refused === 0)
   })
-
-/** Warns about records that contain a user id. The warning omits the id itself, because it may end up in a log. */
-function warnOfUsers(records: readonly Given[]): void {
-  const { length } = records.filter(namesUser)
-  if (length === 0) return
-  const which =
-    records.length === 1
-      ? 'the record has'
-      : `${length} of the ${records.length} records ${length === 1 ? 'has' : 'have'}`
-  say(
-    `warning: ${which} a user id. This personal data goes on every organization's ledger, where it cannot be erased. A batch keeps it off the ledger: see \`etalon meter anchor-batch\` and \`etalon gateway\`.`,
-  )
-}
 
 /** Signs a record, and prints it as one line for a records file. */
 export const signRecord = withRecord(command('sign'))

@@ -124,9 +124,8 @@ describe('an erasure', () => {
       IT: 'EMAID',
       ID: 'DE-ABC-C12345678-9',
     })
-    let gateway = await start({ mode: 'single' })
+    let gateway = await start({ mode: 'single', publishPersonalData: true })
     await gateway.deliver(record)
-    expect(await gateway.warning('personal-data')).toContain('with a user id')
     await gateway.close()
     await gateway.stop()
     gateway = await start({ mode: 'single', waitMs: 3_600_000 })

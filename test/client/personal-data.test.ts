@@ -1,0 +1,47 @@
+import { describe, expect, it } from 'vitest'
+import { personalDataIn } from '../../src/client/calls/personal-data.js'
+import { testKey } from '../contracts/pki-support.js'
+import * as samples from '../support/meter-records.js'
+
+const [weak, strong] = [testKey('secp192r1', 801), testKey('p256', 802)]
+const ocmf = (payload: string): string => `OCMF|${payload}|{"SD":"00"}`
+const CARD = ocmf('{"IS":true,"ID":"1F2D3A4F"}')
+const energy = { startMs: 0, intervalMinutes: 15, energyWattHour: [1] }
+
+describe('personal data in a call', () => {
+  it.each([
+    ['ocmf', CARD],
+    ['ocmf', ocmf('{"\\u0049D":"escaped"}')],
+    ['ocmf', CARD.slice(0, -15)],
+    ['ocmf', JSON.stringify({ signedMeterData: CARD })],
+    ['ocmf', `<value>${CARD.replaceAll('"', '&quot;')}</value>`],
+    ['ocmf', '[2,"1","StopTransaction",{"idTag":"1F2D3A4F"}]'],
+    ['pcdf', samples.pcdfRecord(strong)],
+    ['alfen', samples.alfenRecord(weak)],
+    ['alfen', samples.alfenRecord(weak).slice(0, -9)],
+    ['sml', samples.edl40Sml(weak)],
+    ['mennekes', samples.mennekesXml(weak)],
+    ['signed-meter-value', samples.signedMeterValue(weak)],
+  ])('is found in %s record %#, whichever format the call states', (format, message) => {
+    for (const record of [format, 'etalon-2'].map((it) => ({ format: it, message }))) {
+      expect(personalDataIn('pki', record)).toContain('user')
+      expect(personalDataIn('pki', { record })).toContain('user')
+    }
+    expect(personalDataIn('logbook', { payload: message })).toContain('user')
+  })
+
+  it.each([{ energy }, JSON.stringify({ energy }), energy])('is found in the raw data %j', (inputs) => {
+    expect(personalDataIn('measuring', { inputs })).toContain('load profile')
+  })
+
+  it.each([
+    ['pki', { format: 'ocmf', message: ocmf('{"IS":false,"IT":"NONE","ID":" "}') }],
+    ['pki', { format: 'pcdf', message: samples.pcdfRecord(strong, { SI: '*1*tx-42' }) }],
+    ['pki', { format: 'etalon-2', message: '{"ID":"of a reading"}' }],
+    ['pki', null],
+    ['measuring', { inputs: { brake: {} } }],
+    ['own', { message: CARD }],
+  ])('is absent from call %#, of %s', (contract, args) => {
+    expect(personalDataIn(contract, args)).toBeUndefined()
+  })
+})
