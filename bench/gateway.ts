@@ -97,7 +97,7 @@ class Run {
     const audited = await audit(ledger, gateway, readings)
     const { aside: setAside } = await gateway.health()
     const proof = join(site.folder, 'proof.json')
-    writeFileSync(proof, await (await fetch(`${gateway.url}${pathOf(readings.at(-1) as Reading)}/proof`)).text())
+    writeFileSync(proof, await (await gateway.fetch(`${pathOf(readings.at(-1) as Reading)}/proof`)).text())
     const disk = await diskOf(site, readings.length)
     const idleShare = await this.#idleShare(Math.min(runSeconds, readings.length / 2_000, IDLE_SECONDS))
     await this.#cluster.stop('SIGKILL')

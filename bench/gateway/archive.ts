@@ -56,7 +56,9 @@ export async function closeNow(
   const [startMs, startMicros] = [performance.now(), gateway.cpuMicros()]
   // `fetch` gives up after five minutes.
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(`${gateway.url}/v1/closings`, { method: 'POST' }, resolve).on('error', reject).end()
+    request(`${gateway.url}/v1/closings`, { method: 'POST', headers: gateway.headers }, resolve)
+      .on('error', reject)
+      .end()
   })
   const { records, detail } = (await json(answer)) as { readonly records?: number; readonly detail?: string }
   if (records === undefined) throw new BenchError(`the closing failed: ${detail}`)
@@ -146,7 +148,7 @@ export function benchMonth(meters: number, say: Say): Promise<object> {
     let text = ''
     for (let meter = 0; meter < SAMPLE; meter++) {
       const { instrument } = households.reading(meter, 1)
-      text = await (await fetch(`${gateway.url}/v1/instruments/${instrument}/series?${period}`)).text()
+      text = await (await gateway.fetch(`/v1/instruments/${instrument}/series?${period}`)).text()
     }
     const writeMicros = (gateway.cpuMicros() - before) / SAMPLE
     const file = join(cluster.folder, 'series.json')
@@ -190,7 +192,7 @@ export function benchClosing(meters: number, say: Say): Promise<object> {
     for (let counter = 3; !isClosed; counter++) {
       const body = Array.from({ length: SAMPLE }, (_, meter) => households.reading(meter, counter).message).join('\n')
       const startMs = performance.now()
-      const answer = await fetch(`${gateway.url}/v1/records?wait=false`, { method: 'POST', body })
+      const answer = await gateway.fetch(`/v1/records?wait=false`, { method: 'POST', body })
       if (answer.status !== 202) throw new BenchError(`a delivery got ${await answer.text()}`)
       await answer.arrayBuffer()
       waits.push(performance.now() - startMs)

@@ -37,7 +37,7 @@ export function benchBills(meters: number, bills: number, say: Say): Promise<obj
     const light = new LightClient(site.cluster.genesis, nativeSuite)
     const rows: string[] = []
     for (let meter = 0; meter < meters; meter++) {
-      const answer = await fetch(`${gateway.url}/v1/instruments/${idOf(meter)}/series?from=${from}&to=${to}`)
+      const answer = await gateway.fetch(`/v1/instruments/${idOf(meter)}/series?from=${from}&to=${to}`)
       const { energy } = await readSeries(light, nativeSuite, await answer.text())
       rows.push(`${idOf(meter)},${from},${to},${energy?.kWh}\n`)
     }
@@ -45,7 +45,7 @@ export function benchBills(meters: number, bills: number, say: Say): Promise<obj
     writeFileSync(table, `meter,from,to,billed\n${Array.from({ length: bills }, (_, i) => rows[i % meters]).join('')}`)
 
     const probe = new VerifyProbe()
-    const network = ['--up', site.cluster.folder, '--gateway', gateway.url, '--json']
+    const network = ['--up', site.cluster.folder, '--gateway', gateway.url, '--token-file', gateway.tokenFile, '--json']
     const single = await cpuMicrosOf(gateway, async () => {
       for (let run = 0; run < SINGLE_RUNS; run++) {
         const out = join(site.folder, `single-${run}.json`)

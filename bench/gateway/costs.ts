@@ -10,8 +10,8 @@ type Usage = Readonly<Record<'wall' | 'gateways' | 'main' | 'postgres' | 'lock',
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
 
-async function lockMicros({ url }: GatewayProcess): Promise<number> {
-  const metrics = await (await fetch(`${url}/metrics`)).text()
+async function lockMicros(gateway: GatewayProcess): Promise<number> {
+  const metrics = await (await gateway.fetch('/metrics')).text()
   return Number(/^etalon_gateway_write_lock_seconds_total\S* (\S+)$/m.exec(metrics)?.[1]) * 1e6
 }
 

@@ -168,7 +168,7 @@ async function rightSeries(
   for (const first of sent.filter(({ counter }) => counter === 1)) {
     const last = newest.get(first.instrument) as Reading
     const period = `from=${households.timeOf(1)}&to=${households.timeOf(last.counter)}`
-    const answer = await fetch(`${gateway.url}/v1/instruments/${first.instrument}/series?${period}`)
+    const answer = await gateway.fetch(`/v1/instruments/${first.instrument}/series?${period}`)
     if (!answer.ok) throw new BenchError(`there is no series of ${first.instrument}: ${await answer.text()}`)
     const verdict = await verifyEvidence(await answer.text(), { genesis })
     const isComplete =

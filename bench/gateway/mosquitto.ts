@@ -15,6 +15,7 @@ const SETTINGS = [
   'persistence true',
   'autosave_interval 1',
   'max_queued_messages 0',
+  'queue_qos0_messages true',
   'max_inflight_messages 1000',
   'max_packet_size 4300000',
 ]

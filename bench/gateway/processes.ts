@@ -1,10 +1,15 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { processUsage } from '../../src/apps/benchmark/process-usage.js'
+import { isDatabase } from '../../src/apps/gateway/store/open-store.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
 
 /** The bundled command line, from the compiled benchmark and from its source. */
@@ -57,12 +62,21 @@ export interface Health {
   readonly members: number
 }
 
+export const operatorHeaders = (tokenFile: string): Record<string, string> => ({
+  authorization: `Bearer ${readFileSync(tokenFile, 'utf8').trim()}`,
+})
+
 /** `etalon gateway` as a process, with its usage over all its starts. */
 export class GatewayProcess {
   url = ''
+  tokenFile = ''
+  /** The headers that carry the operator token. */
+  headers: Readonly<Record<string, string>> = {}
   rssPeakMiB = 0
   readonly #args: readonly string[]
   readonly #log: number
+  /** The token file of a gateway without a data folder, which exists while it runs. */
+  readonly #temporaryToken = join(tmpdir(), `etalon-operator-${randomUUID()}.token`)
   #child: ChildProcess | undefined
   #ended = { cpuMicros: 0, mainMicros: 0 }
 
@@ -74,6 +88,10 @@ export class GatewayProcess {
 
   async start(): Promise<void> {
     const args = [ETALON, 'gateway', ...this.#args, '--port', '0', '--json']
+    if (this.#args.some(isDatabase)) {
+      writeFileSync(this.#temporaryToken, randomUUID(), { mode: 0o600 })
+      args.push('--operator-token-file', this.#temporaryToken)
+    }
     // As in deploy/etalon-gateway.service.
     const env = { MALLOC_ARENA_MAX: '8', ...process.env }
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', this.#log], env })
@@ -81,8 +99,10 @@ export class GatewayProcess {
     this.url = ''
     const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream })
     const [line = '{}'] = await Promise.race([once(lines, 'line'), once(lines, 'close')])
-    const { url } = JSON.parse(line) as { readonly url?: string }
+    const { url, operatorTokenFile = '' } = JSON.parse(line) as Partial<Record<'url' | 'operatorTokenFile', string>>
     if (url === undefined) throw new Error(`the gateway did not start: ${line}`)
+    this.tokenFile = operatorTokenFile
+    this.headers = operatorHeaders(operatorTokenFile)
     this.url = url
   }
 
@@ -124,11 +144,17 @@ export class GatewayProcess {
     const child = this.#child
     this.#child = undefined
     await end(child, signal)
+    rmSync(this.#temporaryToken, { force: true })
     return child?.exitCode
   }
 
+  /** Sends a request with the operator token. */
+  fetch(path: string, init: RequestInit = {}): Promise<Response> {
+    return fetch(this.url + path, { ...init, headers: this.headers })
+  }
+
   async get<T>(path: string): Promise<T> {
-    return (await (await fetch(this.url + path)).json()) as T
+    return (await (await this.fetch(path)).json()) as T
   }
 
   /** @param path of the records with a counter */

@@ -70,12 +70,12 @@ export class Senders {
     let turn = this.#turn++
     return until(`a gateway takes ${path}`, async () => {
       const running = this.#gateways.filter(({ isRunning, url }) => isRunning && url !== '')
-      const url = `${running[turn++ % running.length]?.url}${path}`
-      const answer = await fetch(url, { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) })
+      const answer = await running[turn++ % running.length]
+        ?.fetch(path, { method: 'POST', body, signal: AbortSignal.timeout(timeoutMs) })
         .then(async (it) => ({ ok: it.ok, status: it.status, text: await it.text() }))
         .catch(() => undefined)
       if (answer?.ok === true) return true
-      if (answer !== undefined && answer.status !== 503) throw new BenchError(`${url} answered ${answer.text}`)
+      if (answer !== undefined && answer.status !== 503) throw new BenchError(`${path} answered ${answer.text}`)
       this.counts.retries += 1
       this.#signal.throwIfAborted()
       return await sleep(RETRY_MS, false)

@@ -1,6 +1,7 @@
 // Runs `etalon gateway` of a build, and notes its routes and the members of their answers.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 import { shapeFacts } from './facts.mjs'
@@ -50,12 +51,13 @@ const REQUESTS = `
 /** What a gateway answers while it is still at work. */
 const EARLY_STATUSES = [202, 409, 503]
 
-/** @param {string} url of a gateway @param {Record<string, string>} bodies */
-async function* answerFacts(url, bodies) {
+/** @param {string} url of a gateway @param {Record<string, string>} bodies @param {Record<string, string>} headers */
+async function* answerFacts(url, bodies, headers) {
   let id = ''
   for (const line of REQUESTS.split('\n').filter(Boolean)) {
     const [expected, method, path, body] = line.split(' ')
-    const send = () => fetch(url + path.replace('ID', id).replace('NOW', Date.now()), { method, body: bodies[body] })
+    const send = () =>
+      fetch(url + path.replace('ID', id).replace('NOW', Date.now()), { method, headers, body: bodies[body] })
     let response = await send()
     const endMs = Date.now() + WAIT_MS_MAX
     while (`${response.status}` !== expected && EARLY_STATUSES.includes(response.status) && Date.now() < endMs) {
@@ -74,7 +76,7 @@ async function* answerFacts(url, bodies) {
  * Needs the network, the variables and the files that `observe` has made in the working folder.
  * @param {string} main the compiled command line
  * @param {readonly string[]} records of meter-17 with the counters 7 and 9
- * @param {(url: string) => Promise<void>} beside runs at the end, while the gateway answers
+ * @param {(target: string) => Promise<void>} beside runs at the end, with the options that reach the gateway
  * @returns {Promise<{ facts: [string, string[]][], metrics: string, openApi: object }>}
  */
 export async function observeGateway(main, [record, afterGap], beside) {
@@ -91,9 +93,12 @@ export async function observeGateway(main, [record, afterGap], beside) {
       }
       if (printed.url === undefined) throw new Error(`the gateway did not start: ${line}`)
       const bodies = { good: record, forged: record.replace('"message":"', '$&1'), unreadable: 'no record', afterGap }
-      for await (const fact of answerFacts(printed.url, bodies)) facts.push(fact)
-      await beside(printed.url)
-      const metrics = await (await fetch(`${printed.url}/metrics`)).text()
+      // Up to 0.9.0, a gateway wrote no token.
+      const file = printed.operatorTokenFile
+      const headers = file ? { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` } : {}
+      for await (const fact of answerFacts(printed.url, bodies, headers)) facts.push(fact)
+      await beside(`--gateway ${printed.url}${file ? ` --token-file ${file}` : ''}`)
+      const metrics = await (await fetch(`${printed.url}/metrics`, { headers })).text()
       const openApi = await (await fetch(`${printed.url}/openapi.json`)).json()
       return { facts: [...facts, ...shapeFacts('etalon gateway', printed)], metrics, openApi }
     }

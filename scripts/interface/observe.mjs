@@ -93,9 +93,9 @@ export verify: blocks.jsonl
 export --format: parquet --out tables
 `
 
-/** Returns the command lines that run beside the gateway. @param {string} url of the gateway */
-const gatewayCommands = (url) => `
-meter series: meter-17 --from 2020-01-01T00:00:00Z --to ${new Date().toISOString()} --gateway ${url} --out series.json
+/** Returns the command lines that run beside the gateway. @param {string} target the options that reach it */
+const gatewayCommands = (target) => `
+meter series: meter-17 --from 2020-01-01T00:00:00Z --to ${new Date().toISOString()} ${target} --out series.json
 verify series.json:
 gateway backup: --data gateway --out gateway-backup
 gateway restore: gateway-backup --data restored
@@ -106,7 +106,7 @@ meter correct-endorsement: meter-17 --since 2020-01-01T00:00:00Z --reason misrea
 meter transfer: meter-18 --to utility as:nmi
 meter exchange: meter-17 --successor meter-18 --at ${new Date().toISOString()} as:utility
 verify series.json --billed: 1kWh exit:1
-meter bills: bills.csv --gateway ${url} --out bills exit:1
+meter bills: bills.csv ${target} --out bills exit:1
 `
 
 /** Command lines for surveys. The second fleet turns the lead into a suspect. */
@@ -485,7 +485,7 @@ export async function observe(load, main) {
       return JSON.stringify(await answerOf(run, line.split(' ')))
     }
     writeFileSync('bills.csv', 'meter,from,to,billed\nmeter-17,2020-01-01T00:00:00Z,2020-02-01T00:00:00Z,1\n')
-    const beside = async (url) => void answers.push(...(await commandAnswers(run, gatewayCommands(url))))
+    const beside = async (target) => void answers.push(...(await commandAnswers(run, gatewayCommands(target))))
     const gateway = await observeGateway(main, [await signed(7), await signed(9)], beside)
     answers.push(...(await surveyAnswers(run, load)), ...(await codeAnswers(run)))
     answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))

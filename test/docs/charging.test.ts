@@ -22,13 +22,14 @@ it(`the steps in ${PAGE} turn an OCPP log into verified bills`, async () => {
   onTestFinished(() => shell.close())
   let gateway: Caller | undefined
   const execute = async (command: string) => {
-    if (command.startsWith('export GATEWAY')) gateway = await world.start()
+    if (command.startsWith('export GATEWAY'))
+      gateway = await world.start({ data: at('gateway'), http: { host: '127.0.0.1', port: 0, tokens: 'own' } })
     const outcome = await shell.execute(command.replace('http://127.0.0.1:8100', gateway?.url ?? ''))
     await gateway?.drained()
     return outcome
   }
   await followPage(PAGE, shell, { execute })
-  expect(await gateway?.aside()).toEqual([])
+  expect(await gateway?.health()).toMatchObject({ aside: 0 })
   expect(readFileSync(at('bills/3_B-2.json'), 'utf8')).not.toContain('04A1A1A1A1')
   const again = await shell.run(
     "etalon meter import backend/ocpp.log --type 'charging station' --json --key $KEYS/maker/admin.key.json",

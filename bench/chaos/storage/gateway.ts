@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { LocalCluster } from '../../../src/node/local-cluster.js'
 import { enrol } from '../../gateway/archive.js'
 import { Households } from '../../gateway/meters.js'
-import { argumentsAs, type Health, until } from '../../gateway/processes.js'
+import { argumentsAs, type Health, operatorHeaders, until } from '../../gateway/processes.js'
 import { attach, type Call, type Fault } from './strace.js'
 import { Victim } from './victim.js'
 
@@ -48,7 +48,14 @@ class Run extends Victim {
   }
 
   async get<T>(path: string): Promise<T> {
-    return (await (await fetch(this.url + path)).json()) as T
+    const tokenFile = await this.#tokenFile()
+    return (await (await fetch(this.url + path, { headers: operatorHeaders(tokenFile) })).json()) as T
+  }
+
+  async #tokenFile(): Promise<string> {
+    const named = (): string | undefined => /operator token is in (.+)\n/.exec(this.log)?.[1]
+    await until('the gateway names its token', () => named() !== undefined)
+    return named() as string
   }
 
   async send(messages: readonly string[]): Promise<void> {

@@ -8,13 +8,14 @@ import type { Logger } from '../../protocol/ports.js'
 import { isKnown } from './directory/known.js'
 import { eventsOf } from './events.js'
 import { Health } from './health.js'
+import { ownTokens, type Tokens } from './http/access.js'
 import { archiveRoutes, closingDocument } from './http/archive.js'
 import { asideRoutes } from './http/aside.js'
 import { deliveryRoutes, type Tickets } from './http/deliveries.js'
 import { findingRoutes } from './http/findings.js'
 import { openApiDocument } from './http/openapi.js'
 import { recordRoutes } from './http/records.js'
-import { createServer, type HttpOptions, listen } from './http/server.js'
+import { certificateOf, createServer, type HttpOptions, listen } from './http/server.js'
 import { watchTokenFiles } from './http/token-file.js'
 import { Inbox } from './inbox.js'
 import { ClientId } from './inputs/client-id.js'
@@ -74,12 +75,14 @@ export interface Gateway {
  * `api/port-in-use`
  */
 export async function startGateway(options: GatewayOptions, network: Network, logger: Logger): Promise<Gateway> {
-  const app = createServer(options.http, logger)
+  const certificate = certificateOf(options.http, logger)
   const networkId = toHex(network.client.light.networkId)
   const { data, passMs = PASS_MS } = options
   const { organization, client } = network
   const folder = isDatabase(data) ? undefined : await openFolder(options, networkId, logger)
   const store = folder?.store ?? (await openDatabase(options, networkId, organization))
+  const tokens = await tokensOf(options, store, logger)
+  const app = createServer(tokens, certificate, logger)
   const stopping = new AbortController()
   const { signal } = stopping
   // Lift the listener limit, because every request that waits for the leader listens to this signal.
@@ -150,8 +153,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
       inputs.push(mqtt)
     }
     if (options.keepMs === 0) logger.warn({}, 'a --keep time of 0 means forever, so nothing is deleted')
-    const { operator, sender } = options.http.tokens
-    const tokenFiles = [operator, sender].filter((file) => file !== undefined)
+    const tokenFiles = [tokens.operator, tokens.sender].filter((file) => file !== undefined)
     running = Promise.all([
       watch.run(passMs, signal),
       leadership.run(),
@@ -176,6 +178,16 @@ async function openFolder(options: GatewayOptions, network: string, logger: Logg
     logger.warn({ ...salvaged }, 'salvaged the intact writes of a damaged log')
     keptLogs.endSalvage()
     return folder
+  } catch (error) {
+    await store.close()
+    throw error
+  }
+}
+
+/** Takes the open store, so that no token is written into a folder that the gateway refuses. Closes it on failure. */
+async function tokensOf({ data, http }: GatewayOptions, store: Store, logger: Logger): Promise<Tokens> {
+  try {
+    return http.tokens === 'own' ? ownTokens(data, logger) : http.tokens
   } catch (error) {
     await store.close()
     throw error

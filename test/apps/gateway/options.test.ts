@@ -7,6 +7,7 @@ describe('etalon gateway', () => {
   it.each([
     ['--host 0.0.0.0', 'needs --operator-token-file'],
     ['--sender-token-file token', 'needs --operator-token-file'],
+    ['--data postgres://gateway@127.0.0.1/etalon', 'PostgreSQL needs --operator-token-file'],
     ['--tls-key key.pem', 'needs --tls-certificate'],
     ['--folder data/', 'own storage folder'],
     ['--mqtt mqtt://127.0.0.1', 'needs --topic'],

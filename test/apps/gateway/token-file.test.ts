@@ -43,13 +43,16 @@ it('an emptied token file revokes its tokens, also after a restart', async () =>
     expect([accepted(it), it.problem]).toEqual([[], expect.stringContaining('has no tokens')])
 })
 
+const shared = (content: string) => () => [write(content), chmodSync(at('tokens'), 0o644)]
+
 it.each([
-  ['is missing', () => rmSync(at('tokens')), 'cannot read'],
-  ['can be read by others', () => [write('new'), chmodSync(at('tokens'), 0o644)], 'can be read by others'],
-])('a token file that %s keeps its tokens, and is reported until it is fixed', async (_, spoil, text) => {
+  ['is missing', () => rmSync(at('tokens')), [], 'cannot read'],
+  ['others can read, and that lacks the token', shared('new'), [], 'can be read by others'],
+  ['others can read, and that has a further token', shared('old\nnew'), ['old'], 'can be read by others'],
+])('a token file that %s can only revoke, and is reported until it is fixed', async (_, spoil, tokens, text) => {
   const file = await opened()
   spoil()
-  expect([accepted(await settled(file)), file.problem]).toEqual([['old'], expect.stringContaining(text)])
+  expect([accepted(await settled(file)), file.problem]).toEqual([tokens, expect.stringContaining(text)])
   write('new')
   chmodSync(at('tokens'), 0o600)
   expect([accepted(await settled(file)), file.problem]).toEqual([['new'], undefined])

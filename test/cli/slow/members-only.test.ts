@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { operatorHeaders } from '../../../bench/gateway/processes.js'
 import { tokenHash } from '../../../src/node/config/network-files.js'
 import { soleNode } from '../../support/real-network.js'
 import type { RealNode } from '../../support/real-node.js'
@@ -108,6 +109,7 @@ it.each([
   await sleep(1_500)
   const answer = await fetch(new URL(health, address()))
   expect([answer.status, await answer.text()]).toEqual([503, expect.stringContaining('signer')])
-  expect(await (await fetch(new URL('/metrics', address()))).text()).toContain(metric)
+  const headers = words[0] === 'gateway' ? operatorHeaders(at('gateway', 'operator.token')) : {}
+  expect(await (await fetch(new URL('/metrics', address()), { headers })).text()).toContain(metric)
   expect(readFileSync(attempts, 'utf8')).toBe('tried\n')
 })

@@ -1,7 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { BUILT } from '../../cli/support.js'
 import { RealNetwork } from '../../support/real-network.js'
@@ -17,8 +18,25 @@ describe.skipIf(!canRun)('as PID 1, while it waits for a server that does not an
   })
   afterAll(() => network.close())
 
+  function tokenFile(): string {
+    const path = join(network.folder, 'operator.token')
+    writeFileSync(path, 'token', { mode: 0o600 })
+    return path
+  }
+
   it.each([
-    ['a starting gateway', (at) => ['gateway', '--data', `postgres://etalon@${at}/etalon`, '--port', '0']],
+    [
+      'a starting gateway',
+      (at) => [
+        'gateway',
+        '--data',
+        `postgres://etalon@${at}/etalon`,
+        '--port',
+        '0',
+        '--operator-token-file',
+        tokenFile(),
+      ],
+    ],
     ['any other command', () => ['log', 'append', 'note', 'subject', 'text']],
   ])('%s ends on SIGTERM', async (_, argsFor) => {
     const silent = createServer((socket) => socket.on('error', () => undefined)).listen(0, '127.0.0.1')

@@ -98,9 +98,9 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
     const publisher = await connectAsync(url, { ca, cert, key, username: 'gateway', password: 'throw away' } as object)
     await publisher.publishAsync(`meters/${meter.instrument}`, reading({ ...meter, serial: 'other' }, 1), { qos: 1 })
     await publisher.endAsync()
-    const proof = `${gateway.url}/v1/instruments/${meter.instrument}/records/1/proof`
-    await eventually(async () => (await fetch(proof)).ok, 'the proof')
-    expect(await world.verify(await (await fetch(proof)).text())).toMatchObject({ valid: true })
+    const proof = `/v1/instruments/${meter.instrument}/records/1/proof`
+    await eventually(async () => (await gateway.fetch(proof)).ok, 'the proof')
+    expect(await world.verify(await (await gateway.fetch(proof)).text())).toMatchObject({ valid: true })
     expect(readFileSync(join(folder, 'log'), 'utf8')).not.toMatch(/DeprecationWarning|throw away/)
   })
 })

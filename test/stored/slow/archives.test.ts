@@ -78,8 +78,7 @@ describe.each(RELEASES)('the gateway archives of %s', (release) => {
           ...['--genesis', at('network/genesis.json'), '--key', at(`network/${OPERATORS[name]}/admin.key.json`)],
         ]
         const gateway = new GatewayProcess(options, openSync(at('replicas.log'), 'a'))
-        const send = (method: string, path: string, body: string | null = null) =>
-          fetch(gateway.url + path, { method, body })
+        const send = (method: string, path: string, body: string | null = null) => gateway.fetch(path, { method, body })
         /** A busy gateway answers without the outcome. */
         const outcomeOf = async (record?: string): Promise<unknown> => {
           const answer = await send('POST', '/v1/records', record)

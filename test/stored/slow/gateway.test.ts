@@ -97,14 +97,14 @@ describe.each(RELEASES)('the gateways of %s', (release) => {
         const gateway = new GatewayProcess(options, openSync(at('replicas.log'), 'a'))
         const find = async (path: string) => (await gateway.get<{ records: Stored[] }>(path)).records[0]
         const expectProof = async (path: string, message: string) => {
-          await eventually(async () => (await fetch(`${gateway.url}${path}/proof`)).ok, `the proof of ${path}`)
-          const proof = await (await fetch(`${gateway.url}${path}/proof`)).text()
+          await eventually(async () => (await gateway.fetch(`${path}/proof`)).ok, `the proof of ${path}`)
+          const proof = await (await gateway.fetch(`${path}/proof`)).text()
           const content = mode === 'batch' ? { record: { message } } : { result: { counter: Number(message) - 40 } }
           expect(await verifyEvidence(proof, { genesis }), path).toMatchObject({ valid: true, ...content })
         }
         /** A busy gateway answers without the outcome. */
         const outcomeOf = async (body = ''): Promise<unknown> => {
-          const answer = await fetch(`${gateway.url}/v1/records`, { method: 'POST', body })
+          const answer = await gateway.fetch(`/v1/records`, { method: 'POST', body })
           return answer.status === 202 ? outcomeOf(body) : ((await answer.json()) as { records: unknown[] }).records[0]
         }
         try {
@@ -131,7 +131,7 @@ describe.each(RELEASES)('the gateways of %s', (release) => {
           await outcomeOf(lines[6])
           await expectProof(pathOf(7), '47')
 
-          const closing = await fetch(`${gateway.url}/v1/closings`, { method: 'POST' })
+          const closing = await gateway.fetch(`/v1/closings`, { method: 'POST' })
           expect(await closing.json()).toMatchObject(
             genesis.contracts?.pki === '2.1.0'
               ? { status: 409, detail: expect.stringContaining('pki 2.2.0') }

@@ -1,34 +1,63 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { FastifyRequest } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { isLoopback } from '../../../node/checkup/open-reads.js'
-import type { TokenFile } from './token-file.js'
+import { replaceFile } from '../../../platform/replace-file.js'
+import type { Logger } from '../../../protocol/ports.js'
+import { TokenFile } from './token-file.js'
 
-/**
- * A gateway's bearer tokens. Without an operator's token file, the protected routes serve only programs on the gateway's own
- * machine.
- */
+/** A gateway's bearer tokens. Only the gateway of a demo has none, and serves every program on its machine. */
 export interface Tokens {
   /** Grants access to all routes. */
   readonly operator?: TokenFile | undefined
   /** Grants access only to the routes that deliver records. */
   readonly sender?: TokenFile | undefined
+  /** Set if `operator` is the data folder's own file. Programs on this machine then deliver without a token. */
+  readonly isOwn?: boolean
+}
+
+const TOKEN_BYTES = 24
+
+/** Returns the path of the operator token that a gateway keeps in its data folder. */
+export const ownTokenPath = (folder: string): string => join(folder, 'operator.token')
+
+/**
+ * Opens the operator token of a data folder, and creates it if there is none.
+ * @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/invalid`
+ */
+export function ownTokens(folder: string, logger: Logger): Tokens {
+  const file = ownTokenPath(folder)
+  if (!existsSync(file)) {
+    replaceFile(file, `${randomBytes(TOKEN_BYTES).toString('hex')}\n`)
+    logger.info({ file }, 'wrote an operator token')
+  }
+  return { operator: new TokenFile(file), isOwn: true }
 }
 
 /** @throws EtalonError `gateway/unauthorized` unless the request may use its route */
-export function demandAccess({ operator, sender }: Tokens, request: FastifyRequest): void {
+export function demandAccess({ operator, sender, isOwn = false }: Tokens, request: FastifyRequest): void {
   const { method, headers, hostname, routeOptions } = request
   if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
-  if (operator === undefined) {
-    // Reject browser requests too. Any web page can make a browser on this machine send requests to the gateway, even
-    // under the page's own host name (DNS rebinding).
-    if (headers.origin === undefined && isLoopback(hostname.replace(/^\[|\]$/g, ''))) return
-    throw new EtalonError(
-      'gateway/unauthorized',
-      'without a token, the gateway rejects requests from web pages and requests that use a host name',
-    )
-  }
   const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? ''
   const isDelivery = method === 'POST' && routeOptions.url?.endsWith('/records') === true
-  if (operator.has(given) || (isDelivery && sender?.has(given) === true)) return
-  throw new EtalonError('gateway/unauthorized', 'the bearer token is missing, or not valid for this route')
+  const hasToken = operator?.has(given) === true || (isDelivery && sender?.has(given) === true)
+  if (operator !== undefined && !isOwn) {
+    if (hasToken) return
+    throw unauthorized('the bearer token is missing, or not valid for this route')
+  }
+  // Any web page can make a browser on this machine send requests to the gateway, even under the page's own host name
+  // (DNS rebinding).
+  if (headers.origin !== undefined) throw unauthorized('the gateway rejects requests from web pages')
+  if (hasToken) return
+  if (operator !== undefined && !isDelivery) {
+    throw unauthorized(
+      "this route needs the operator token: send the content of operator.token, in the gateway's data folder, as a bearer token",
+    )
+  }
+  if (!isLoopback(hostname.replace(/^\[|\]$/g, '')))
+    throw unauthorized('without a token, the gateway rejects requests that use a host name')
 }
+
+const unauthorized = (message: string): EtalonError => new EtalonError('gateway/unauthorized', message)

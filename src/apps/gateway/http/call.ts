@@ -14,6 +14,9 @@ export const GATEWAY_CALL_MS_MAX = 300_000
  */
 export const GATEWAY_ANSWER_BYTES_MAX = 67_108_864
 
+const PASS_TOKEN =
+  "Pass the gateway's operator token with --token-file. By default, it is operator.token in the gateway's data folder."
+
 /**
  * Sends a GET request to a gateway, and returns the body of a successful response.
  * @param path such as `/v1/closings`, with its segments already URL-encoded
@@ -40,7 +43,7 @@ export async function callGateway(
   if (ok) return text
   const { code, detail, remedy } = (parseJson(text) ?? {}) as Readonly<Record<string, unknown>>
   if (typeof code !== 'string' || typeof detail !== 'string') throw noAnswer(`HTTP status ${status}`)
-  const advice = code === 'gateway/unauthorized' ? "Pass the gateway's operator token with --token-file." : remedy
+  const advice = code === 'gateway/unauthorized' ? PASS_TOKEN : remedy
   throw EtalonError.reported(code, detail, typeof advice === 'string' ? advice : undefined)
 }
 

@@ -23,14 +23,19 @@ const RETRY_AFTER_SECONDS = 2
 export interface HttpOptions {
   readonly host: string
   readonly port: number
-  readonly tokens: Tokens
+  /** `own` stands for the operator token in the data folder. */
+  readonly tokens: Tokens | 'own'
   readonly tls?: TlsFiles | undefined
 }
 
-/** Creates a gateway's HTTP server without any routes. Request bodies reach the handlers as raw bytes. */
-export function createServer({ tokens, tls }: HttpOptions, logger: Logger): FastifyInstance {
+/** Loads the server's certificate, if it uses TLS. */
+export function certificateOf({ tls }: HttpOptions, logger: Logger): TlsCertificate | undefined {
   const onProblem = (why: string): void => logger.warn({ problem: why }, 'the old certificate stays in use')
-  const certificate = tls && new TlsCertificate(tls, onProblem)
+  return tls && new TlsCertificate(tls, onProblem)
+}
+
+/** Creates a gateway's HTTP server without any routes. Request bodies reach the handlers as raw bytes. */
+export function createServer(tokens: Tokens, certificate: TlsCertificate | undefined, logger: Logger): FastifyInstance {
   const app = fastify({
     bodyLimit: DELIVERY_BYTES_MAX,
     routerOptions: { maxParamLength: PARAMETER_LENGTH },

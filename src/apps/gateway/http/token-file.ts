@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto'
 import { stat } from 'node:fs/promises'
 import { EtalonError } from '../../../base/errors.js'
+import { fileText } from '../../../base/file-text.js'
+import { readBounded, SETUP_FILE_BYTES_MAX } from '../../../node/files/bounded-file.js'
 import { BEARER_TOKEN } from '../../../node/keys/bearer-token.js'
 import { readSecretText } from '../../../node/keys/keystore.js'
 import { sleep } from '../../../platform/timers.js'
@@ -10,13 +12,18 @@ import type { Health } from '../health.js'
 /** Interval at which a gateway checks its token files for changes, in ms. A change applies at the second check. */
 const CHECK_MS = 1_000
 
+/** Read errors that say nothing about the file, such as a process that has run out of file descriptors. */
+const PASSING_ERRORS = ['EMFILE', 'ENFILE', 'ENOMEM', 'EIO']
+
+const linesOf = (text: string): readonly string[] => text.split(/\r\n?|\n/).map((line) => line.trim())
+
 /** Tokens are compared by their hashes, so that the time of a lookup reveals nothing about them. */
 const digestOf = (token: string): string => hash('sha256', token)
 
 /**
  * The bearer tokens in a file, one per line. Blank lines and lines that start with `#` are ignored.
  *
- * Invariant: only a token that was on a line of the file at its last successful read is accepted.
+ * Invariant: a token is accepted only if it was read from the file while that was private, and is still in it.
  */
 export class TokenFile {
   readonly path: string
@@ -72,16 +79,25 @@ export class TokenFile {
     } catch (error) {
       if (!(error instanceof EtalonError)) throw error
       this.#loaded = undefined
-      this.#problem = `${error.message}, so its earlier tokens remain valid`
+      this.#revokeMissing()
+      this.#problem = `${error.message}, so ${this.size === 0 ? 'it grants no access' : 'tokens added to it are ignored'}`
     }
     return before.size !== this.size || [...before].some((digest) => !this.#digests.has(digest))
   }
 
+  /** Applies only the removals, for a file that cannot be trusted to add tokens. One that is gone has no tokens. */
+  #revokeMissing(): void {
+    try {
+      const listed = new Set(linesOf(fileText(readBounded(this.path, SETUP_FILE_BYTES_MAX))).map(digestOf))
+      this.#digests = new Set([...this.#digests].filter((digest) => listed.has(digest)))
+    } catch (error) {
+      if (!PASSING_ERRORS.includes((error as NodeJS.ErrnoException).code ?? '')) this.#digests = new Set()
+    }
+  }
+
   /** Applies the valid lines even if others are not, because a typo must not keep a leaked token alive. */
   #load(): void {
-    const lines = readSecretText(this.path)
-      .split(/\r\n?|\n/)
-      .map((line) => line.trim())
+    const lines = linesOf(readSecretText(this.path))
     const invalid = lines.findIndex((line) => line !== '' && !line.startsWith('#') && !BEARER_TOKEN.test(line))
     this.#digests = new Set(lines.filter((line) => BEARER_TOKEN.test(line)).map(digestOf))
     this.#problem = invalid < 0 ? undefined : `line ${invalid + 1} of ${this.path} is not a token, and is ignored`

@@ -22,7 +22,7 @@ const PUBACK = 0x40
 /** Minimum interval at which the warning about QoS 0 is renewed, in ms. */
 const QOS_WARNING_MS = 60_000
 const QOS_WARNING =
-  'messages arrive with QoS 0, which the broker drops whenever the gateway is stopped or disconnected; have the meters publish with QoS 1'
+  'messages arrive with QoS 0, which a broker drops when a connection breaks, and queues for a stopped gateway only if told to (Mosquitto: queue_qos0_messages); have the meters publish with QoS 1'
 
 export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password' | 'ca' | 'cert' | 'key'> {
   readonly url: string

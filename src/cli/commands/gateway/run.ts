@@ -1,8 +1,10 @@
 import { resolve } from 'node:path'
 import { type GatewayOptions, startGateway } from '../../../apps/gateway/gateway.js'
+import { ownTokenPath } from '../../../apps/gateway/http/access.js'
 import { TokenFile } from '../../../apps/gateway/http/token-file.js'
 import { Topics } from '../../../apps/gateway/inputs/topics.js'
 import { GATEWAY_KEY_BYTES_MAX } from '../../../apps/gateway/sorting/judge-pool.js'
+import { isDatabase } from '../../../apps/gateway/store/open-store.js'
 import { USUAL_WORKERS, usualWorkers } from '../../../apps/gateway/workers.js'
 import { resizeKeyCache } from '../../../base/crypto/native.js'
 import { defined } from '../../../base/defined.js'
@@ -14,6 +16,7 @@ import { readSecretText } from '../../../node/keys/keystore.js'
 import { createLogger } from '../../../node/monitoring/logger.js'
 import { guardStandardStreams } from '../../../node/monitoring/standard-streams.js'
 import { collect, type OptionsOf, submittingAs } from '../../command.js'
+import { PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { EXIT, printJson, readDuration, readInteger, say, sayError, usage, wholeNumber } from '../../output.js'
 import { handleSignals } from '../../signals.js'
 import { signerFailed } from '../../submit/external-signer.js'
@@ -35,7 +38,8 @@ const declared = submittingAs('gateway')
     '--workers <n>',
     `threads that check records (default: one per core, up to ${USUAL_WORKERS} and as memory allows; 0 on a single core)`,
   )
-  .option('--single', 'anchor each record in its own transaction instead of batching')
+  .option('--single', 'anchor each record in its own transaction instead of batching, unless it names a user')
+  .option(...PUBLISH_PERSONAL_DATA)
   .option('--batch-size <n>', 'maximum records per batch', '10000')
   .option('--wait <duration>', 'how long a record waits for its batch to fill (default: 10s; 2s with --single)')
   .option('--backlog <n>', 'backlog size at which the inputs stop accepting records', '1000000')
@@ -46,7 +50,10 @@ const declared = submittingAs('gateway')
   .optionsGroup('HTTP options:')
   .option('--host <address>', 'address to listen on; anything but loopback requires --operator-token-file', '127.0.0.1')
   .option('--port <port>', 'port to listen on', '8100')
-  .option('--operator-token-file <file>', 'file with the bearer tokens that requests may send, one per line')
+  .option(
+    '--operator-token-file <file>',
+    'file with the bearer tokens that requests must send, one per line; required with PostgreSQL (default: operator.token in the data folder, which local deliveries do not need)',
+  )
   .option('--sender-token-file <file>', 'file with further tokens, which can only deliver records')
   .option('--tls-certificate <file>', 'serve HTTPS with this certificate (PEM)')
   .option('--tls-key <file>', 'private key of that certificate (PEM)')
@@ -86,8 +93,12 @@ export const run = declared
     guardStandardStreams()
     const stopped = whenStopped()
     const { url } = running
-    if (options.json === true) printJson({ kind: 'started', url, mode: own.mode, pid: process.pid })
-    else say(`gateway at ${url}, anchoring ${own.mode === 'batch' ? 'in batches' : 'single records'}`)
+    const operatorTokenFile = options.operatorTokenFile ?? ownTokenPath(own.data)
+    if (options.json === true) printJson({ kind: 'started', url, mode: own.mode, operatorTokenFile, pid: process.pid })
+    else {
+      say(`gateway at ${url}, anchoring ${own.mode === 'batch' ? 'in batches' : 'single records'}`)
+      say(`its operator token is in ${operatorTokenFile}`)
+    }
     const failure = await Promise.race([stopped, running.failed])
     if (failure !== undefined) sayError(failure)
     await running.stop()
@@ -106,6 +117,7 @@ function gatewayOptions(options: Options): GatewayOptions {
     schema: addressOf({ ...options, data })?.schema,
     workers: wholeNumber('--workers', options.workers, 0, 64) ?? usualWorkers(),
     mode,
+    publishPersonalData: options.publishPersonalData,
     salvage: options.salvage,
     batchSize: readInteger('--batch-size', options.batchSize, 1, BATCH_RECORDS_MAX),
     waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),
@@ -113,8 +125,8 @@ function gatewayOptions(options: Options): GatewayOptions {
     keepMs: keep === undefined ? undefined : readDuration(keep),
     closeEveryMs: closingInterval(options.closeEvery),
     folder: folder === undefined ? undefined : { path: ownFolder(folder, data) },
-    http: httpOptions(options),
     mqtt: mqttOptions(options),
+    http: httpOptions(options, data),
   }
 }
 
@@ -130,21 +142,31 @@ function ownFolder(folder: string, data: string): string {
   throw usage("--folder is the gateway's own storage folder", 'Use a folder that holds only incoming records.')
 }
 
-function httpOptions(options: Options): GatewayOptions['http'] {
+function httpOptions(options: Options, data: string): GatewayOptions['http'] {
   const { host, operatorTokenFile, senderTokenFile, tlsCertificate: certificate, tlsKey: key } = options
-  if (operatorTokenFile === undefined && (senderTokenFile !== undefined || !isLoopback(host))) {
-    const what = senderTokenFile === undefined ? `--host ${host}` : '--sender-token-file'
-    throw usage(`${what} needs --operator-token-file`, 'Create a token with `etalon keys token`.')
+  if (operatorTokenFile === undefined) {
+    if (senderTokenFile !== undefined) throw needsToken('--sender-token-file')
+    if (!isLoopback(host)) throw needsToken(`--host ${host}`)
+    if (isDatabase(data)) throw needsToken('a gateway with PostgreSQL')
   }
   demandBoth('--tls-certificate', certificate, '--tls-key', key)
   const open = (path: string): TokenFile => new TokenFile(path)
   return {
     host,
     port: readInteger('--port', options.port, 0, 65_535),
-    tokens: { operator: optional(operatorTokenFile, open), sender: optional(senderTokenFile, open) },
+    tokens:
+      operatorTokenFile === undefined
+        ? 'own'
+        : { operator: open(operatorTokenFile), sender: optional(senderTokenFile, open) },
     tls: certificate === undefined || key === undefined ? undefined : { certificate, key },
   }
 }
+
+const needsToken = (what: string): Error =>
+  usage(
+    `${what} needs --operator-token-file`,
+    'Create that file with `etalon keys token --out FILE`, and give the token to the programs that call the gateway.',
+  )
 
 function mqttOptions(options: Options): GatewayOptions['mqtt'] {
   const { mqtt: url, topic, mqttUser, mqttPasswordFile, mqttCa, mqttCertificate, mqttKey, mqttVersion = '5' } = options

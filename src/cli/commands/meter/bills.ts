@@ -40,7 +40,7 @@ export const bills = checking('bills')
   .option(...LIST_OPTIONS.column)
   .option(...LIST_OPTIONS.part)
   .option('--gateway <url>', 'gateway URL', 'http://127.0.0.1:8100')
-  .option('--token-file <file>', "file with the gateway's operator token")
+  .option('--token-file <file>', "file with the gateway's operator token, such as operator.token in its data folder")
   .action(async (path, options) => {
     const { out, column: columns, part, gateway, meters } = options
     const light = lightOf(options)

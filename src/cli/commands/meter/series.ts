@@ -22,7 +22,7 @@ const declared = checking('series')
   .option('--user <id>', 'reveal only the records with this user id')
   .option('--counter <n>', 'reveal only the record with this counter; may be repeated', collect)
   .option('--gateway <url>', 'gateway URL', 'http://127.0.0.1:8100')
-  .option('--token-file <file>', "file with the gateway's operator token")
+  .option('--token-file <file>', "file with the gateway's operator token, such as operator.token in its data folder")
 
 /** Saves a series, and verifies it if a genesis file is available. */
 export const series = declared.action(async (instrument, options) => {

@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { operatorHeaders } from '../../../../bench/gateway/processes.js'
 import { BUILT } from '../../../cli/support.js'
 import { eventually } from '../../../support/eventually.js'
 import { COSTLY_MESSAGES } from '../costly-messages.js'
@@ -24,7 +26,8 @@ it.each([0, 2])(
     const meter = await world.enrol()
     const port = await freePort()
     const network = ['--url', world.urls[0] ?? '', '--genesis', world.nodes.genesisPath]
-    const own = ['--data', world.newFolder(), '--port', `${port}`, '--workers', `${workers}`, '--wait', '1s']
+    const data = world.newFolder()
+    const own = ['--data', data, '--port', `${port}`, '--workers', `${workers}`, '--wait', '1s']
     const args = ['gateway', ...network, ...own, '--key', world.nodes.adminKeyFile('utility')]
     const child = spawn(process.execPath, ['--max-old-space-size=256', BUILT, ...args], { stdio: 'ignore' })
     const exited = once(child, 'exit')
@@ -43,6 +46,10 @@ it.each([0, 2])(
       expect(hasEnded(), name).toBe(false)
     }
     await gateway.send(reading(meter, 1))
-    await gateway.proof(at(meter.instrument, 1))
+    const headers = operatorHeaders(join(data, 'operator.token'))
+    await eventually(
+      async () => (await fetch(`${gateway.url}${at(meter.instrument, 1)}/proof`, { headers })).ok,
+      'a proof',
+    )
   },
 )
