@@ -5,6 +5,7 @@ import secrets
 from collections.abc import Mapping
 
 from ._idempotency import check_options, keyed_nonce, with_sorted_keys
+from ._personal_data import refuse_personal_data
 from ._reads import Reads, encode_arguments
 from ._replicas import TRANSIENT, Replicas, most_telling
 from ._steps import Answer, Ask, Sleep, Steps
@@ -32,7 +33,9 @@ _OF_THE_CALL = ("runtime/", "identity/not-authorized")
 
 
 class Submissions:
-    def __init__(self, replicas: Replicas, reads: Reads, valid_for: float | None) -> None:
+    def __init__(self, replicas: Replicas, reads: Reads, valid_for: float | None, *, publishes: bool = False) -> None:
+        """`publishes` allows calls that put personal data on the ledger."""
+        self._publishes = publishes
         self._replicas = replicas
         self._reads = reads
         default_ms = min(VALID_MS_DEFAULT, replicas.dedup_window_ms * 3 // 4)
@@ -56,6 +59,8 @@ class Submissions:
         if len(encoded) > ARGS_BYTES_MAX:
             excess = f"the arguments have {len(encoded)} bytes, and the limit is {ARGS_BYTES_MAX}"
             raise EtalonError("transaction/too-large", excess)
+        if not self._publishes:
+            refuse_personal_data(contract, method, args or {})
         until = (yield from self._replicas.now_ms()) + self._valid_ms if valid_until is None else valid_until
         client = identity.client if isinstance(identity, Token) else None
         key = identity if isinstance(identity, MemberKey) else None
