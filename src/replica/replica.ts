@@ -377,7 +377,7 @@ export class Replica implements ReplicaInterface {
   #onFinal(block: FinalBlock, staged: StagedBlock): void {
     const { peering, execution, ordering, intake, sync, status } = this.#subsystems
     const { views } = this.context
-    const { height } = block.sealed.header
+    const { height, timeMs } = block.sealed.header
     this.#environment.counters.add('transactions', block.transactions.length)
     peering.time.refund(staged.value.batches)
     const changed = views.note(staged.changes)
@@ -386,7 +386,8 @@ export class Replica implements ReplicaInterface {
     this.#announce(block)
     if (changed || sync.snapshots.isDue(height)) execution.chain.flush()
     status.sender.tellObservers()
-    if (changed || concernsPeers(staged.changes)) ordering.roles.update()
+    const hasExpired = ordering.roles.noteBlockTime(timeMs)
+    if (changed || hasExpired || concernsPeers(staged.changes)) ordering.roles.update()
     if (changed) intake.announcer.check()
   }
 

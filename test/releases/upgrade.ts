@@ -13,6 +13,7 @@ import type { Releases } from '../../src/replica/status/releases.js'
 import { lastJson, spawned } from '../cli/support.js'
 import { testKey } from '../contracts/pki-support.js'
 import { eventually } from '../support/eventually.js'
+import { testReplica } from '../support/in-process.js'
 import { pcdfRecord } from '../support/meter-records.js'
 import { RealNetwork } from '../support/real-network.js'
 import { etalonStart } from '../support/real-node.js'
@@ -87,9 +88,16 @@ async function stopPruning(id: number): Promise<void> {
   processes.node(id).configure({ retainBlocks: undefined })
 }
 
+/** Follows the upgrade step for `api.reads`. Release 0.1.0 refuses that option, and is open without it. */
+function useRelease(id: number, release: string): void {
+  const node = processes.node(id)
+  node.program = release === old ? releasedFor(id) : etalonStart()
+  node.configure({ api: { ...node.config().api, reads: release === old ? undefined : 'open' } })
+}
+
 /** Starts a stopped replica on a release. This build also gets the next version of logbook. */
 async function startOn(id: number, release: string): Promise<void> {
-  processes.node(id).program = release === old ? releasedFor(id) : etalonStart()
+  useRelease(id, release)
   await stopPruning(id)
   processes.node(id).configure({ contracts: release === old ? undefined : [MODULE] })
   await processes.start(id)
@@ -111,7 +119,7 @@ async function found(release: string): Promise<void> {
   released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(release), 'dist/bundle/cli/main.js'), 'start'])
   const config = { snapshotEveryBlocks: 20 }
   processes = await RealNetwork.found(4, { folder, organizations: 6, processes: true, config })
-  for (const node of processes.nodes) node.program = releasedFor(node.id)
+  for (const node of processes.nodes) useRelease(node.id, old)
   for (const id of [1, 2, 3]) processes.node(id).configure({ retainBlocks: 1 })
   await processes.start()
   const { genesis } = processes
@@ -136,6 +144,7 @@ async function expectFreshRead(ids: readonly number[]): Promise<void> {
 /** Both releases go on serving while a member floods them, and replica 1, which runs this build, throttles it. */
 async function floodFrom(id: number): Promise<void> {
   await processes.stop(id)
+  useRelease(id, RELEASE)
   processes.node(id).program = FLOODER
   // The attacker runs this build, where removing the setting later would bring the pruned blocks back.
   await stopPruning(id)
@@ -171,19 +180,19 @@ async function joinBySnapshot(): Promise<void> {
     expiresMs: Date.now() + 3_600_000,
   })
   const { proposal } = proposed.result as { proposal: number }
+  for (const id of [1, 2, 3]) await load.submit(organization(id), 'governance', 'vote', { proposal, approve: true })
   await processes.stop(ARCHIVE)
   await startOn(JOINER, RELEASE)
   await until(async () => (await status(JOINER)).finalized > proposed.height, 'the new replica has caught up')
   await expectSnapshotInstalled(JOINER)
   await startOn(ARCHIVE, old)
   await until(async () => (await status(JOINER)).oldest === 1, 'the release has served the oldest blocks')
-  // No voter but the archive may have block 1 when the late replica joins.
-  await Promise.all([ARCHIVE, JOINER].map((id) => processes.stop(id)))
-  expect((await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(JOINER)])).exit).toBe(0)
-  await Promise.all([ARCHIVE, JOINER].map((id) => startOn(id, RELEASE)))
-  await settle(4)
-  for (const id of [1, 2, 3]) await load.submit(organization(id), 'governance', 'vote', { proposal, approve: true })
   await until(async () => (await status(JOINER)).view === 1, 'the next view')
+  await replace(ARCHIVE, RELEASE)
+  // No voter but the archive may have block 1 when the late replica joins.
+  await processes.stop(JOINER)
+  expect((await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(JOINER)])).exit).toBe(0)
+  await startOn(JOINER, RELEASE)
   await settle()
 }
 
@@ -193,7 +202,7 @@ async function decide(...args: string[]): Promise<void> {
   expect(proposed.exit, proposed.stderr).toBe(0)
   const { proposal } = lastJson(proposed).result as { proposal: number }
   for (const id of FOUNDERS) {
-    const voted = await org(id, 'vote', String(proposal), '--approve', '--json')
+    const voted = await org(id, 'vote', String(proposal), '--approve', '--yes', '--json')
     if ((lastJson(voted).result as { status: string }).status === 'approved') return
   }
   expect.fail(`proposal ${proposal} is not approved`)
@@ -289,9 +298,13 @@ async function measureWithProgram(attester: number): Promise<void> {
 async function joinWithCode(): Promise<void> {
   const deployed = await processes.height()
   for (const id of [1, 2, 3, JOINER]) await until(async () => (await status(id)).snapshot > deployed, 'a snapshot')
-  const changes = [{ kind: 'add', ...(await processes.publicInfo(LATE_JOINER)) }]
+  // It lacks the proposed key, so it is served after the vote, but never joins.
+  const { consensusKey } = testReplica(LATE_JOINER)
+  const changes = [{ kind: 'add', ...(await processes.publicInfo(LATE_JOINER)), consensusKey }]
   const expiresMs = Date.now() + 3_600_000
   const proposed = await load.submit('notified', 'governance', 'propose', { title: 'join', changes, expiresMs })
+  const { proposal } = proposed.result as { proposal: number }
+  for (const id of FOUNDERS) await load.submit(organization(id), 'governance', 'vote', { proposal, approve: true })
   await processes.stop(ARCHIVE)
   await startOn(LATE_JOINER, RELEASE)
   await until(async () => (await status(LATE_JOINER)).finalized > proposed.height, 'the late replica has caught up')
@@ -303,9 +316,7 @@ async function joinWithCode(): Promise<void> {
   await etalon(['code', 'show', 'weights', '--out', join(folder, 'shown.js'), ...network])
   expect(readFileSync(join(folder, 'shown.js'), 'utf8')).toBe(readFileSync(join(folder, 'upgrade.js'), 'utf8'))
   await processes.stop(LATE_JOINER)
-  await load.submit('notified', 'governance', 'withdraw', {
-    proposal: (proposed.result as { proposal: number }).proposal,
-  })
+  await load.submit('notified', 'governance', 'withdraw', { proposal })
 
   processes.node(ARCHIVE).configure({ contracts: undefined })
   const replay = lastJson(await etalon(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))

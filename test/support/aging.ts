@@ -82,6 +82,7 @@ class Years {
   /** Whatever restarts runs this checkout from then on. */
   async #start(node: RealNode, source?: RealNode): Promise<void> {
     node.program = undefined
+    node.configure({ api: { ...node.config().api, reads: 'open' } })
     await node.configure({ ...this.#pruning(node), ...(source && via(source)) }).start()
   }
 

@@ -130,16 +130,15 @@ export class ChangingNetwork extends RealNetwork {
 
   /**
    * Replaces a voter by one with new keys, a new number and a new address, and switches the old one off for good.
-   * @param isReady the organizations wait for it before they vote
+   * @param isReady the old voter runs until it resolves
    */
   async replace(old: RealNode, config: ConfigChanges, isReady?: (node: RealNode) => Promise<void>): Promise<RealNode> {
     const { organization } = old
     const node = (await this.addVoter(organization)).configure(config)
     const add = { kind: 'add', organization, ...(await publicPartOf(node)), addresses: [node.address] }
     const next = this.voters.map((voter) => (voter === old ? node : voter))
-    await this.changeView([{ kind: 'remove', replica: old.id }, add], next, () =>
-      node.start().then(() => isReady?.(node)),
-    )
+    await this.changeView([{ kind: 'remove', replica: old.id }, add], next, () => node.start())
+    await isReady?.(node)
     await old.stop()
     return node
   }

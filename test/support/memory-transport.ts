@@ -110,6 +110,8 @@ class Network implements MemoryNetwork {
 interface MemoryConnection {
   readonly peer: ReplicaInfo
   readonly link: OutgoingLink
+  /** Whether the far end now knows this transport under another id. */
+  isRenamed(): boolean
   close(): void
 }
 
@@ -202,7 +204,7 @@ class MemoryTransport implements Transport {
     for (const [id, connection] of this.#outgoing) {
       const current = this.peers.get(id)
       const isPeer = current !== undefined && current.peerId === connection.peer.peerId
-      if (!isPeer || reason(connection.peer) !== undefined) connection.close()
+      if (!isPeer || connection.isRenamed() || reason(connection.peer) !== undefined) connection.close()
     }
   }
 
@@ -221,7 +223,9 @@ class MemoryTransport implements Transport {
       closeFarEnd()
       this.counter.add('connectionsClosed')
     }
-    this.#outgoing.set(peer.id, { peer, link, close })
+    const knownAs = (): ReplicaId | undefined => target.peers.admitted(this.peerId)?.id
+    const first = knownAs()
+    this.#outgoing.set(peer.id, { peer, link, close, isRenamed: () => knownAs() !== first })
     this.counter.add('connectionsOpened')
     link.open(pipes)
   }

@@ -124,9 +124,9 @@ export type ApprovedVersion = {
 }
 
 /**
- * A replica that an open proposal would add, or whose key it would replace. The voters already let it fetch blocks.
- * Even with enough approvals, the proposal takes effect only once the replica has caught up and signed a statement with
- * the new key.
+ * A replica that an open proposal would add, or whose key it would replace. A new replica may fetch blocks once
+ * the proposal has enough approvals. It takes effect only once the replica has caught up and signed a statement with the
+ * new key.
  */
 export type CandidateRecord = {
   readonly proposal: number

@@ -1,17 +1,13 @@
-import {
-  type CandidatesRecord,
-  GOVERNANCE,
-  governanceKeys,
-  type ProposalRecord,
-} from '../../contracts/governance/records.js'
+import { GOVERNANCE, proposals } from '../../contracts/governance/records.js'
 import { disconnected, type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.js'
 import { IDENTITY, organizations } from '../../contracts/identity/records.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
+import type { ReplicaInfo } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
 import { expulsionOf } from '../common/expulsion.js'
 import { readRecord } from '../common/view-schedule.js'
 import type { ReplicaContext } from '../context.js'
+import type { Candidate } from './candidates.js'
 
 /**
  * Maximum number of former members that a replica still serves.
@@ -21,6 +17,7 @@ const FORMER_PEERS_MAX = 32
 
 const OBSERVERS_KEY = `${GOVERNANCE}/${observerList.key}`
 const DISCONNECTED = `${GOVERNANCE}/${disconnected.prefix}`
+const PROPOSALS = `${GOVERNANCE}/${proposals.prefix}`
 const ORGANIZATIONS = `${IDENTITY}/${organizations.prefix}`
 
 /** Returns the observers admitted by governance votes, except those of expelled organizations. */
@@ -33,38 +30,44 @@ export function observersIn(state: StateReader): readonly ObserverRecord[] {
 export const isDisconnected = (state: StateReader, peerId: string): boolean =>
   state.get(DISCONNECTED + peerId) !== undefined
 
-/**
- * Returns the candidates whose proposer has been expelled. Checking the candidate's own organization is not enough,
- * because a proposer can submit its own key under another organization's name.
- */
-function proposedByExpelled(state: StateReader): readonly ReplicaId[] {
-  const candidates = readRecord<CandidatesRecord>(state.get(governanceKeys.candidates)) ?? []
-  return candidates.flatMap(({ proposal, replica }) => {
-    const proposer = readRecord<ProposalRecord>(state.get(governanceKeys.proposal(proposal)))?.organization
-    return proposer !== undefined && expulsionOf(state, proposer) !== undefined ? replica.id : []
-  })
-}
-
 /** Returns whether the changes of a block may admit or remove a peer, other than through views and candidates. */
 export const concernsPeers = (changes: readonly StateChange[]): boolean =>
-  changes.some(({ key }) => key === OBSERVERS_KEY || key.startsWith(DISCONNECTED) || key.startsWith(ORGANIZATIONS))
+  changes.some(
+    ({ key }) =>
+      key === OBSERVERS_KEY ||
+      key.startsWith(PROPOSALS) ||
+      key.startsWith(DISCONNECTED) ||
+      key.startsWith(ORGANIZATIONS),
+  )
 
 /**
- * Returns the replicas to connect with: members, candidates, former members (rule V3) and observers (rule O1).
- * Observers, and members that left before the previous view, are listed without addresses: they may dial in, but are
- * never dialled.
+ * Returns the replicas to connect with: members, approved candidates (rule V4), former members (rule V3) and observers
+ * (rule O1). Observers, and members that left before the previous view, are listed without addresses: they
+ * may dial in, but are never dialled.
  *
  * If view links prove a newer view, its members come first, and override the ids and keys in the ledger (rule V5).
  *
  * Each transport key appears only once. Otherwise an organization could propose a candidate with another replica's key,
  * and the transport would mistake that replica for the candidate.
  */
-export function admittedPeers({ views }: ReplicaContext, state: StateReader): readonly ReplicaInfo[] {
+export function admittedPeers(
+  { self, views }: ReplicaContext,
+  state: StateReader,
+  candidates: readonly Candidate[],
+): readonly ReplicaInfo[] {
   const hasLeft = ({ id }: ReplicaInfo): boolean => !views.isVoter(id) && views.lastViewOf(id) !== undefined
-  const orphans = proposedByExpelled(state)
-  const isServed = ({ id, organization, peerId }: ReplicaInfo): boolean =>
-    views.isVoter(id) ||
-    (expulsionOf(state, organization) === undefined && !isDisconnected(state, peerId) && !orphans.includes(id))
+  const approved = candidates.filter(({ isApproved }) => isApproved)
+  const admittedObservers = observersIn(state)
+  // An observer has the ledger anyway, so it may take the id of its promotion before the vote.
+  const isPromoted = (peerId: string): boolean =>
+    admittedObservers.some((it) => it.peerId === peerId) && !approved.some((it) => it.peerId === peerId)
+  const isAdmitted = (info: ReplicaInfo): boolean =>
+    info.id === self || hasLeft(info) || approved.some(({ id }) => id === info.id) || isPromoted(info.peerId)
+  const isBarred = ({ id, organization, peerId }: ReplicaInfo): boolean =>
+    expulsionOf(state, organization) !== undefined ||
+    isDisconnected(state, peerId) ||
+    candidates.some((it) => it.id === id && it.isOrphan)
+  const isServed = (info: ReplicaInfo): boolean => views.isVoter(info.id) || (isAdmitted(info) && !isBarred(info))
   const former = views.former().filter(isServed).slice(-FORMER_PEERS_MAX)
   // Members come first, then future members in the order of their proposals, then those that left.
   const rank = (info: ReplicaInfo): number => (views.current.members.has(info.id) ? 0 : hasLeft(info) ? 2 : 1)
@@ -75,7 +78,7 @@ export function admittedPeers({ views }: ReplicaContext, state: StateReader): re
     addresses: known.find(({ id }) => id === info.id)?.addresses ?? [],
   }))
   const replicas = known.filter(({ id }) => !newest.some((voter) => voter.id === id))
-  const observers = observersIn(state)
+  const observers = admittedObservers
     .map(({ organization, peerId }) => ({
       id: observerId(peerId),
       organization,

@@ -1,10 +1,11 @@
 import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import { hasObserverId } from '../../protocol/types/observer.js'
 import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
+import { candidatesIn } from './candidates.js'
 import type { Dependencies } from './dependencies.js'
 import { REMOVED_PEER_GRACE_MS } from './timing.js'
 
-type PeerRoleModules = Pick<Dependencies, 'chain' | 'clock' | 'context' | 'transport'>
+type PeerRoleModules = Pick<Dependencies, 'chain' | 'clock' | 'context' | 'ledger' | 'transport'>
 
 interface Leaving {
   readonly info: ReplicaInfo
@@ -24,6 +25,10 @@ export class PeerRoles {
   readonly #peerId: string
   #own: 'admitted' | 'removed' | undefined
   readonly #leaving = new Map<ReplicaId, Leaving>()
+  /** Time of the newest final block, which the ledger may not have written yet. */
+  #blockTimeMs = 0
+  /** Block time after which the first approved candidate's proposal has expired. */
+  #expiresMs = Number.POSITIVE_INFINITY
 
   /** @param peerId the peer id of this replica's transport key */
   constructor(modules: PeerRoleModules, peerId = '') {
@@ -33,10 +38,13 @@ export class PeerRoles {
 
   /** Recomputes the admitted peers from the views and the final state, and updates the transport's peer list. */
   update(): void {
-    const { chain, clock, transport } = this.#modules
+    const { chain, clock, ledger, transport } = this.#modules
     const { self, views } = this.#modules.context
     const keys = new Set(observersIn(chain.finalState).map(({ peerId }) => peerId))
-    const all = admittedPeers(this.#modules.context, chain.finalState)
+    const timeMs = Math.max(this.#blockTimeMs, ledger.tip().header.timeMs)
+    const candidates = candidatesIn(chain.finalState, (views.all.at(-1) ?? views.current).view, timeMs)
+    this.#expiresMs = Math.min(...candidates.filter((it) => it.isApproved).map((it) => it.expiresMs))
+    const all = admittedPeers(this.#modules.context, chain.finalState, candidates)
     // Observers do not connect to each other.
     const isObserver = all.some((info) => info.id === self && hasObserverId(info))
     const admitted = isObserver ? all.filter((info) => !hasObserverId(info)) : all
@@ -53,6 +61,12 @@ export class PeerRoles {
     if (isDisconnected(chain.finalState, this.#peerId)) this.#own = 'removed'
     this.#observers = new Map(observers.map((info) => [info.id, info]))
     transport.setPeers([...admitted, ...[...this.#leaving.values()].map(({ info }) => info)])
+  }
+
+  /** Notes the time of a final block. @returns whether an approved candidate's proposal has now expired */
+  noteBlockTime(timeMs: number): boolean {
+    this.#blockTimeMs = timeMs
+    return timeMs > this.#expiresMs
   }
 
   /** Disconnects removed peers whose time is up. Called periodically. */

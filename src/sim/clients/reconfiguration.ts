@@ -91,7 +91,8 @@ export class Reconfiguration {
     const change = { kind: 'add', ...replica, peerId: `joiner${this.#joiners}` }
     this.#propose(organization, [change], (proposed) => {
       const [id = 0] = proposed.replicas
-      // Start the machine only now, because the new replica's id comes from the proposal's receipt.
+      // Start the machine only now, because the new replica's id comes from the proposal's receipt. The voters
+      // refuse it until they have approved it (rule V4).
       const machine = world.addMachine(id, organization, keys)
       world.note(machine.address, 'operator', `wants to join for org${organization}`)
       world.start(machine)
