@@ -5,7 +5,7 @@ import { deployWith } from '../apps/operations/deployment.js'
 import { EtalonError } from '../base/errors.js'
 import { newestVersions } from '../contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS, type Contract, type ContractVersion } from '../contracts/index.js'
-import { refuseForeignIdentity, takenNames, warningText } from '../contracts/taken-names.js'
+import { refuseTakenNames } from '../contracts/taken-names.js'
 import { type NodeConfig, readConfig } from '../node/config/config.js'
 import { loadContracts } from '../node/config/contract-modules.js'
 import { readGenesisFile } from '../node/files/whole-file.js'
@@ -27,8 +27,7 @@ const OTHER_CONTRACTS: readonly string[] = ['runtime/contract-missing', 'ledger/
  */
 export async function foundingContracts(modules: readonly string[]): Promise<readonly string[]> {
   const own = await ownContracts(modules)
-  refuseForeignIdentity(own, BUILT_IN_CONTRACTS)
-  for (const warning of takenNames(own, BUILT_IN_CONTRACTS)) say(`warning: ${warningText(warning)}`)
+  refuseTakenNames(own, BUILT_IN_CONTRACTS)
   return own.map(({ name, version }) => `${name} ${version}`)
 }
 

@@ -2,7 +2,7 @@ import { EtalonError } from '../base/errors.js'
 import type { Contract } from './engine/contract.js'
 import type { Warning } from './engine/interface.js'
 
-/** Detects custom contracts that take the name of a built-in contract, and so replace it in a new network. */
+/** Detects custom contracts that take the name of a built-in contract, and so would replace it. */
 
 /** What a network loses with each built-in contract. */
 const LOSSES: Readonly<Record<string, string>> = {
@@ -40,12 +40,20 @@ export function takenNames(contracts: readonly Contract[], builtIn: readonly Con
   }))
 }
 
-/** @throws EtalonError `config/contract-module` if a custom contract would replace `identity` */
-export function refuseForeignIdentity(contracts: readonly Contract[], builtIn: readonly Contract[]): void {
-  if (!takenNames(contracts, builtIn).some(({ contract }) => contract === 'identity')) return
-  const message = `a custom contract has the name of the built-in contract identity, without which a network ${LOSSES.identity}`
-  throw new EtalonError('config/contract-module', message, { remedy: 'Rename the contract.' })
+/**
+ * Checks the contracts of a network that is about to be founded. An existing network only gets the warnings, because
+ * its genesis cannot change.
+ * @throws EtalonError `config/contract-module` if a custom contract would replace a built-in one
+ */
+export function refuseTakenNames(contracts: readonly Contract[], builtIn: readonly Contract[]): void {
+  const name = takenNames(contracts, builtIn)[0]?.contract
+  if (name === undefined) return
+  const message = `a custom contract has the name of the built-in contract ${name}, without which a network ${LOSSES[name]}`
+  const remedy = 'Rename the contract, or derive it from the built-in one with `nextVersion`.'
+  throw new EtalonError('config/contract-module', message, { remedy })
 }
+
+export { refuseTakenNames as refuseForeignIdentity }
 
 export const warningText = ({ contract, method, problem }: Warning): string =>
   `${method === '' ? contract : `${contract} ${method}`}: ${problem}`

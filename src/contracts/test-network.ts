@@ -22,7 +22,7 @@ import type {
   TimeMs,
   Transaction,
 } from '../protocol/types/index.js'
-import { BUILT_IN_CONTRACTS, foundingVersions, runtimeWith } from './built-in.js'
+import { BUILT_IN_CONTRACTS, runtimeWith } from './built-in.js'
 import { readCodeFile } from './code/code-file.js'
 import { Deployments } from './code/deployments.js'
 import { uploadCalls } from './code/store.js'
@@ -32,10 +32,11 @@ import type { RefusalInfo } from './engine/callers.js'
 import { faultAdvice } from './engine/canonical.js'
 import type { Contract, Json } from './engine/contract.js'
 import type { Runtime, RuntimeOptions, Warning } from './engine/interface.js'
+import { newestVersions } from './engine/next-version.js'
 import { assertNotAsync } from './engine/promises.js'
 import type { QueryReader } from './engine/query-context.js'
 import { SandboxFault } from './sandbox/faults.js'
-import { warningText } from './taken-names.js'
+import { refuseTakenNames, warningText } from './taken-names.js'
 
 /** Options for {@link TestNetwork}. */
 export interface TestNetworkOptions extends DebugOptions {
@@ -288,7 +289,11 @@ const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | '
 
 function genesisOf(contracts: readonly Contract[], options: TestNetworkOptions): Genesis {
   const { organizations = DEVELOPMENT_ORGANIZATIONS, timeMs = START_MS, versions } = options
-  const named = Object.entries({ ...foundingVersions(contracts), ...versions })
+  // Other taken names only cause a warning, so that the contracts of a network that was founded with one can be tested.
+  const identities = contracts.filter(({ name }) => name === 'identity')
+  refuseTakenNames(identities, BUILT_IN_CONTRACTS)
+  const newest = newestVersions(contracts).toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const named = Object.entries({ ...Object.fromEntries(newest.map((it) => [it.name, it.version])), ...versions })
   return {
     format: 'etalon-genesis-1',
     network: 'test',

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
@@ -8,6 +8,7 @@ import { logbook } from '../../src/contracts/logbook/contract.js'
 import { TestNetwork } from '../../src/contracts/test-network.js'
 import { contractNameFindings } from '../../src/node/checkup/contract-names.js'
 import { startNetwork } from '../../src/node/embedded/start-network.js'
+import { LocalCluster } from '../../src/node/local-cluster.js'
 
 const add = { handler: () => null }
 const named = (name: string, methods = { add }) => defineContract({ name, version: '9.0.0', methods })
@@ -40,16 +41,23 @@ it('a real next version of a built-in contract gets no warning', () => {
   expect(warningsOf(...next, { ...logbook, version: '10.0.0' }, named('ballots'))).toEqual([])
 })
 
-it('an unrelated identity is rejected before anything is written', async () => {
-  const error = { code: 'config/contract-module', message: expect.stringContaining('identity') }
-  expect(() => new TestNetwork([named('identity')])).toThrow(expect.objectContaining(error))
-  await expect(startNetwork({ folder: join(folder, 'a'), contracts: [named('identity')] })).rejects.toMatchObject(error)
+it.each(Object.keys(foundingVersions()))('no network is founded with an unrelated %s', async (name) => {
+  const error = { code: 'config/contract-module', message: expect.stringContaining(name) }
+  expect(() => foundingVersions([...BUILT_IN_CONTRACTS, named(name)])).toThrow(expect.objectContaining(error))
+  await expect(startNetwork({ folder: join(folder, 'a'), contracts: [named(name)] })).rejects.toMatchObject(error)
   expect(existsSync(join(folder, 'a'))).toBe(false)
 })
 
-it('startNetwork logs the warning', async () => {
+it('a test network refuses an unrelated identity', () => {
+  expect(() => new TestNetwork([named('identity')])).toThrow(/built-in contract identity/)
+})
+
+it('a network that an earlier release founded with an unrelated governance starts, and logs the warning', async () => {
+  await LocalCluster.prepare({ folder, replicas: 1, organizations: 4 })
+  const path = join(folder, 'genesis.json')
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/"governance": "[\d.]+"/, '"governance": "9.0.0"'))
   const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
-  await (await startNetwork({ replicas: 1, contracts: [named('governance')], logger })).stop()
+  await (await startNetwork({ replicas: 1, folder, contracts: [named('governance')], logger })).stop()
   const fields = { contract: 'governance', problem: expect.stringContaining('can never vote') }
   expect(logger.warn).toHaveBeenCalledWith(expect.objectContaining(fields), expect.any(String))
 })

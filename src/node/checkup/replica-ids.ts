@@ -1,13 +1,14 @@
+import { usage } from '../../base/errors.js'
 import { REPLICA_ID_MAX } from '../../contracts/governance/change-arguments.js'
 import type { ReplicaInfo } from '../../protocol/types/index.js'
 import { FIRST_OBSERVER_ID } from '../../protocol/types/observer.js'
 import type { Finding } from './finding.js'
 
 /**
- * Warns of founders' replica ids that `governance` cannot handle. A genesis accepts any id, but proposals and ready
+ * Describes founders' replica ids that `governance` cannot handle. A genesis accepts any id, but proposals and ready
  * statements name only those up to `REPLICA_ID_MAX`. Replicas that join later are numbered from the highest founder on.
  */
-export function replicaIdWarnings(founders: readonly Pick<ReplicaInfo, 'id'>[]): readonly string[] {
+function replicaIdProblems(founders: readonly Pick<ReplicaInfo, 'id'>[]): readonly string[] {
   const ids = founders.map(({ id }) => id)
   const unnameable = ids
     .filter((id) => id > REPLICA_ID_MAX)
@@ -20,10 +21,18 @@ export function replicaIdWarnings(founders: readonly Pick<ReplicaInfo, 'id'>[]):
   return [...unnameable, `no replica can join later, because it would get the id ${next}, which no vote can name`]
 }
 
-export const REPLICA_ID_ADVICE = `small replica ids, such as 0 to 3; votes can name ids up to ${REPLICA_ID_MAX}`
+const REPLICA_ID_ADVICE = `small replica ids, such as 0 to 3; votes can name ids up to ${REPLICA_ID_MAX}`
 
+/** @throws EtalonError `cli/usage` if a new network would have an id that no vote can name */
+export function refuseReplicaIds(founders: readonly Pick<ReplicaInfo, 'id'>[]): void {
+  const [problem] = replicaIdProblems(founders)
+  if (problem === undefined) return
+  throw usage(problem, `A genesis cannot be corrected, so run \`etalon init organization\` with ${REPLICA_ID_ADVICE}.`)
+}
+
+/** Reports such ids in a network that an earlier release has founded. */
 export const replicaIdFindings = (founders: readonly Pick<ReplicaInfo, 'id'>[]): readonly Finding[] =>
-  replicaIdWarnings(founders).map((text) => ({
+  replicaIdProblems(founders).map((text) => ({
     what: 'genesis',
     isGood: true,
     isWarning: true,

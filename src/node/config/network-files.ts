@@ -73,13 +73,14 @@ export function developmentOrganization(index: number) {
 /**
  * Writes the files of a network whose keys are all created here, for trials, tests and benchmarks. In a real network
  * each organization creates its own keys with `etalon keys replica` and publishes only the public part.
- * @throws EtalonError `init/exists`
+ * @throws EtalonError `init/exists`, `config/contract-module`
  */
 export async function createDevelopmentNetwork(options: DevelopmentOptions): Promise<DevelopmentNetwork> {
   const genesisPath = join(options.folder, 'genesis.json')
   if (existsSync(genesisPath)) {
     throw new EtalonError('init/exists', `${genesisPath} already exists`)
   }
+  const contracts = foundingVersions(options.contracts)
   createPrivateFolder(options.folder)
   const made = []
   const organizations = Math.max(options.replicas, options.organizations ?? 0)
@@ -94,7 +95,7 @@ export async function createDevelopmentNetwork(options: DevelopmentOptions): Pro
     })),
     replicas: made.slice(0, options.replicas).map(({ info }) => info),
     parameters: { ...DEFAULT_PARAMETERS, ...options.parameters },
-    contracts: foundingVersions(options.contracts),
+    contracts,
   }
   writeFileSync(genesisPath, `${JSON.stringify(genesis, undefined, 2)}\n`)
   return { genesis: genesisPath, replicas: made.map((replica) => writeReplica(options, replica)) }

@@ -9,7 +9,6 @@ import { CODE_HASHES } from '../../contracts/code-hashes.js'
 import { assertNotAsync } from '../../contracts/engine/promises.js'
 import { Registry } from '../../contracts/engine/registry.js'
 import { BUILT_IN_CONTRACTS, type Contract } from '../../contracts/index.js'
-import { refuseForeignIdentity } from '../../contracts/taken-names.js'
 import { pollUntil } from '../../platform/timers.js'
 import type { Logger } from '../../protocol/ports.js'
 import { type Genesis, LIMITS } from '../../protocol/types/index.js'
@@ -101,7 +100,6 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
   // Validate the definitions first, so that an invalid contract does not end up in a genesis on disk.
   new Registry(contracts, nativeSuite, CODE_HASHES)
   for (const contract of own) assertNotAsync(contract)
-  refuseForeignIdentity(own, BUILT_IN_CONTRACTS)
   const folder = options.folder ?? mkdtempSync(join(tmpdir(), 'etalon-network-'))
   const nodes: NodeParts[] = []
   const observers: NodeParts[] = []

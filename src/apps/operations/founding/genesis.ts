@@ -2,6 +2,7 @@ import { nobleSuite } from '../../../base/crypto/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { type Contract, createRuntime, type Warning } from '../../../contracts/index.js'
 import { warningText } from '../../../contracts/taken-names.js'
+import { refuseReplicaIds } from '../../../node/checkup/replica-ids.js'
 import { parseGenesis } from '../../../protocol/codec/genesis.js'
 import type { Genesis } from '../../../protocol/types/index.js'
 import type { Say } from '../../progress.js'
@@ -30,8 +31,12 @@ export function assemble(
   return { format: 'etalon-genesis-1', network, createdMs, organizations, replicas, parameters }
 }
 
-/** Runs the checks that a replica would run at its first start. @throws EtalonError `init/founders-disagree` */
+/**
+ * Refuses ids that could never be corrected, and runs the checks that a replica would run at its first start.
+ * @throws EtalonError `cli/usage`, `init/founders-disagree`
+ */
 export function checkGenesis(text: string, contracts: readonly Contract[], say: Say): void {
+  refuseReplicaIds((JSON.parse(text) as Genesis).replicas)
   try {
     const genesis = parseGenesis(text)
     const onWarning = (warning: Warning): void => say(`warning: ${warningText(warning)}`)
