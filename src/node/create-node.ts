@@ -6,6 +6,7 @@ import type { ReplicaInfo } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import { TRANSPORT_PREFIX } from './api/counter-families.js'
 import { createApi } from './api/index.js'
+import { UNSET_READS } from './api/readers.js'
 import { AttestationService } from './attestation/service.js'
 import { unknownPeersText } from './checkup/unknown-peers.js'
 import type { NodeConfig } from './config/config.js'
@@ -105,6 +106,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     },
   )
   run.serves(api.url)
+  if (config.api.reads === undefined) options.logger.warn({}, UNSET_READS)
   live.onReload(() => forwarder.use(live.forwardTo))
   forwarder.watch(() => replica.isObserver())
   // Only close once. By the time of a second call, another node may be using the data folder.

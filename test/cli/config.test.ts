@@ -32,7 +32,7 @@ it('etalon config show prints every option with its value and origin, but no tok
       { name: 'keys', value: at('network', 'nmi', 'keys.json'), origin: 'file' },
       { name: 'security', value: 'both', origin: 'default' },
       { name: 'organization', value: 'nmi', origin: 'default' },
-      { name: 'api.reads', value: 'open', origin: 'default' },
+      { name: 'api.trustedProxies', value: [], origin: 'default' },
       { name: 'api.requestsPerSecond', value: 2_000, origin: 'default' },
       { name: 'ETALON_PASSPHRASE_FILE', value: at('passphrase'), origin: 'environment' },
     ]),

@@ -21,7 +21,7 @@ beforeAll(async () => {
   cpSync(files.path('..'), at('copy'), { recursive: true })
   const path = at('copy', 'nmi', 'config.json')
   const config = JSON.parse(readFileSync(path, 'utf8'))
-  const api = { host: '127.0.0.1', port: 0 }
+  const api = { host: '127.0.0.1', port: 0, reads: 'open' }
   // Nobody listens at this address, so the copy does not notice that its key is in use.
   const peers = { 0: ['/ip4/127.0.0.1/tcp/1'] }
   writeFileSync(path, JSON.stringify({ ...config, listen: ['/ip4/127.0.0.1/tcp/0'], peers, api }))

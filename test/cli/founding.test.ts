@@ -117,34 +117,38 @@ describe('the admin key in a genesis', () => {
 })
 
 describe("a founder's replica id", () => {
-  /** Founds a network of one, and returns what each command says about ids that no vote can name. */
-  async function warningsFor(id: number, edited = id): Promise<readonly (readonly string[])[]> {
-    const name = `id-${edited}`
-    const organization = await init(name, '--replica-id', `${id}`, '--address', 'none')
-    const sent = at(name, 'public.json')
-    edit<{ replica: object }>(sent, (it) => ({ ...it, replica: { ...it.replica, id: edited } }))
-    const genesis = await inProcess('init', 'genesis', '--network', 'n', '--out', at(name, 'genesis.json'), sent)
-    expect([organization.exit, genesis.exit]).toEqual([0, 0])
-    const doctor = await inProcess('doctor', at(name, 'config.json'))
-    return [organization.stderr, genesis.stderr, doctor.stdout].map((text) =>
-      [...text.matchAll(/^(?:warning:|WARNING +genesis) +(.*no vote can name.*)/gm)].map(([, warning = '']) => warning),
-    )
-  }
-  const noJoin = (id: number) => `no replica can join later, because it would get the id ${id}, which no vote can name`
-  const noRemoval = expect.stringMatching(/^no vote can name the replica id 100000000, .* rotated$/)
+  const refusal = { exit: 2, stderr: expect.stringContaining('no vote can name') }
+  const founder = (name: string, id: number) => init(name, '--replica-id', `${id}`, '--address', 'none')
+  const found = (name: string) =>
+    inProcess('init', 'genesis', '--network', 'n', '--out', at(name, 'genesis.json'), at(name, 'public.json'))
 
-  it.each([
-    [99_999_998, []],
-    [99_999_999, [noJoin(100_000_000)]],
-    [100_000_000, [noRemoval, noJoin(100_000_001)]],
-  ])('gets a warning from init and doctor only if votes cannot name it or the next one: %d', async (id, warnings) => {
-    expect(await warningsFor(id)).toEqual([warnings, warnings, warnings])
-  })
+  it.each([99_999_999, 100_000_000, 1_000_000_000])(
+    'is refused if votes cannot name it or the next one: %d',
+    async (id) => {
+      const name = `id-${id}`
+      expect(await founder(name, id)).toMatchObject(refusal)
+      expect(existsSync(at(name))).toBe(false)
+      await founder(name, 0)
+      edit<{ replica: object }>(at(name, 'public.json'), (it) => ({ ...it, replica: { ...it.replica, id } }))
+      expect(await found(name)).toMatchObject(refusal)
+      expect(existsSync(at(name, 'genesis.json'))).toBe(false)
+    },
+  )
 
-  it("gets a warning if an edited public file puts it among the observers' ids", async () => {
-    const [, genesis] = await warningsFor(0, 1_000_000_000)
-    expect(genesis?.[0]).toContain('an observer could get the same id')
+  it('is accepted up to the limit, and only reported by doctor in an existing network', async () => {
+    expect([(await founder('large', 99_999_998)).exit, (await found('large')).exit]).toEqual([0, 0])
+    for (const path of [at('large', 'genesis.json'), at('large', 'config.json')])
+      writeFileSync(path, readFileSync(path, 'utf8').replace('99999998', '100000000'))
+    const { stdout } = await inProcess('doctor', at('large', 'config.json'))
+    expect(stdout).toMatch(/WARNING +genesis +no vote can name the replica id 100000000/)
   })
+})
+
+it('a new config says that only members may read', async () => {
+  await init('private', '--replica-id', '0', '--address', 'none')
+  await inProcess('init', 'observer', '--organization', 'private', '--out', at('private-observer'))
+  for (const name of ['private', 'private-observer'])
+    expect(JSON.parse(readFileSync(at(name, 'config.json'), 'utf8')).api.reads).toBe('members')
 })
 
 describe("a founder's listen addresses", () => {

@@ -13,6 +13,7 @@ import {
 import type { ViewId, ViewLink } from '../../protocol/types/index.js'
 import { type FinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
 import { AddressQuota } from './address-quota.js'
+import type { HostCheck } from './host-check.js'
 import { type ApiModules, clientNamed, submitterOf } from './modules.js'
 import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
@@ -44,7 +45,12 @@ const RETRY_AFTER_MS = 250
 /**
  * Serves the WebSocket channel, on which a client keeps many transactions in flight. Responses are grouped by block.
  */
-export function channelServer(server: Server, modules: ApiModules, proxies: TrustedProxies): { close(): void } {
+export function channelServer(
+  server: Server,
+  modules: ApiModules,
+  proxies: TrustedProxies,
+  checkHost: HostCheck,
+): { close(): void } {
   const quota = new AddressQuota(2 * CHANNELS_MAX)
   const sockets = new WebSocketServer({
     noServer: true,
@@ -58,6 +64,10 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
       // uncaught error.
       socket.on('error', () => socket.destroy())
       socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy())
+    }
+    if (checkHost(request) !== undefined) {
+      refuse('403 Forbidden')
+      return
     }
     if (request.url !== '/v1/channel') {
       refuse('404 Not Found')

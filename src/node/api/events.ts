@@ -107,7 +107,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
       let stalled = false
       let heartbeats = 0
       const heartbeat = setInterval(() => {
-        const isRevoked = modules.reads === 'members' && !isStillReader(modules, request)
+        const isRevoked = modules.reads !== 'open' && !isStillReader(modules, request)
         if (isRevoked || (stalled && following.isPaused())) raw.destroy()
         else raw.write(`${messages.idOf(following.position())}\n`)
         const { stale: reason, staleCode: code } = modules.replica.status()

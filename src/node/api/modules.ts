@@ -94,7 +94,7 @@ export interface ApiOptions {
   readonly requestsPerSecond?: number | undefined
   /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. */
   readonly trustedProxies?: readonly string[] | undefined
-  /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
+  /** Who reads receipts, state, blocks and events: only members and token holders (default), or everyone. */
   readonly reads?: 'open' | 'members' | undefined
   /** Time limit for receiving a whole request, in ms. Default: 30 s. */
   readonly requestMs?: number | undefined

@@ -10,7 +10,14 @@ export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' 
  * Returns the full status for HTTP clients and embedding programs. It reads the ledger state, so hot paths should call
  * the cheaper `Replica.status` instead.
  */
-export function nodeStatus({ added, attester, context, reads = 'open', replica, runtime }: StatusModules): NodeStatus {
+export function nodeStatus({
+  added,
+  attester,
+  context,
+  reads = 'members',
+  replica,
+  runtime,
+}: StatusModules): NodeStatus {
   const { needed: votesNeeded, silent: silentMembers, ...quorum } = replica.network()
   return {
     ...replica.status(),

@@ -1,3 +1,4 @@
+import type { AddressInfo } from 'node:net'
 import fastify, { type FastifyError, type FastifyReply, type FastifyRequest } from 'fastify'
 import { damageText, isDamage } from '../../base/damage.js'
 import { EtalonError } from '../../base/errors.js'
@@ -8,6 +9,7 @@ import { boundBodies, boundConnections, boundForwarded } from './bounds.js'
 import { channelServer } from './channel.js'
 import { answerClientError } from './client-errors.js'
 import { HeightGate } from './height-gate.js'
+import { hostCheck } from './host-check.js'
 import { httpServer } from './http-server.js'
 import { measured, metricsOf } from './metrics.js'
 import { type ApiModules, type ApiOptions, observerMark } from './modules.js'
@@ -88,6 +90,12 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   app.setErrorHandler((error: FastifyError, request, reply) =>
     send(reply, { ...markStaleProblem(reply, problemOf(error, request, modules), modules), ...observerMark(modules) }),
   )
+  const checkHost = hostCheck(
+    options,
+    () => (app.server.address() as AddressInfo | null)?.address ?? '::1',
+    certificate,
+  )
+  app.addHook('onRequest', (request, _reply, done) => done(checkHost(request.raw)))
   markStaleAnswers(app, modules)
   answerUnknownRoutes(app)
   const gate = new HeightGate(modules.replica, modules.ledger)
@@ -95,7 +103,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   const metrics = metricsOf(modules, certificate)
   const serving = { ...modules, replica: measured(modules.replica, metrics) }
   await registerRoutes(app, { ...serving, gate, metrics, reads: options.reads })
-  const channel = channelServer(app.server, serving, proxies)
+  const channel = channelServer(app.server, serving, proxies, checkHost)
   try {
     const { host, port } = options
     const url = (await app.listen({ host, port })).replace(/^https?/, options.tls === undefined ? 'http' : 'https')

@@ -41,6 +41,11 @@ export class TlsCertificate {
     return Date.parse(new X509Certificate(this.#inUse.cert).validTo) / 1_000
   }
 
+  /** Returns whether the certificate in use is valid for a host name. */
+  isFor(name: string): boolean {
+    return new X509Certificate(this.#inUse.cert).checkHost(name) !== undefined
+  }
+
   /** Reloads the files, and returns whether the certificate changed. A persistent problem is reported only once. */
   renew(): boolean {
     const before = this.#inUse

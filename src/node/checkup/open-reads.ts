@@ -1,18 +1,13 @@
-import { BlockList, isIP } from 'node:net'
+import { isLoopback } from '../../net/loopback.js'
 import type { NodeConfig } from '../config/config.js'
 import type { Finding } from './finding.js'
 
-const LOOPBACK = new BlockList()
-LOOPBACK.addSubnet('127.0.0.0', 8)
-LOOPBACK.addAddress('::1', 'ipv6')
-
-export const isLoopback = (host: string): boolean =>
-  host.toLowerCase() === 'localhost' || LOOPBACK.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4')
+export { isLoopback }
 
 /** Warns if the API is reachable from other machines and lets anyone read the ledger. */
 export function checkReads({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {
   const { host, reads, trustedProxies = [] } = api
-  if (reads === 'members' || (isLoopback(host) && trustedProxies.length === 0)) return []
+  if (reads !== 'open' || (isLoopback(host) && trustedProxies.length === 0)) return []
   const where = isLoopback(host) ? 'through its proxy' : `at ${host}`
   const text = `anyone who can reach the API ${where} can read all receipts, events and state, which may include personal data`
   const remedy = 'Set api.reads to "members" in the config, unless the ledger is meant to be public.'

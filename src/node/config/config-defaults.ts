@@ -59,7 +59,7 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     attestation: attestationOptions(config.attestation),
     api: {
       tls: null,
-      reads: 'open',
+      reads: 'members',
       origins: [],
       trustedProxies: [],
       requestsPerSecond: REQUESTS_PER_SECOND_MAX,

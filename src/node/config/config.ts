@@ -97,7 +97,7 @@ export interface NodeConfigFile {
      * default.
      */
     readonly trustedProxies?: readonly string[]
-    /** Who may read receipts, state, blocks and events: everyone (default), or only members and token holders. */
+    /** Who may read receipts, state, blocks and events: only members and token holders (default), or everyone. */
     readonly reads?: 'open' | 'members'
   }
   /** The organization's clients that this replica vouches for, with the SHA-256 hashes of their bearer tokens. */

@@ -34,7 +34,7 @@ function dial(text: string): Promise<Socket> {
 }
 
 const upgrade = (path: string, more = '') =>
-  `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +
+  `GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +
   `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n${more}\r\n`
 
 it.each([
@@ -42,8 +42,8 @@ it.each([
   ['an upgrade request for an unknown path', upgrade('/v1/nothing')],
   ['an upgrade request without a key', upgrade('/v1/channel').replace(/Sec-WebSocket-Key.*\r\n/, '')],
   ['an open channel', upgrade('/v1/channel')],
-  ['an event stream', 'GET /v1/events?from=1 HTTP/1.1\r\nHost: x\r\n\r\n'],
-  ['an incomplete submission', 'POST /v1/transactions HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n1'],
+  ['an event stream', 'GET /v1/events?from=1 HTTP/1.1\r\nHost: localhost\r\n\r\n'],
+  ['an incomplete submission', 'POST /v1/transactions HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\n1'],
   ['a request that is not HTTP', '\0\x01\x02\r\n\r\n'],
 ])('a replica survives a client that resets its connection during %s', async (_, text) => {
   for (let i = 0; i < 40; i++) {

@@ -242,14 +242,15 @@ describe('a read signature', () => {
 })
 
 it.each([
-  [{ host: '0.0.0.0' }, true],
-  [{ host: '::' }, true],
+  [{ host: '0.0.0.0', reads: 'open' }, true],
+  [{ host: '::', reads: 'open' }, true],
   [{ host: 'replica.example', reads: 'open' }, true],
-  [{ host: '127.0.0.1', trustedProxies: ['127.0.0.1'] }, true],
+  [{ host: '127.0.0.1', trustedProxies: ['127.0.0.1'], reads: 'open' }, true],
   [{ host: '0.0.0.0', reads: 'members' }, false],
-  [{ host: '127.0.0.2' }, false],
-  [{ host: '::1' }, false],
-  [{ host: 'localhost' }, false],
+  [{ host: '0.0.0.0' }, false],
+  [{ host: '127.0.0.2', reads: 'open' }, false],
+  [{ host: '::1', reads: 'open' }, false],
+  [{ host: 'localhost', reads: 'open' }, false],
 ] as const)('doctor checks whether the API options %j leave reads open to anyone (warns: %s)', (api, isWarned) => {
   const expected = isWarned ? [{ what: 'reads', isGood: true, isWarning: true }] : []
   expect(checkReads({ api: { port: 1, ...api } })).toMatchObject(expected)

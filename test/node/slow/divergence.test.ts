@@ -33,7 +33,7 @@ it.each([
     })
     const voter = await files.start()
     const folder = join(files.network.folder, 'observer')
-    const api = { host: '127.0.0.1', port: 0 }
+    const api = { host: '127.0.0.1', port: 0, reads: 'open' }
     const { config, peerId } = await createObserver(folder, {
       organization: 'nmi',
       api,

@@ -64,7 +64,7 @@ describe('a replica', () => {
   it('buffers a bounded number of bytes for requests that never end', async () => {
     const before = memory()
     const body = Buffer.alloc(4 * MIB - 1, ' ')
-    const head = `POST /v1/transactions/batch HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: ${4 * MIB}\r\n\r\n`
+    const head = `POST /v1/transactions/batch HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${4 * MIB}\r\n\r\n`
     for (let i = 0; i < 8; i++) await open(10, Buffer.concat([Buffer.from(head), body]))
     expect((await append('with stalled uploads')).status).toBe('done')
     await eventually(() => memory() - before < 200 * MIB, 'little memory in use')
@@ -72,7 +72,7 @@ describe('a replica', () => {
   })
 
   it('buffers a bounded number of bytes for event stream clients that never read', async () => {
-    await open(230, 'GET /v1/events?from=1 HTTP/1.1\r\nhost: x\r\n\r\n')
+    await open(230, 'GET /v1/events?from=1 HTTP/1.1\r\nhost: localhost\r\n\r\n')
     for (const socket of sockets) socket.pause()
     const before = memory()
     const channel = await client.channel()

@@ -31,7 +31,7 @@ describe.each(releasesSince('86d0d8d'))("release %s's ledger with a replaced tab
     // Read the marks themselves, because a start would find so recent a loss again without them.
     expect(new DamageMarks(notesIn(at(`${DATA}/ledger`))).blocks).toEqual(lostBlock(at))
     const { api } = jsonOf(at(CONFIG)) as { api: object }
-    changeJson(at(CONFIG), { listen: [], api: { ...api, port: 0 } })
+    changeJson(at(CONFIG), { listen: [], api: { ...api, port: 0, reads: 'open' } })
     const node = await startNode(readConfig(at(CONFIG)), { logger: silent })
     const damaged = () => node.replica.status().history.damaged
     // Since 0.9.0, a repair keeps the damaged file. Each start reads it, and marks its blocks until they are verified.

@@ -13,7 +13,7 @@ export const observer = command('observer')
   .option('--allow-snapshots', 'let it skip blocks by a snapshot instead of executing them')
   .option('--api-host <host>', 'API host', '127.0.0.1')
   .option('--api-port <port>', 'API port', '8001')
-  .option('--api-reads <who>', 'who may read through the API: members, or open to all (default: open)')
+  .option('--api-reads <who>', 'who may read through the API: members, or open to all', 'members')
   .requiredOption('--out <dir>', 'output folder')
   .action(async (options) => {
     const { organization, out, allowSnapshots = false } = options

@@ -1,15 +1,12 @@
 import { ADDRESS_EXAMPLE, addressProblem, givenAddresses } from '../../../apps/operations/founding/founder.js'
 import { createOrganization, type FounderFiles, type Settings } from '../../../apps/operations/founding/organization.js'
 import { webSocketAddress } from '../../../net/peer-address.js'
+import { refuseReplicaIds } from '../../../node/checkup/replica-ids.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'
 import { collect, command, type OptionsOf } from '../../command.js'
 import { checkName, readRoles } from '../../options/names.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
-import { warnOfReplicaIds } from './replica-ids.js'
-
-/** Largest value of `--replica-id`. Observers' ids begin above it. */
-const GIVEN_ID_MAX = 999_999_999
 
 const declared = command('organization')
   .description("found a network, step 1: create one organization's keys and files")
@@ -30,7 +27,7 @@ const declared = command('organization')
   )
   .option('--api-host <host>', 'API host', '127.0.0.1')
   .option('--api-port <port>', 'API port', '8001')
-  .option('--api-reads <who>', 'who may read through the API: members, or open to all (default: open)')
+  .option('--api-reads <who>', 'who may read through the API: members, or open to all', 'members')
   .requiredOption('--out <dir>', 'output folder')
 
 type Options = OptionsOf<typeof declared>
@@ -45,7 +42,6 @@ export const organization = declared.action(async (options) => {
     settings,
   )
   report(options, files, settings !== undefined)
-  if (settings !== undefined) warnOfReplicaIds([settings])
 })
 
 /** @throws EtalonError `cli/usage` */
@@ -71,7 +67,9 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
 /** Returns `undefined` for an organization without a replica. @throws EtalonError `cli/usage` */
 function readSettings(options: Options): Settings | undefined {
   if (options.replicaId === undefined) return undefined
-  return { id: readInteger('--replica-id', options.replicaId, 0, GIVEN_ID_MAX), api: readApi(options) }
+  const id = readInteger('--replica-id', options.replicaId, 0, Number.MAX_SAFE_INTEGER)
+  refuseReplicaIds([{ id }])
+  return { id, api: readApi(options) }
 }
 
 /** @throws EtalonError `cli/usage` */
@@ -80,12 +78,12 @@ export function readApi({
   apiPort,
   apiReads: reads,
 }: Pick<Options, 'apiHost' | 'apiPort' | 'apiReads'>): Settings['api'] {
-  if (reads !== undefined && reads !== 'members' && reads !== 'open') {
+  if (reads !== 'members' && reads !== 'open') {
     throw usage(`--api-reads ${reads} is not known`, 'Use members or open.')
   }
   // Strip the brackets that a URL puts around an IPv6 address, because sockets do not accept them.
   const host = apiHost.replace(/^\[(.*)\]$/, '$1')
-  return { host, port: readInteger('--api-port', apiPort, 1, 65_535), ...(reads === undefined ? {} : { reads }) }
+  return { host, port: readInteger('--api-port', apiPort, 1, 65_535), reads }
 }
 
 function report({ id, out, json }: Options, files: FounderFiles, replica: boolean): void {
