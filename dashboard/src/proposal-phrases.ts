@@ -88,6 +88,10 @@ export const TRANSLATED_PHRASES: Readonly<Record<PhraseKey, readonly [string, st
     'Das Netz würde {f} von {n} Repliken als fehlerhaft tolerieren, statt {fBefore} von {nBefore}',
     'a rede toleraria falhas em {f} de {n} réplicas, em vez de {fBefore} de {nBefore}',
   ],
+  olderVersion: [
+    '{contract} würde von {newer} auf {version} zurückgehen, dem die späteren Prüfungen fehlen. Was diese Version annimmt, bleibt im Register',
+    '{contract} voltaria de {newer} para {version}, que não tem as verificações posteriores. O que essa versão aceitar fica no registro',
+  ],
   confirmUnknown: [
     'Diese Version kennt nicht alle Folgen des Vorschlags',
     'esta versão não conhece todos os efeitos da proposta',

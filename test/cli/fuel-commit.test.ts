@@ -47,7 +47,12 @@ it.each([
   const files = ['--levels', at('log.csv'), '--vehicle-key', await enrol(car), '--opening', at(`${car}.json`)]
   const network = ['--url', nodes.node(0).url, '--genesis', nodes.genesisPath]
   const key = nodes.adminKeyFile('nmi')
-  const outcome = await inProcess('fuel', 'commit', car, 'p', ...files, ...network, '--key', key, '--json', ...flags)
+  const command = ['fuel', 'commit', car, 'p', ...files, ...network, '--key', key, '--json', ...flags]
+  if (reasons.some((reason) => reason.endsWith('-refuel'))) {
+    expect(lastJson(await inProcess(...command)).error.code).toBe('cli/not-confirmed')
+    command.push('--yes')
+  }
+  const outcome = await inProcess(...command)
   expect(outcome.exit).toBe(0)
   expect(lastJson(outcome).warnings).toEqual(reasons.map((reason) => ({ reason, message: expect.any(String) })))
   expect(outcome.stderr.match(/^warning: /gm) ?? []).toHaveLength(reasons.length)

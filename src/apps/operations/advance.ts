@@ -3,7 +3,7 @@ import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/index.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaState } from './replica-states.js'
-import { isDeployed, missingIn, missingText } from './versions.js'
+import { isDeployed, type Missing, missingIn, missingText } from './versions.js'
 
 /** Delay between two calls in ms, so that they usually land in separate blocks. */
 const PACE_MS = 10
@@ -14,15 +14,18 @@ const PACE_MS = 10
 const NO_PROPOSAL = 99_999_999
 
 /**
- * Throws if advancing to a height would stop the network.
+ * Returns the approved versions that take effect on the way to a height, and that some members lack.
  * @param window the consensus window. A contract switch up to two windows above the height also counts, because a
  * vote to cancel it would come too late
- * @throws EtalonError `org/would-stop` if a contract version takes effect on the way, and no quorum is known to have it
  */
-export function refuseStop(states: readonly ReplicaState[], height: Height, window: number): void {
+export function switchesOnTheWay(states: readonly ReplicaState[], height: Height, window: number): readonly Missing[] {
   // Ignore deployed code, which stops a replica when it is called rather than at a fixed height.
-  const switches = missingIn(states).filter((it) => !isDeployed(it))
-  const missing = switches.find((it) => it.approved && it.stopsNetwork && it.from <= height + 2 * window)
+  return missingIn(states).filter((it) => !isDeployed(it) && it.approved && it.from <= height + 2 * window)
+}
+
+/** @throws EtalonError `org/would-stop` if no quorum is known to have one of these versions */
+export function refuseStop(switches: readonly Missing[]): void {
+  const missing = switches.find((it) => it.stopsNetwork)
   if (missing !== undefined) throw new EtalonError('org/would-stop', missingText(missing))
 }
 

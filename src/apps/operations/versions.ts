@@ -11,7 +11,7 @@ import { runsGovernance } from './governance.js'
 import { type ReplicaState, statesIn, statusOf } from './replica-states.js'
 
 /** A contract version that some members lack, merged from the reports of several replicas. */
-interface Missing extends MissingVersion {
+export interface Missing extends MissingVersion {
   /** True if the members known to have the version are too few for a quorum. */
   readonly stopsNetwork: boolean
 }

@@ -1,3 +1,4 @@
+import { compareVersions } from '../../contracts/engine/next-version.js'
 import { changedBounds, changedReplicas } from '../../contracts/governance/change-view.js'
 import type { Change, ProposalRecord } from '../../contracts/governance/records.js'
 import { observerChangeOf } from '../../contracts/governance/v2-5/records.js'
@@ -79,10 +80,22 @@ function warningsOf(change: Change, proposer: string, facts: Facts | undefined):
   if (change.kind === 'expel') return [phrase('confirmExpulsion', { organization: change.organization })]
   // Warn even if the organization itself proposes a new admin, because a thief of its key can do that.
   if (change.kind === 'replace-admin') return [phrase('confirmAdmin', { organization: change.organization })]
+  if (change.kind === 'contract') return olderVersion(change, facts)
   const organization = keyOwnerOf(change, facts)
   return organization === undefined || organization === proposer
     ? []
     : [phrase('confirmKey', { proposer, organization })]
+}
+
+/** Returns a warning if a version is older than the one that runs, or than an approved one that would run before it. */
+export function olderVersion(
+  { contract, version, from }: Extract<Change, { readonly kind: 'contract' }>,
+  facts: Facts | undefined,
+): readonly Phrase[] {
+  const { version: running = version, pending = [] } = facts?.contracts.get(contract) ?? {}
+  const earlier = pending.filter((it) => it.from < from).map((it) => it.version)
+  const newer = [running, ...earlier].find((it) => compareVersions(it, version) > 0)
+  return newer === undefined ? [] : [phrase('olderVersion', { contract, version, newer })]
 }
 
 /** Returns the organization in whose name a change introduces a key, if it introduces one. */

@@ -54,6 +54,8 @@ export const PHRASES = {
     'the holder of the new key would control {organization}. Confirm the key with {organization} over a separate channel',
   confirmExpulsion: 'this expels {organization} for good. Confirm it with the other members',
   fewerFaults: 'the network would tolerate {f} faulty {f|replica|replicas} of {n}, instead of {fBefore} of {nBefore}',
+  olderVersion:
+    '{contract} would go back from {newer} to {version}, which lacks the later checks. What it accepts meanwhile stays on the ledger',
   confirmUnknown: 'this release cannot tell all that the proposal would do',
 } as const
 

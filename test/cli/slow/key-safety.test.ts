@@ -68,7 +68,7 @@ it("the CLI encrypts a replica's keys only while it is stopped, and a process wi
 })
 
 it.skipIf(!hasScript)(
-  "the CLI asks for confirmation on a terminal, and otherwise warns, before it replaces the only admin's key with an unverified key",
+  "the CLI asks for confirmation on a terminal, and otherwise needs --yes, before it replaces the only admin's key with an unverified key",
   async () => {
     const node = await soleNode()
     onTestFinished(() => node.network.close())
@@ -99,8 +99,9 @@ it.skipIf(!hasScript)(
       shown: expect.stringContaining('is the only admin'),
     })
     expect((await inProcess(...rotate('a.json', first, '--new-key', at('b')))).stderr).toContain('org/bad-public')
+    expect((await inProcess(...rotate('a.json', first))).stderr).toContain('cli/not-confirmed')
     expect(replica.status().finalized).toBe(0)
-    expect(await inProcess(...rotate('a.json', first))).toMatchObject({
+    expect(await inProcess(...rotate('a.json', first, '--yes'))).toMatchObject({
       exit: 0,
       stderr: expect.stringContaining('is the only admin'),
     })

@@ -47,7 +47,7 @@ const proposed = async (organization: string, ...args: readonly string[]) =>
   String((await done(organization, 'propose', ...args)).result.proposal)
 
 async function decided(...args: readonly string[]): Promise<void> {
-  const vote = await done('nmi', 'vote', await proposed('maker', ...args), '--approve')
+  const vote = await done('nmi', 'vote', await proposed('maker', ...args), '--approve', '--yes')
   expect(vote.result).toMatchObject({ status: 'approved', approvals: 1, needed: 1 })
 }
 
@@ -295,7 +295,7 @@ describe('etalon org', () => {
       const refused = await by('nmi', 'vote', first, '--approve')
       for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
       expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
-      expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
+      expect(await by('nmi', 'vote', second, '--approve', '--unseen', '--yes')).toMatchObject({
         stdout: expect.stringContaining('is approved'),
         stderr: expect.stringContaining(shown),
       })
@@ -308,7 +308,7 @@ describe('etalon org', () => {
     expectRefused(await by('nmi', 'vote', id, '--approve'), 1, 'org/version-unseen')
     expect((await by('nmi', 'vote', id, '--reject')).stdout).toContain('is rejected')
     const again = await proposed('maker', ...unseen)
-    expect((await by('nmi', 'vote', again, '--approve', '--unseen')).stdout).toContain('is approved')
+    expect((await by('nmi', 'vote', again, '--approve', '--unseen', '--yes')).stdout).toContain('is approved')
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
@@ -332,7 +332,7 @@ describe('etalon org', () => {
     expectRefused(await propose('utility', (await member('utility', 'plain', 'plain')).public), 1, 'etalon keys admin')
     expectRefused(await propose('utility', at('new.json'), '--delay', '9s'), 2, 'invalid --delay "9s"')
     const id = await proposed('notified', 'replace-admin', 'utility', at('new.json'))
-    const vote = await by('nmi', 'vote', id, '--approve')
+    const vote = await by('nmi', 'vote', id, '--approve', '--yes')
     expect(vote.stderr).toMatch(
       new RegExp(`admin with ed25519 key ${publicKey}\\n +takes effect 3 d after the approval`),
     )

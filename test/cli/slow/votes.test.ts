@@ -51,7 +51,7 @@ it('status, why and the metrics name a proposal until the organization has voted
   await expect.poll(shown, { timeout: 30_000 }).toEqual([true, true, true])
   const { awaitingVote } = await (await fetch(`${urls[1]}/v1/status`)).json()
   expect(awaitingVote).toEqual([{ proposal: Number(id), expiresMs: expect.any(Number) }])
-  await by('notified', 'vote', id, '--approve')
+  await by('notified', 'vote', id, '--approve', '--yes')
   await expect.poll(shown, { timeout: 30_000 }).toEqual([false, false, false])
   await by('nmi', 'withdraw', id)
 })
@@ -86,24 +86,34 @@ it('a lying replica can neither change a description nor roll back its old value
   await by('nmi', 'withdraw', id)
 })
 
-describe.skipIf(!hasScript).concurrent('at a terminal', () => {
-  const PROMPT = 'press Ctrl-C to cancel'
+it('an older contract version needs the consent of its proposer and of each voter', async () => {
+  const warning = 'warning: pki would go back from 2.3.0 to 2.0.0'
+  const refusal = { exit: 2, stderr: expect.stringMatching(`${warning}[^]*cli/not-confirmed.*--yes`) }
+  expect(await by('nmi', 'propose', 'contract', 'pki', '2.0.0')).toMatchObject(refusal)
+  expect((await by('nmi', 'proposals')).stdout).not.toContain('pki')
+  const id = await propose('nmi', 'contract', 'pki', '2.0.0', '--yes')
+  expect(await by('nmi', 'vote', id, '--approve')).toMatchObject(refusal)
+  expect(await approvalsOf(id)).toEqual([])
+  await by('nmi', 'withdraw', id)
+})
 
-  /** Approves a proposal for nmi, and types `keys` once the command waits. */
+describe.skipIf(!hasScript).concurrent('at a terminal', () => {
+  const PROMPT = '[y/N]'
+
+  /** Approves a proposal for nmi, and types `keys` once the command asks. */
   async function voting(id, keys, shell = (vote) => vote) {
     const vote = `'${process.execPath}' '${BUILT}' org vote ${id} --approve --key '${keyOf('nmi')}'`
     const options = { env: { ...process.env, SHELL: '/bin/bash' } }
     const terminal = spawn('script', ['--quiet', '--return', '--command', shell(vote), '/dev/null'], options)
-    let [shown, promptMs] = ['', 0]
+    let [shown, hasAsked] = ['', false]
     terminal.stdout.on('data', (chunk) => {
       shown += chunk
-      if (promptMs > 0 || !shown.includes(PROMPT)) return
-      promptMs = performance.now()
+      if (hasAsked || !shown.includes(PROMPT)) return
+      hasAsked = true
       terminal.stdin.write(keys)
     })
     const [exit] = await once(terminal, 'close')
-    const waitedMs = promptMs === 0 ? undefined : performance.now() - promptMs
-    return { exit, shown, waitedMs, approvals: await approvalsOf(id) }
+    return { exit, shown, hasAsked, approvals: await approvalsOf(id) }
   }
 
   const EXPULSION = [
@@ -118,27 +128,19 @@ describe.skipIf(!hasScript).concurrent('at a terminal', () => {
     return (await admin.submit('governance', 'propose', args)).result.proposal
   }
 
-  it('votes after ten seconds, which other input does not shorten', async () => {
-    const { exit, waitedMs, approvals } = await voting(await proposal('nmi', EXPULSION), 'no\r')
-    expect([exit, approvals]).toEqual([0, ['nmi']])
-    expect(waitedMs).toBeGreaterThan(9_000)
-  })
-
-  it('casts no vote after Ctrl-C, which also ends a loop of the shell; and Enter ends the wait', async () => {
+  it('votes only after the answer yes', async () => {
     const id = await proposal('nmi', EXPULSION)
-    const cancelled = await voting(id, '\u0003', (vote) => `for i in 1 2; do ${vote}; done; echo went on`)
-    expect(cancelled).toMatchObject({ exit: 130, approvals: [], shown: expect.stringMatching(/no vote was cast\s*$/) })
-    const entered = await voting(id, '\r')
-    expect([entered.exit, entered.approvals]).toEqual([0, ['nmi']])
-    expect(entered.waitedMs).toBeLessThan(10_000)
+    const declined = { exit: 1, approvals: [], shown: expect.stringContaining('no vote was cast') }
+    for (const keys of ['\r', '\u0003']) expect(await voting(id, keys)).toMatchObject(declined)
+    expect(await voting(id, 'y\r')).toMatchObject({ exit: 0, approvals: ['nmi'] })
   })
 
   it.each([
-    ['with --yes', EXPULSION, (vote) => `${vote} --yes`],
-    ['in the background', EXPULSION, (vote) => `set -m; ${vote} & wait $!`],
-    ['without a warning', [{ kind: 'bounds', costMax: 3_000 }], undefined],
-  ])('does not wait %s', async (_, changes, shell) => {
+    ['with --yes', EXPULSION, (vote) => `${vote} --yes`, 0, ['nmi']],
+    ['in the background', EXPULSION, (vote) => `set -m; ${vote} & wait $!`, 2, []],
+    ['without a warning', [{ kind: 'bounds', costMax: 3_000 }], undefined, 0, ['nmi']],
+  ])('does not ask %s', async (_, changes, shell, exit, approvals) => {
     const id = await proposal('notified', changes)
-    expect(await voting(id, '', shell)).toMatchObject({ exit: 0, waitedMs: undefined, approvals: ['nmi'] })
+    expect(await voting(id, '', shell)).toMatchObject({ exit, hasAsked: false, approvals })
   })
 })

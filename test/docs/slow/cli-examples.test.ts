@@ -33,7 +33,8 @@ const BEFORE: Readonly<Record<string, string>> = {
   'etalon org show ': 'etalon org enroll anna --public anna.json --kind operator --key .etalon/up/maker/admin.key.json',
   'etalon org propose admit ':
     "etalon init organization --id lab --name 'Calibration Laboratory' --roles laboratory --out lab",
-  'etalon org vote ': 'for o in nmi maker; do etalon org vote 0 --approve --key .etalon/up/$o/admin.key.json; done',
+  'etalon org vote ':
+    'for o in nmi maker; do etalon org vote 0 --approve --yes --key .etalon/up/$o/admin.key.json; done',
   'etalon snapshot import ': 'mv .etalon/up/utility/data utility.data',
   'etalon restore ': 'mv .etalon/up/maker/data maker.data',
   'etalon completion fish ': 'mkdir -p ~/.config/fish/completions',

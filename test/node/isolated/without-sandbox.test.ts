@@ -115,7 +115,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect((await asAdmin('org', 'propose', 'code', files.path('probe.js'))).stderr).toMatch(WARNING)
     const missing = { name: 'probe', engine: 1, proposal: 0, lacking: [{ organization: 'nmi' }] }
     expect(node.replica.releases().missingVersions).toMatchObject([{ ...missing, approved: false }])
-    const vote = await asAdmin('org', 'vote', '0', '--approve')
+    const vote = await asAdmin('org', 'vote', '0', '--approve', '--yes')
     expect(vote).toMatchObject({ exit: 0, stderr: expect.stringMatching(WARNING) })
     expect(node.replica.releases().missingVersions).toMatchObject([{ ...missing, approved: true }])
   })

@@ -7,7 +7,7 @@ import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
  * Maximum time between a refuel and its commitment.
  *
  * The limit is wide enough for a log in any time zone.
- * @limit ms. Beyond the limit: `etalon fuel commit` warns.
+ * @limit ms. Beyond the limit: `etalon fuel commit` asks first.
  */
 const REFUEL_AGE_MS_MAX = 48 * 3_600_000
 

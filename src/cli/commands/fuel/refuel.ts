@@ -16,6 +16,7 @@ import {
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.js'
 import { submitting } from '../../command.js'
+import { confirm, YES } from '../../confirm.js'
 import { readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { memberIdentity } from '../../submit/submitter.js'
@@ -41,6 +42,7 @@ export const commit = submitting('commit')
   .requiredOption('--vehicle-key <file>', 'key file of the vehicle (its pseudonym)')
   .requiredOption('--opening <file>', 'file for the secret opening, needed by `etalon fuel reveal`')
   .option('--moving', 'the vehicle was moving, so the measurement does not count')
+  .option(...YES)
   .action(async (vehicle, dispenser, options) => {
     refuseExisting(options.opening)
     const { signer } = memberIdentity(options.vehicleKey)
@@ -58,8 +60,12 @@ export const commit = submitting('commit')
       ...measured,
       stationary: options.moving !== true && !levels.isMoving,
     })
-    const warnings = [...ageWarnings(levels.momentsMs ?? [], Date.now()), ...countingWarnings(opening.reading, limits)]
+    const misdated = ageWarnings(levels.momentsMs ?? [], Date.now())
+    const warnings = [...misdated, ...countingWarnings(opening.reading, limits)]
     for (const { message } of warnings) say(`warning: ${message}`)
+    // The other warnings are about readings that do not count, but this one would count against the dispenser.
+    if (misdated.length > 0)
+      await confirm({ question: 'Commit it anyway?', otherwise: 'nothing was committed' }, options)
     writeSecretFile(options.opening, { format: OPENING_FORMAT, ...opening })
     say(`opening saved to ${options.opening}; keep it secret until the dispenser has declared its volume`)
     const args = await commitArguments(opening, signer)

@@ -1,18 +1,23 @@
-import { advance as makeBlocks, refuseStop } from '../../../apps/operations/advance.js'
+import { advance as makeBlocks, refuseStop, switchesOnTheWay } from '../../../apps/operations/advance.js'
 import { missingWarnings, reportedReleases } from '../../../apps/operations/versions.js'
 import { submittingAs } from '../../command.js'
+import { confirm, YES } from '../../confirm.js'
 import { printResult, readInteger, say, WaitText } from '../../output.js'
 import { submittingClient } from '../../submit/submit-call.js'
 
 export const advance = submittingAs('advance')
   .description('produce blocks up to a height, to reach an approved switch; signed by an admin')
   .argument('<height>', 'height to reach')
+  .option(...YES)
   .action(async (text, options) => {
     const to = readInteger('height', text, 1, Number.MAX_SAFE_INTEGER)
     const { client, urls } = submittingClient(options)
     const states = await reportedReleases(urls)
-    refuseStop(states, to, client.light.genesis.parameters.window)
+    const switches = switchesOnTheWay(states, to, client.light.genesis.parameters.window)
+    refuseStop(switches)
     for (const warning of missingWarnings(states)) say(warning)
+    if (switches.length > 0)
+      await confirm({ question: 'Stop those replicas?', otherwise: 'no blocks were produced' }, options)
     const from = Math.max(0, ...states.map(({ finalized }) => finalized))
     const progress = new WaitText()
     const height = await makeBlocks(client, { from, to }, (final) =>

@@ -1,6 +1,7 @@
 import { readMemberPart } from '../../../apps/operations/founding/public-part.js'
 import type { Member } from '../../../protocol/types/index.js'
 import { type SubmitOptions, submitting } from '../../command.js'
+import { YES } from '../../confirm.js'
 import { usage } from '../../output.js'
 import { submitCall } from '../../submit/submit-call.js'
 import { submitterOf } from '../../submit/submitter.js'
@@ -26,6 +27,7 @@ export const rotate = submitting('rotate')
   .argument('<name>', 'member name')
   .requiredOption('--public <file>', 'public part of the new key, written by `etalon keys member --public`')
   .option('--new-key <file>', 'the new key file, to check that you hold the private key')
+  .option(...YES)
   .action(async (name, options) => {
     const key = newKey(name, options)
     await checkNewKey(name, key.publicKey, options)

@@ -4,20 +4,21 @@ import { EtalonError } from '../../../base/errors.js'
 import { isEncrypted } from '../../../node/keys/encrypted-secret.js'
 import { parseSecret } from '../../../node/keys/keystore.js'
 import type { SubmitOptions } from '../../command.js'
-import { mayContinue } from '../../confirm.js'
-import { CheckFailed, say } from '../../output.js'
+import { confirm } from '../../confirm.js'
+import { say } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { submitterOf } from '../../submit/submitter.js'
 
 interface RotateOptions extends SubmitOptions {
   readonly public: string
   readonly newKey?: string
+  readonly yes?: boolean
 }
 
 /**
  * Guards against replacing the only admin's key with one whose private key nobody holds. After that mistake, only a
  * vote could appoint a new admin.
- * @throws EtalonError `org/bad-public` if `--new-key` is a different key; CheckFailed if the user declines
+ * @throws EtalonError `org/bad-public` if `--new-key` is a different key, or as `confirm`
  */
 export async function checkNewKey(name: string, publicKey: string, options: RotateOptions): Promise<void> {
   if (options.newKey !== undefined) {
@@ -31,9 +32,7 @@ export async function checkNewKey(name: string, publicKey: string, options: Rota
   say(
     `warning: ${name} ${members === undefined ? 'may be' : 'is'} the only admin of ${organization}, which is locked out if nobody holds the new private key. Pass --new-key FILE to check it`,
   )
-  if (await mayContinue('Replace the key anyway?')) return
-  say('the key was not replaced')
-  throw new CheckFailed()
+  await confirm({ question: 'Replace the key anyway?', otherwise: 'the key was not replaced' }, options)
 }
 
 /**

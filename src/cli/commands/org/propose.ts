@@ -19,6 +19,9 @@ import {
   switchNotes,
   warnOfMissingSandbox,
 } from '../../../apps/operations/versions.js'
+import { olderVersion } from '../../../apps/proposals/describe.js'
+import { phraseText } from '../../../apps/proposals/phrases.js'
+import { ProvenProposals } from '../../../apps/proposals/proven-proposals.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import {
@@ -32,6 +35,7 @@ import { refuseExisting } from '../../../node/files/new-file.js'
 import type { ProposalBounds } from '../../../protocol/types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../protocol/types/proposal-bounds.js'
 import { collect, group, type NetworkOptions, type OptionsOf, submitting } from '../../command.js'
+import { confirm, YES } from '../../confirm.js'
 import { urlsOf } from '../../network.js'
 import { readArguments } from '../../options/arguments.js'
 import { readRoles } from '../../options/names.js'
@@ -39,11 +43,17 @@ import { readDuration, readInteger, say, usage } from '../../output.js'
 import { titleOf } from '../../submit/org-change.js'
 import { type OwnFields, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 
+/**
+ * Default lifetime of a proposal that may add a replica. That replica gets the ledger only after the vote, and must
+ * catch up before the proposal expires (rule V4).
+ */
+const JOINING_PERIOD = '30d'
+
 /** A command that proposes a change. */
-const proposing = (name: string) =>
+const proposing = (name: string, period = '7d') =>
   submitting(name)
     .option('--title <text>', 'title for the voters (default: a summary of the change)')
-    .option('--expires <duration>', 'voting period, up to 90d', '7d')
+    .option('--expires <duration>', 'time to vote, and for a new replica to catch up; up to 90d', period)
 
 /** A generated title is truncated to this many characters. */
 const TITLE_LENGTH_MAX = 200
@@ -64,7 +74,7 @@ async function submitProposal(changes: readonly ProposedChange[], options: Propo
   })
 }
 
-const admit = proposing('admit')
+const admit = proposing('admit', JOINING_PERIOD)
   .description('propose admitting an organization')
   .argument('<file>', 'public.json from `etalon init organization`')
   .option('--with-replica', 'also add its replica')
@@ -129,6 +139,7 @@ const contract = proposing('contract')
   .option('--code <hash>', 'SHA-256 of its code (default: from this release, or else as reported by the replicas)')
   .option('--from <height>', 'activation height; raised to the earliest possible height if needed', '0')
   .option('--without-initial-state', 'add the contract even though its genesis() will not run')
+  .option(...YES)
   .action(async (name, version, options) => {
     const from = readInteger('--from', options.from, 0, Number.MAX_SAFE_INTEGER)
     const shipped = builtInCode(name, version)
@@ -147,6 +158,11 @@ const contract = proposing('contract')
       say(`this release does not include the version; replicas without it will stop at its activation height`)
     const change = { kind: 'contract', contract: name, version, code, from } as const
     for (const note of await switchNotes(readerOf(options), change, reports)) say(note)
+    const proven = await ProvenProposals.open(readerOf(options))
+    for (const warning of olderVersion(change, await proven.facts([change]))) {
+      say(`warning: ${phraseText(warning)}`)
+      await confirm({ question: 'Propose the older version?', otherwise: 'nothing was proposed' }, options)
+    }
     await submitProposal([change], options)
     for (const warning of missingWarnings(await reportedReleases(urlsOf(options)))) say(warning)
   })
@@ -209,7 +225,7 @@ const retire = proposing('retire')
     await submitProposal([{ kind: 'retire', contract: name }], options)
   })
 
-const addReplica = proposing('add-replica')
+const addReplica = proposing('add-replica', JOINING_PERIOD)
   .description('propose a voting replica for an organization without one, or promote its observer')
   .argument(
     '<file>',
@@ -237,7 +253,7 @@ const removeObserver = proposing('remove-observer')
   .argument('<observer>', 'its id, or its public.json')
   .action(async (given, options) => submitProposal([await observerRemoval(readerOf(options), given)], options))
 
-const replaceReplica = proposing('replace-replica')
+const replaceReplica = proposing('replace-replica', JOINING_PERIOD)
   .description('propose replacing a replica whose key file was lost or stolen')
   .argument('<replica>', 'id of the replica to remove')
   .argument('<file>', 'public part of the new one, written by `etalon keys replica --public`')

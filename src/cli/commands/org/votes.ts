@@ -13,7 +13,7 @@ import { contractTimeMs } from '../../../node/contract-time.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { quorumOf } from '../../../protocol/types/quorum.js'
 import { type NetworkOptions, reading, submitting } from '../../command.js'
-import { pauseBefore } from '../../confirm.js'
+import { confirm, YES } from '../../confirm.js'
 import { urlsOf } from '../../network.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { PROPOSAL_MAX } from '../../submit/org-change.js'
@@ -33,15 +33,16 @@ export const vote = submitting('vote')
     '--unseen',
     'approve a change that this release does not know, or a contract version that it and some replicas lack',
   )
-  .option('--yes', 'do not wait ten seconds after a warning at a terminal')
+  .option(...YES)
   .action(async (id, options) => {
     const proposal = readProposal(id)
-    const { approve = false, reject = false, unseen = false, yes = false } = options
+    const { approve = false, reject = false, unseen = false } = options
     if (approve === reject) throw usage('no vote given', 'Use either --approve or --reject.')
     refuseExisting(options.out)
     const hasWarned = await review(proposal, { approve, unseen }, options)
-    if (hasWarned && !yes)
-      await pauseBefore(`${approve ? 'approving' : 'rejecting'} proposal ${proposal}`, 'no vote was cast')
+    // The warnings describe what an approval does. A rejected change can be proposed again.
+    if (approve && hasWarned)
+      await confirm({ question: `Approve proposal ${proposal}?`, otherwise: 'no vote was cast' }, options)
     await submitCall('governance', 'vote', { proposal, approve }, options, ({ result }) => {
       const { status, approvals, rejections, needed, waitsFor } = result as Counted
       const counts = `proposal ${proposal} is ${status}: ${approvals} for, ${rejections} against; ${needed} needed`
