@@ -25,6 +25,7 @@ import { measuring11 } from './measuring/v1-1/contract.js'
 import { measuring12 } from './measuring/v1-2/contract.js'
 import { measuring13 } from './measuring/v1-3/contract.js'
 import { measuring14 } from './measuring/v1-4/contract.js'
+import { measuring15 } from './measuring/v1-5/contract.js'
 import { pki } from './pki/contract.js'
 import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
@@ -57,6 +58,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   measuring14,
   fuel13,
   pki23,
+  measuring15,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

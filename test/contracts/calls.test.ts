@@ -15,6 +15,7 @@ import type { changes as measuring11 } from '../../src/contracts/measuring/v1-1/
 import type { changes as measuring12 } from '../../src/contracts/measuring/v1-2/contract.js'
 import type { changes as measuring13 } from '../../src/contracts/measuring/v1-3/contract.js'
 import type { changes as measuring14 } from '../../src/contracts/measuring/v1-4/contract.js'
+import type { changes as measuring15 } from '../../src/contracts/measuring/v1-5/contract.js'
 import type { pki } from '../../src/contracts/pki/contract.js'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.js'
@@ -32,8 +33,11 @@ interface Contracts {
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: Changed<
-    Changed<Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>, typeof measuring13>,
-    typeof measuring14
+    Changed<
+      Changed<Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>, typeof measuring13>,
+      typeof measuring14
+    >,
+    typeof measuring15
   >
   readonly pki: Changed<Changed<Changed<typeof pki, typeof pki21>, typeof pki22>, typeof pki23>
   readonly privacy: typeof privacy

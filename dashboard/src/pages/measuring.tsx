@@ -2,6 +2,7 @@ import { measuringLog } from '../../../src/client/measuring/measuring.js'
 import { type ChainedEvent, eventsOfChain } from '../../../src/client/reads/event-chain.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
 import { isProgram } from '../../../src/contracts/measuring/v1-2/records.js'
+import { retiredParametersOf } from '../../../src/contracts/measuring/v1-5/records.js'
 import { filtered, useAddress } from '../address.js'
 import {
   type Attestable,
@@ -65,7 +66,11 @@ const SOFTWARE: readonly Column<SoftwareRecord>[] = [
   { title: t('software'), cell: ({ software }) => software },
   { title: t('versionName'), cell: ({ version }) => version },
   { title: t('status'), cell: statusOf },
-  { title: t('algorithm'), cell: algorithmOf },
+  {
+    title: t('algorithm'),
+    cell: algorithmOf,
+    csv: ({ algorithm }) => ({ [t('algorithm')]: algorithm }),
+  },
   {
     title: t('codeHash'),
     heading: t('codeHashHeading'),
@@ -87,7 +92,13 @@ const SOFTWARE: readonly Column<SoftwareRecord>[] = [
 
 function algorithmOf(record: SoftwareRecord) {
   const { algorithm } = record
-  return isProgram(record) ? <a href={filtered({ program: versionId(record) })}>{algorithm}</a> : algorithm
+  const names = retiredParametersOf(record).join(', ')
+  return (
+    <>
+      {isProgram(record) ? <a href={filtered({ program: versionId(record) })}>{algorithm}</a> : algorithm}
+      {names === '' ? null : <small class="remark">{t('retiresParameters', { names })}</small>}
+    </>
+  )
 }
 
 function statusOf({ withdrawn, approved, supersededBy }: SoftwareRecord) {

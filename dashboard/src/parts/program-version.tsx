@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import { programKind } from '../../../src/contracts/measuring/v1-2/records.js'
 import type { ProfiledRecord } from '../../../src/contracts/measuring/v1-3/records.js'
+import { retiredParametersOf } from '../../../src/contracts/measuring/v1-5/records.js'
 import { t } from '../texts.js'
 import { computedFields } from './computed.js'
 import { valuesText } from './device-values.js'
@@ -26,6 +27,9 @@ export function ProgramVersion({ record }: { readonly record: ProfiledRecord }) 
           [t('sourceHash'), <code key="source">{sourceHash}</code>],
           [t('profile'), profile ?? t('noProfile')],
           ...deviceParameters.map((it) => [t('deviceParameter', it), t('permittedRange', it)] as const),
+          ...retiredParametersOf(record).map(
+            (name) => [t('deviceParameter', { name }), t('retiredParameter')] as const,
+          ),
         ]}
       />
       {vectors.map(({ rawData, deviceValues, result }, at) => (

@@ -9,6 +9,16 @@ export const PROGRAMS = {
   noProfile: ['none', 'keines', 'nenhum'],
   deviceParameter: ['Device parameter {name}', 'Geräte\u00adparameter {name}', 'Parâmetro do dispositivo {name}'],
   permittedRange: ['{minimum} to {maximum}', '{minimum} bis {maximum}', '{minimum} a {maximum}'],
+  retiredParameter: [
+    'retired: this version ignores its calibrations',
+    'entfällt: Diese Version ignoriert seine Kalibrierungen',
+    'descontinuado: esta versão ignora as suas calibrações',
+  ],
+  retiresParameters: [
+    'ignores calibrations of {names}',
+    'ignoriert Kalibrierungen von {names}',
+    'ignora as calibrações de {names}',
+  ],
   deviceValues: ['Device values', 'Gerätewerte', 'Valores do dispositivo'],
   currentDeviceValues: ['Current device values', 'Aktuelle Gerätewerte', 'Valores atuais do dispositivo'],
   calibratedBy: ['Calibrated by', 'Kalibriert von', 'Calibrado por'],

@@ -1,14 +1,10 @@
 import type { EtalonClient } from '../../client/index.js'
 import type { Json, StateView } from '../../contracts/engine/contract.js'
-import { makers, type SoftwareRecord, type SystemRecord, softwareVersions } from '../../contracts/measuring/records.js'
+import { makers, type SoftwareRecord, type SystemRecord } from '../../contracts/measuring/records.js'
 import { lastCounters } from '../../contracts/measuring/v1-1/systems.js'
-import {
-  type CalibrationRecord,
-  type DeviceValues,
-  deviceParametersOf,
-  deviceValuesKey,
-} from '../../contracts/measuring/v1-3/records.js'
+import type { DeviceValues } from '../../contracts/measuring/v1-3/records.js'
 import { type Revision, timelinesOf, valuesAt } from '../../contracts/measuring/v1-4/revisions.js'
+import { ignoredValuesAt } from '../../contracts/measuring/v1-5/ignored-values.js'
 import type { Height } from '../../protocol/types/index.js'
 
 /** Reads device parameters and their values from the ledger, to find those that do not apply as a user might expect. */
@@ -29,7 +25,7 @@ interface Searched<T> {
   readonly isComplete: boolean
 }
 
-async function entriesUnder(client: EtalonClient, prefix: string, minHeight: Height) {
+export async function entriesUnder(client: EtalonClient, prefix: string, minHeight: Height) {
   const found: { readonly key: string; readonly value: unknown }[] = []
   while (found.length < SEARCHED_MAX) {
     const page = await client.entries(`measuring/${prefix}`, found.at(-1)?.key, { minHeight })
@@ -55,45 +51,9 @@ async function onProvenState<T>(client: EtalonClient, minHeight: Height, rule: (
   }
 }
 
-/** A version that is proposed, or about to be. */
-export interface NewVersion {
-  readonly software: string
-  readonly version: string
-  readonly supersedes?: string | null | undefined
-  readonly deviceParameters?: readonly { readonly name: string }[] | undefined
-}
-
-/**
- * Returns the device parameters that a new version lacks, each with an earlier version that declares it. It is compared
- * with the version that it supersedes, those in use, and the last approved one, even if that was withdrawn.
- */
-export async function droppedParameters(
-  client: EtalonClient,
-  { software, version, supersedes, deviceParameters = [] }: NewVersion,
-): Promise<Searched<readonly [name: string, version: string]>> {
-  const { found, isComplete } = await entriesUnder(client, softwareVersions.key([software, '']), await client.height())
-  const others = found.map(({ value }) => value as SoftwareRecord).filter((it) => it.version !== version)
-  const lastApproval = Math.max(...others.map(({ approved }) => approved?.height ?? 0))
-  const isCurrent = ({ approved, withdrawn, supersededBy }: SoftwareRecord): boolean =>
-    approved !== null && supersededBy === null && (withdrawn === null || approved.height === lastApproval)
-  const dropped = new Map<string, string>()
-  for (const earlier of [...others.filter(isCurrent), ...others.filter((it) => it.version === supersedes)])
-    for (const { name } of deviceParametersOf(earlier)) dropped.set(name, earlier.version)
-  for (const { name } of deviceParameters) dropped.delete(name)
-  return { found: [...dropped], isComplete }
-}
-
-/** Returns a system's newest device values, or `undefined` if it has none. */
-export async function storedValues(client: EtalonClient, system: SystemRecord, minHeight: Height) {
-  const { value } = await client.state(deviceValuesKey(system), { minHeight })
-  return (value as CalibrationRecord | undefined)?.values
-}
-
-/** Returns the stored values that a version does not declare, and therefore never receives. */
-export function ignoredValues(stored: DeviceValues | undefined, used: SoftwareRecord): DeviceValues {
-  const declared = deviceParametersOf(used).map(({ name }) => name)
-  return Object.fromEntries(Object.entries(stored ?? {}).filter(([name]) => !declared.includes(name)))
-}
+/** Returns the stored values that a version would ignore in the next block, although it does not retire them. */
+export const ignoredValues = (client: EtalonClient, system: SystemRecord, used: SoftwareRecord, height: Height) =>
+  onProvenState(client, height, (state) => ignoredValuesAt(state, system, used, height + 1))
 
 /** A device value with the calibration that set it. */
 export type CalibratedValue = Revision & { readonly name: string; readonly value: number }

@@ -14,7 +14,7 @@ export async function rangeWarnings(
   program: ProgramFile,
   declared: readonly DeviceParameter[],
   vectors: readonly Vector[],
-): Promise<readonly string[]> {
+): Promise<{ readonly warnings: readonly string[]; readonly mayIgnoreValues: boolean }> {
   const warnings: string[] = []
   let withoutEffect = declared.filter(({ minimum, maximum }) => minimum < maximum)
   for (const { name: vector, rawData, parameters } of vectors) {
@@ -37,7 +37,7 @@ export async function rangeWarnings(
   }
   for (const { name, minimum, maximum } of withoutEffect)
     warnings.push(`no test vector's result changes from ${name}=${minimum} to ${maximum}, so the program may ignore it`)
-  return warnings
+  return { warnings, mayIgnoreValues: withoutEffect.length > 0 }
 }
 
 const resultText = (run: ProgramRun): string | undefined => ('result' in run ? encodeCanonical(run.result) : undefined)

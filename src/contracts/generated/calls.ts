@@ -884,15 +884,17 @@ export interface MeasuringMethods {
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
+    readonly retiredParameters?: readonly string[]
   }): {
     readonly software: string
     readonly version: string
     readonly parametersHash: string
     readonly status: 'approved' | 'proposed'
     readonly approvalsNeeded: number
+    readonly retiredParameters: readonly string[]
   }
 
-  /** Approves a version on behalf of the caller's organization, citing the hashes and device parameters it examined. */
+  /** Approves a version on behalf of the caller's organization, citing the hashes it examined, and the device parameters that the version declares and retires. */
   approve(args: {
     readonly software: string
     readonly version: string
@@ -903,6 +905,7 @@ export interface MeasuringMethods {
       readonly minimum: number
       readonly maximum: number
     }[]
+    readonly retiredParameters?: readonly string[]
   }): {
     readonly software: string
     readonly version: string
@@ -1028,12 +1031,14 @@ export interface MeasuringMethods {
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
+    readonly retiredParameters?: readonly string[]
   }): {
     readonly software: string
     readonly version: string
     readonly parametersHash: string
     readonly status: 'approved' | 'proposed'
     readonly approvalsNeeded: number
+    readonly retiredParameters: readonly string[]
   }
 
   /** Computes a result with a built-in algorithm, from raw data signed by the system's instrument. */
@@ -1193,6 +1198,7 @@ export interface MeasuringMethods {
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
+    readonly retiredParameters?: readonly string[]
   }): {
     readonly profile: 1 | null
     readonly deviceParameters: readonly {
@@ -1206,6 +1212,7 @@ export interface MeasuringMethods {
     readonly parametersHash: string
     readonly status: 'approved' | 'proposed'
     readonly approvalsNeeded: number
+    readonly retiredParameters: readonly string[]
   }
 
   /** Records a program's result that voters have attested, or an attempt with a version that is not in force. */

@@ -16,6 +16,7 @@ import { canRun } from '../../contracts/measuring/v1-2/software.js'
 import { calibrationFor, mergedParameters } from '../../contracts/measuring/v1-3/device-values.js'
 import { profileOf } from '../../contracts/measuring/v1-3/records.js'
 import { calibrationAt } from '../../contracts/measuring/v1-4/revisions.js'
+import { unretiredValueProblem } from '../../contracts/measuring/v1-5/ignored-values.js'
 import { attestationStatement } from '../../metrology/rules/attestation.js'
 import type { Signer } from '../../protocol/ports.js'
 import type { ViewId } from '../../protocol/types/index.js'
@@ -138,11 +139,11 @@ export class AttestationService implements Attester {
       throw new ProblemError('measure/not-in-force', `${found.software} ${version} is not in force: ${problem}`)
     if (programKind(record) === undefined) throw refusal('measuring/other-method', `${version} is not a program`)
     const switches = contractVersions.get(finalState(this.#modules.ledger, GOVERNANCE), 'measuring') ?? []
-    const calibration = isInForce(
-      { genesis: this.#context.genesis, switches, height: nextHeight },
-      'measuring',
-      '1.4.0',
-    )
+    const runs = (least: string): boolean =>
+      isInForce({ genesis: this.#context.genesis, switches, height: nextHeight }, 'measuring', least)
+    const ignored = runs('1.5.0') ? unretiredValueProblem(this.#state, found, record, nextHeight) : undefined
+    if (ignored !== undefined) throw refusal('measuring/not-calibrated', ignored)
+    const calibration = runs('1.4.0')
       ? calibrationAt(this.#state, found, record, counter)
       : calibrationFor(this.#state, found, record)
     if (calibration !== null && 'problem' in calibration) throw refusal('measuring/not-calibrated', calibration.problem)

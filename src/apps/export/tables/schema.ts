@@ -2,7 +2,7 @@ import type { Table } from './columns.js'
 import { CHAIN } from './groups/chain.js'
 import { FUEL } from './groups/fuel.js'
 import { LOGBOOK } from './groups/logbook.js'
-import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, SIGNED_MEASURING } from './groups/measuring.js'
+import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, RETIREMENTS, SIGNED_MEASURING } from './groups/measuring.js'
 import { APPROVALS, LEGAL_LIFE, PKI } from './groups/pki.js'
 import { PUMPS } from './groups/pumps.js'
 import { STATIONS } from './groups/stations.js'
@@ -17,7 +17,7 @@ export type { Column, Table } from './columns.js'
  */
 
 /** Increase this whenever the rows that a block produces change. Tables and columns are only ever added. */
-export const SCHEMA_VERSION: number = 8
+export const SCHEMA_VERSION: number = 9
 
 const ALL = {
   ...CHAIN,
@@ -34,6 +34,7 @@ const ALL = {
   ...PUMPS,
   ...SUSPENSIONS,
   ...APPROVALS,
+  ...RETIREMENTS,
 }
 
 export type TableName = keyof typeof ALL

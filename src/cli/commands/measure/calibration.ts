@@ -1,19 +1,23 @@
+import { earlierVersions, type NewVersion, parametersToRetire } from '../../../apps/measuring/retired-parameters.js'
 import { runsVersion } from '../../../apps/operations/governance.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient, VerifiedReceipt } from '../../../client/index.js'
 import { explain } from '../../../contracts/engine/schema.js'
-import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
+import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import { completeValuesProblem } from '../../../contracts/measuring/v1-3/device-values.js'
 import {
+  type CalibrationRecord,
   type DeviceParameter,
   type DeviceValues,
   deviceParametersOf,
+  deviceValuesKey,
 } from '../../../contracts/measuring/v1-3/records.js'
 import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.js'
+import { retiredParametersOf } from '../../../contracts/measuring/v1-5/records.js'
 import { submitting } from '../../command.js'
 import { readJsonOrFile } from '../../options/arguments.js'
-import { usage, wholeNumber } from '../../output.js'
+import { say, usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { warnOfUnusualCounter } from './device-notices.js'
 
@@ -25,17 +29,55 @@ export const calibrate = submitting('calibrate')
   .argument('<version>', 'version whose ranges apply')
   .argument('<values>', 'the values to set, as JSON; @FILE reads a file, - standard input')
   .requiredOption('--reason <text>', "reason for the system's log, such as a calibration certificate's number")
-  .option('--from-counter <n>', "instrument's first counter with the new values (default: above the highest recorded)")
+  .option('--from-counter <n>', "instrument's first counter with the new values; required to change them")
   .action(async (system, version, text, options) => {
     const fromCounter = wholeNumber('--from-counter', options.fromCounter)
-    const values = JSON.stringify(readValues(text))
+    const given = readValues(text)
+    const values = JSON.stringify(given)
     const args = { system, version, values, reason: options.reason, ...defined({ fromCounter }) }
-    if (fromCounter === undefined) await demandMeasuring(readerOf(options), '1.3.0', 'device parameters')
-    else await demandMeasuring(readerOf(options), '1.4.0', 'calibrations from a counter')
-    if (fromCounter !== undefined) await warnOfUnusualCounter(readerOf(options), system, fromCounter)
+    const client = readerOf(options)
+    if (fromCounter === undefined) {
+      await demandMeasuring(client, '1.3.0', 'device parameters')
+      // From 1.5.0 on, the contract checks this, after it has checked who may change the values.
+      if (!(await runsVersion(client, 'measuring', '1.5.0'))) await refuseUndatedChange(client, system, given)
+    } else {
+      await demandMeasuring(client, '1.4.0', 'calibrations from a counter')
+      await warnOfUnusualCounter(client, system, fromCounter)
+    }
     const summary = ({ result }: VerifiedReceipt): string => `${system}: ${changesText(result as Calibrated)}`
     await submitCall('measuring', 'calibrate', args, options, summary)
   })
+
+/**
+ * Throws if the values would change those of an instrument. Without a counter, they would also apply to raw data from
+ * before the adjustment that the operator has not submitted yet.
+ * @throws EtalonError `measuring/no-counter`
+ */
+async function refuseUndatedChange(client: EtalonClient, name: string, given: DeviceValues): Promise<void> {
+  const minHeight = await client.height()
+  const system = (await client.state(measuringKeys.system(name), { minHeight })).value as SystemRecord | undefined
+  if (system?.instrument === undefined) return
+  const stored = (await client.state(deviceValuesKey(system), { minHeight })).value as CalibrationRecord | undefined
+  const changed = Object.keys(given).filter((it) => Object.hasOwn(stored?.values ?? {}, it))
+  if (changed.length === 0) return
+  const detail = `changing ${changed.join(', ')} of ${system.instrument} needs --from-counter`
+  throw EtalonError.reported('measuring/no-counter', detail, 'Read the next counter off the instrument, and pass it.')
+}
+
+/**
+ * Returns the argument with which a proposal retires device parameters.
+ * @throws EtalonError `runtime/unknown-method`, and as `parametersToRetire`
+ */
+export async function retirementsOf(
+  client: EtalonClient,
+  next: NewVersion,
+): Promise<{ readonly retiredParameters?: readonly string[] }> {
+  const retiredParameters = parametersToRetire(await earlierVersions(client, next, say), next)
+  if (retiredParameters.length === 0) return {}
+  await demandMeasuring(client, '1.5.0', 'retired parameters')
+  say(`${next.version} retires ${retiredParameters.join(', ')}, so its results ignore any calibration of that`)
+  return { retiredParameters }
+}
 
 /**
  * Throws unless the network runs at least this version of `measuring`.
@@ -59,11 +101,15 @@ export function changesText({ changes, fromCounter = 0 }: Calibrated): string {
   return fromCounter === 0 ? text : `${text} from counter ${fromCounter}`
 }
 
-export const rangeRows = (record: SoftwareRecord): readonly (readonly [string, string])[] =>
-  deviceParametersOf(record).map(({ name, minimum, maximum }) => [
-    'device parameter',
-    `${name} from ${minimum} to ${maximum}`,
-  ])
+/** Formats the device parameters that a version declares and retires. */
+export const parameterRows = (record: SoftwareRecord): readonly (readonly [string, string])[] => [
+  ...deviceParametersOf(record).map(
+    ({ name, minimum, maximum }) => ['device parameter', `${name} from ${minimum} to ${maximum}`] as const,
+  ),
+  ...retiredParametersOf(record).map(
+    (name) => ['retired parameter', `${name}, whose calibrations this version ignores`] as const,
+  ),
+]
 
 function readValues(text: string): DeviceValues {
   const values = readJsonOrFile(text)

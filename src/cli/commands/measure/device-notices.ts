@@ -2,24 +2,22 @@ import {
   type CalibratedValue,
   calibrationsOf,
   correctedValues,
-  droppedParameters,
   highestCounter,
   ignoredValues,
-  type NewVersion,
   SEARCHED_MAX,
-  storedValues,
 } from '../../../apps/measuring/device-values.js'
 import type { MeasuredReceipt } from '../../../apps/measuring/results.js'
 import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient } from '../../../client/index.js'
+import { versionProblem } from '../../../contracts/measuring/evaluation.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import type { DeviceValues } from '../../../contracts/measuring/v1-3/records.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { say } from '../../output.js'
 import { columns, indent } from '../../table.js'
 
-/** Warnings about device values. None of them changes a receipt, a verdict or an exit status. */
+/** Checks and notices about device values. Only `refuseIgnoredValues` affects an exit status. */
 
 /** Runs a check. If the ledger cannot be read, it warns and returns `undefined`, so that the command continues. */
 async function tryTo<T>(what: string, check: () => Promise<T>): Promise<T | undefined> {
@@ -35,16 +33,6 @@ async function tryTo<T>(what: string, check: () => Promise<T>): Promise<T | unde
 const readSystem = async (client: EtalonClient, system: string, minHeight: Height) =>
   (await client.state(measuringKeys.system(system), { minHeight })).value as SystemRecord | undefined
 
-export async function warnOfDroppedParameters(client: EtalonClient, next: NewVersion): Promise<void> {
-  const dropped = await tryTo('check for dropped device parameters', () => droppedParameters(client, next))
-  for (const [name, earlier] of dropped?.found ?? [])
-    say(
-      `warning: ${next.version} drops the device parameter ${name} of ${earlier}, and ignores every calibration of it`,
-    )
-  if (dropped?.isComplete === false)
-    say(`warning: only the first ${SEARCHED_MAX} versions were checked for dropped device parameters`)
-}
-
 /** Returns a sentence that names the ignored values, or `undefined` if there are none. */
 export function ignoredText(version: string, ignored: DeviceValues): string | undefined {
   const values = Object.entries(ignored).map(([name, value]) => `${name}=${value}`)
@@ -52,18 +40,25 @@ export function ignoredText(version: string, ignored: DeviceValues): string | un
   return `${version} ignores the stored device ${values.length === 1 ? 'value' : 'values'} ${values.join(', ')}`
 }
 
-export async function warnOfIgnoredValues(
+/**
+ * Throws if a version in force would ignore a stored value, even on a network whose contract still allows that. An
+ * attempt with any other version must reach the system's log.
+ * @throws EtalonError `measure/ignores-value`
+ */
+export async function refuseIgnoredValues(
   client: EtalonClient,
   system: SystemRecord,
   used: SoftwareRecord,
-  minHeight: Height,
-): Promise<DeviceValues> {
-  const stored = await tryTo('read the stored device values', () => storedValues(client, system, minHeight))
-  const ignored = ignoredValues(stored, used)
-  const text = ignoredText(used.version, ignored)
-  if (text !== undefined) say(`warning: ${text}`)
-  return ignored
+  height: Height,
+): Promise<void> {
+  if (versionProblem(used, height + 1, () => true) !== undefined) return
+  const text = ignoredText(used.version, await ignoredValues(client, system, used, height))
+  if (text === undefined) return
+  const step = 'use a version that declares the parameter, or have one approved with --retire-parameter'
+  throw new EtalonError('measure/ignores-value', `${text}; ${step}`)
 }
+
+export { refuseIgnoredValues as warnOfIgnoredValues }
 
 /** Warns if a calibration starts anywhere but at the counter after the instrument's last result. */
 export async function warnOfUnusualCounter(client: EtalonClient, system: string, fromCounter: number): Promise<void> {
@@ -77,8 +72,9 @@ export async function warnOfUnusualCounter(client: EtalonClient, system: string,
       highest === undefined
         ? `${instrument} has no results yet`
         : `the last result of ${instrument} has counter ${highest}`
+    // This is normal if the operator has not submitted everything yet, but a mistyped counter looks the same.
     if (fromCounter > (highest ?? 0) + 1) {
-      say(`warning: ${known}, and the old values still apply up to counter ${fromCounter - 1}`)
+      say(`notice: ${known}, and the old values still apply up to counter ${fromCounter - 1}`)
       say(`  if ${fromCounter} is a mistake, calibrate again with the right --from-counter`)
     } else if (highest !== undefined && fromCounter <= highest)
       say(`warning: ${known}, so this change is backdated; recorded results keep the values they were computed with`)
@@ -103,7 +99,9 @@ export function noteValuesNow(
     assert(event !== undefined, 'the receipt of a measurement has its event')
     const system = await readSystem(client, (event.data as { readonly system: string }).system, height)
     if (system === undefined) return undefined
-    const ignored = await warnOfIgnoredValues(client, system, used, height)
+    const ignored = await ignoredValues(client, system, used, height)
+    const text = ignoredText(used.version, ignored)
+    if (text !== undefined) say(`warning: ${text}`)
     // Unsigned raw data has no counter, so no calibration can be backdated over it.
     if (!signed || !calibration) return { corrected: [], ignored }
     const { counter } = signed

@@ -39,10 +39,11 @@ export const identify = reading('identify')
     for (const { version, status } of calibration === null ? [] : versions) {
       if (status === 'withdrawn' || status === 'superseded') continue
       const used = (await proven(measuringKeys.software(software, version))) as SoftwareRecord | undefined
-      const ignored = used === undefined ? {} : ignoredValues(calibration?.values, used)
+      const ignored =
+        used === undefined || record === undefined ? {} : await ignoredValues(client, record, used, height)
       if (Object.keys(ignored).length > 0) ignoring.push({ version, values: ignored })
     }
-    const warnings = ignoring.map((it) => `warning: ${ignoredText(it.version, it.values)}`)
+    const warnings = ignoring.map((it) => `warning: ${ignoredText(it.version, it.values)}, so its results are refused`)
     const lines = [`${system} runs ${software}, contract ${contract.code}`, columns([head, ...rows]), ...values]
     printResult(options.json, { ...answer, calibration, ignoredValues: ignoring }, [...lines, ...warnings].join('\n'))
   })

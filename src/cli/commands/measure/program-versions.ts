@@ -22,14 +22,14 @@ import { refuseExisting } from '../../../node/files/new-file.js'
 import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.js'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
 import type { SubmitOptions } from '../../command.js'
+import { confirm } from '../../confirm.js'
 import { readJsonOrFile } from '../../options/arguments.js'
 import { say, usage } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { resultRows } from '../../text/code-text.js'
 import { deviceValuesRows } from '../../text/receipt-text.js'
-import { type DeviceOptions, demandMeasuring, readDeviceOptions } from './calibration.js'
-import { warnOfDroppedParameters } from './device-notices.js'
+import { type DeviceOptions, demandMeasuring, readDeviceOptions, retirementsOf } from './calibration.js'
 
 /** Implements `measure propose` and `measure approve` for programs. */
 
@@ -40,6 +40,7 @@ interface ProgramOptions extends SubmitOptions, DeviceOptions {
   readonly expect?: readonly string[]
   readonly source?: string
   readonly profile: boolean
+  readonly retireParameter?: readonly string[]
 }
 
 export async function proposeProgram(
@@ -63,6 +64,11 @@ export async function proposeProgram(
   const client = readerOf(options)
   if (deviceParameters === undefined) await demandMeasuring(client, '1.2.0', 'programs')
   else await demandMeasuring(client, '1.3.0', 'device parameters')
+  const retirements = await retirementsOf(client, {
+    ...terms,
+    deviceParameters,
+    retiredParameters: options.retireParameter,
+  })
   const wanted = options.profile ? defaultProfile(file) : undefined
   const profile = wanted !== undefined && (await runsVersion(client, 'measuring', '1.3.0')) ? wanted : undefined
   if (profile !== wanted) say('warning: profiles need measuring 1.3.0, which is not in force')
@@ -81,11 +87,18 @@ export async function proposeProgram(
     const deviceValues = values && JSON.stringify(values)
     vectors.push({ rawData: sha256Of(rawData), result, ...defined({ deviceValues }) })
   }
-  for (const warning of await rangeWarnings(program, deviceParameters ?? [], tried)) say(`warning: ${warning}`)
-  await warnOfDroppedParameters(client, { ...terms, deviceParameters })
+  const { warnings } = await rangeWarnings(program, deviceParameters ?? [], tried)
+  for (const warning of warnings) say(`warning: ${warning}`)
   say(`uploading the program ${program.hash} and its test vectors, which every organization can read`)
   for (const content of [program.content, ...tried.map(({ rawData }) => rawData)]) await uploadFile(content, options)
-  const args = { ...terms, codeHash: program.hash, parameters: JSON.stringify(parameters), sourceHash, vectors }
+  const args = {
+    ...terms,
+    ...retirements,
+    codeHash: program.hash,
+    parameters: JSON.stringify(parameters),
+    sourceHash,
+    vectors,
+  }
   await submitCall('measuring', 'proposeProgram', { ...args, ...defined({ profile, deviceParameters }) }, options)
 }
 
@@ -146,8 +159,9 @@ async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<
 export async function examineProgram(
   client: EtalonClient,
   { codeHash, sourceHash, organization, parameters, vectors, profile, deviceParameters = [] }: ProfiledRecord,
-  { code, source, expect }: { readonly code?: string } & Pick<ProgramOptions, 'source' | 'expect'>,
+  options: { readonly code?: string; readonly yes?: boolean } & Pick<ProgramOptions, 'source' | 'expect'>,
 ): Promise<void> {
+  const { code, source, expect } = options
   const expected = readExpected(expect, vectors.length)
   const program = code === undefined ? undefined : { ...readProgramFile(code, codeHash), profile }
   if (program?.hash !== codeHash) {
@@ -169,5 +183,9 @@ export async function examineProgram(
     await tryVector(program, `${name}: reproduced`, vector, deviceValues, expected[i])
     tried.push(vector)
   }
-  for (const warning of await rangeWarnings(program, deviceParameters, tried)) say(`warning: ${warning}`)
+  const { warnings, mayIgnoreValues } = await rangeWarnings(program, deviceParameters, tried)
+  for (const warning of warnings) say(`warning: ${warning}`)
+  // Its results would list the device values as applied, and recorded results never change.
+  if (mayIgnoreValues)
+    await confirm({ question: 'Approve it anyway?', otherwise: 'the version was not approved' }, options)
 }

@@ -4,6 +4,7 @@ import { checkParameters } from '../../../apps/measuring/parameters.js'
 import { isBinaryFile } from '../../../apps/measuring/programs.js'
 import { provenFile } from '../../../apps/measuring/proven-file.js'
 import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
+import { earlierVersions, refuseDropping } from '../../../apps/measuring/retired-parameters.js'
 import { readApproval } from '../../../apps/meters/type-approval.js'
 import { warnOfMissingSandbox } from '../../../apps/operations/versions.js'
 import { defined } from '../../../base/defined.js'
@@ -12,18 +13,19 @@ import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
 import { isProgram } from '../../../contracts/measuring/v1-2/records.js'
 import type { ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
+import type { RetiringRecord } from '../../../contracts/measuring/v1-5/records.js'
 import { Approval } from '../../../contracts/pki/arguments.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { collect, reading, type SubmitOptions, submitting } from '../../command.js'
+import { YES } from '../../confirm.js'
 import { urlsOf } from '../../network.js'
 import { readArguments } from '../../options/arguments.js'
 import { printResult, say, usage, wholeNumber } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { warnOfWithdrawal } from '../meter/approval-warnings.js'
-import { rangeRows } from './calibration.js'
-import { warnOfDroppedParameters } from './device-notices.js'
+import { parameterRows, retirementsOf } from './calibration.js'
 import { examineProgram, proposeProgram } from './program-versions.js'
 
 const EXPECT = [
@@ -46,6 +48,11 @@ export const propose = submitting('propose')
   .option(...EXPECT, collect)
   .option('--device-parameters <file>', "a program's parameters per instrument, as JSON: {NAME: {minimum, maximum}}")
   .option('--device-values <file>', 'their values as JSON, once for all test vectors or once for each', collect)
+  .option(
+    '--retire-parameter <name>',
+    'device parameter of an earlier version whose stored values this one ignores; may be repeated',
+    collect,
+  )
   .option('--no-profile', 'propose a program without a profile, which runs as in release 0.6.0')
   .option('--source <archive>', "a program's sources and build instructions; their SHA-256 is recorded")
   .requiredOption('--certificate <reference>', 'reference of the approval certificate')
@@ -66,9 +73,9 @@ export const propose = submitting('propose')
     const hasProgramOptions = !profile || [vector, source, expect, deviceParameters, deviceValues].some(Boolean)
     if (hasProgramOptions && code === undefined)
       throw usage('test vectors, sources, device parameters and profiles need a program', 'Add --code.')
+    const retirements = () => retirementsOf(readerOf(options), { ...terms, retiredParameters: options.retireParameter })
     if (algorithm !== undefined && code === undefined) {
-      const args = { ...terms, ...shippedAlgorithm(algorithm), parameters }
-      await warnOfDroppedParameters(readerOf(options), terms)
+      const args = { ...terms, ...shippedAlgorithm(algorithm), parameters, ...(await retirements()) }
       return submitCall('measuring', 'propose', args, options)
     }
     if (algorithm !== undefined || code === undefined)
@@ -76,12 +83,12 @@ export const propose = submitting('propose')
     if (hasProgramOptions || isBinaryFile(code)) return proposeProgram(code, parameters, terms, options)
     const file = readBuiltFile(code, 'algorithm')
     checkParameters(file.text, parameters)
-    await warnOfDroppedParameters(readerOf(options), terms)
+    const retired = await retirements()
     await upload(file, options)
     await submitCall(
       'measuring',
       'proposeCode',
-      { ...terms, codeHash: file.hash, parameters: JSON.stringify(parameters) },
+      { ...terms, ...retired, codeHash: file.hash, parameters: JSON.stringify(parameters) },
       options,
     )
   })
@@ -135,14 +142,14 @@ export const show = reading('show')
       ['code', codeHash],
       ['parameters', parametersHash],
       ['certificate', certificate],
-      ...(isProgram(record) ? programRows(record) : []),
+      ...(isProgram(record) ? programRows(record) : parameterRows(record)),
     ])
     printResult(options.json, record, text)
   })
 
 const programRows = (record: ProfiledRecord): readonly (readonly [string, string])[] => [
   ['profile', `${record.profile ?? 'none'}`],
-  ...rangeRows(record),
+  ...parameterRows(record),
   ['sources', record.sourceHash],
   ...record.vectors.map(({ rawData }) => ['test vector', rawData] as const),
 ]
@@ -155,17 +162,18 @@ export const approve = submitting('approve')
   .option('--code <file>', 'the file that you examined or rebuilt, if the algorithm is code on the ledger')
   .option('--source <archive>', 'the source archive that you examined, if the algorithm is a program')
   .option(...EXPECT, collect)
+  .option(...YES)
   .action(async (software, version, options) => {
     const client = readerOf(options)
     const record = await readVersion(client, software, version)
     const { algorithm, codeHash, parametersHash, parameters } = record
+    if (record.approved === null) refuseDropping(await earlierVersions(client, record, say), record)
     await (isProgram(record) ? examineProgram(client, record, options) : examineAlgorithm(record, options))
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
-    for (const row of rangeRows(record)) say(`  and ${row.join(' ')}`)
-    await warnOfDroppedParameters(client, record)
-    const { deviceParameters } = record as ProfiledRecord
-    const args = { software, version, codeHash, parametersHash, ...defined({ deviceParameters }) }
+    for (const row of parameterRows(record)) say(`  and ${row.join(' ')}`)
+    const { deviceParameters, retiredParameters } = record as ProfiledRecord & RetiringRecord
+    const args = { software, version, codeHash, parametersHash, ...defined({ deviceParameters, retiredParameters }) }
     // A certificate's reference is free text, which is a valid state key only if it has the form of an approval's id.
     if (new RegExp(Approval.pattern ?? '').test(record.certificate))
       warnOfWithdrawal(`the certificate of ${software} ${version} is`, await readApproval(client, record.certificate))

@@ -44,6 +44,12 @@ export function trackVersion(ctx: Pick<MethodContext, 'state' | 'height'>, recor
   correctingVersions.set(ctx.state, software, [...current, version].slice(-TRACKED_VERSIONS_MAX))
 }
 
+/** Returns whether a tracked version that is in force declares a device parameter. */
+export const isApplied = (state: StateView, software: string, name: string, height: Height): boolean =>
+  (correctingVersions.get(state, software) ?? [])
+    .map((version) => softwareVersions.expect(state, [software, version]))
+    .some((it) => statusAt(state, it, height) === undefined && deviceParametersOf(it).some((own) => own.name === name))
+
 /**
  * Returns a problem if a version ignores one of the system's device values while another version in force applies it.
  * Only the versions in `correctingVersions` are considered. If no version in force declares the parameter any more, its

@@ -40,7 +40,7 @@ function ownValueProblem(
  * version ignores a device value that another version applies. Otherwise returns the origin, with the findings about
  * the instrument if the raw data was signed.
  */
-function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
+export function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
   const pki = ctx.other('pki')
   const transferred = formerOperatorProblem(pki, system)
   if (transferred !== undefined) return ctx.refuse('measuring/not-operator', transferred)

@@ -379,13 +379,13 @@ class Logbook(_Calls[Submitted, Answered]):
 class Measuring(_Calls[Submitted, Answered]):
     """Approved measuring software, the systems that use it, and reproducible results."""
 
-    def propose(self, *, software: str, version: str, algorithm: str, code_hash: str, parameters: MeasuringProposeParameters, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Proposes a version of legally relevant software: a built-in algorithm and its parameters."""
-        return self._call("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}), idempotency_key, valid_until)
+    def propose(self, *, software: str, version: str, algorithm: str, code_hash: str, parameters: MeasuringProposeParameters, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, retired_parameters: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Proposes a version of legally relevant software: a built-in algorithm and its parameters. It may ignore stored values only of its `retiredParameters`."""
+        return self._call("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "retiredParameters": retired_parameters}), idempotency_key, valid_until)
 
-    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str, device_parameters: Sequence[MeasuringApproveDeviceParameters] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Approves a version on behalf of the caller's organization, citing the hashes and device parameters it examined."""
-        return self._call("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash, "deviceParameters": device_parameters}), idempotency_key, valid_until)
+    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str, device_parameters: Sequence[MeasuringApproveDeviceParameters] | None = None, retired_parameters: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Approves a version on behalf of the caller's organization, citing the hashes it examined, and the device parameters that the version declares and retires."""
+        return self._call("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash, "deviceParameters": device_parameters, "retiredParameters": retired_parameters}), idempotency_key, valid_until)
 
     def withdraw(self, *, software: str, version: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Withdraws a version. It cannot be used for new measurements, but its results stay reproducible. A manufacturer can withdraw its own pending proposal."""
@@ -407,9 +407,9 @@ class Measuring(_Calls[Submitted, Answered]):
         """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""
         return self._call("measuring", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}), idempotency_key, valid_until)
 
-    def propose_code(self, *, software: str, version: str, code_hash: str, parameters: str, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string."""
-        return self._call("measuring", "proposeCode", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}), idempotency_key, valid_until)
+    def propose_code(self, *, software: str, version: str, code_hash: str, parameters: str, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, retired_parameters: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string. It may ignore stored values only of its `retiredParameters`."""
+        return self._call("measuring", "proposeCode", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "retiredParameters": retired_parameters}), idempotency_key, valid_until)
 
     def measure_signed(self, *, system: str, version: str, inputs: MeasuringMeasureSignedInputs, signed: MeasuringMeasureSignedSigned, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Computes a result with a built-in algorithm, from raw data signed by the system's instrument."""
@@ -427,16 +427,16 @@ class Measuring(_Calls[Submitted, Answered]):
         """Checks that the uploaded parts of a file match its hash. After that, they cannot change."""
         return self._call("measuring", "completeFile", _given({"hash": hash}), idempotency_key, valid_until)
 
-    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, profile: Literal[1] | None = None, device_parameters: Sequence[MeasuringProposeProgramDeviceParameters] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive."""
-        return self._call("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "profile": profile, "deviceParameters": device_parameters}), idempotency_key, valid_until)
+    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, profile: Literal[1] | None = None, device_parameters: Sequence[MeasuringProposeProgramDeviceParameters] | None = None, retired_parameters: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive. It may ignore stored values only of its `retiredParameters`."""
+        return self._call("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "profile": profile, "deviceParameters": device_parameters, "retiredParameters": retired_parameters}), idempotency_key, valid_until)
 
     def measure_attested(self, *, system: str, version: str, input_hash: str, signed: MeasuringMeasureAttestedSigned | None = None, attested: MeasuringMeasureAttestedAttested | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records a program's result that voters have attested, or an attempt with a version that is not in force."""
         return self._call("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}), idempotency_key, valid_until)
 
     def calibrate(self, *, system: str, version: str, values: str, reason: str, from_counter: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. A change applies from `fromCounter`, by default above the instrument's highest recorded counter."""
+        """Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. Changing an instrument's values requires `fromCounter`, its first counter with the new ones."""
         return self._call("measuring", "calibrate", _given({"system": system, "version": version, "values": values, "reason": reason, "fromCounter": from_counter}), idempotency_key, valid_until)
 
     def algorithms(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:

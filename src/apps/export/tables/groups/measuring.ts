@@ -196,3 +196,14 @@ export const INSTRUMENT_CHECKS = {
     ],
   }),
 }
+
+export const RETIREMENTS = {
+  measuring_retired_parameters: eventTable({
+    about:
+      'One row per device parameter that a proposed version retires. Once approved, the version may ignore its stored values. Requires measuring 1.5.0.',
+    added: 9,
+    events: ['measuring/proposed'],
+    items: 'result.retiredParameters',
+    columns: [...SOFTWARE_VERSION, text('name', 'item', 'device parameter')],
+  }),
+}
