@@ -1,8 +1,7 @@
-import { energiesIn } from '../../src/apps/verify/bill/records-bill.js'
+import { energiesIn, withoutMatch } from '../../src/apps/verify/bill/records-bill.js'
 import { billRows, findingRows, overall, partyRows, registerText } from '../../src/apps/verify/bill/report.js'
 import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
-import { parseKey } from '../../src/apps/verify/loose-keys.js'
-import { type Checked, checkAll, type GivenKey } from '../../src/apps/verify/signatures.js'
+import { type Checked, checkAll, fileKeysOf } from '../../src/apps/verify/signatures.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { compareBill, parseBilled, total } from '../../src/client/series/bill.js'
 import { exactText } from '../../src/client/series/values.js'
@@ -13,6 +12,7 @@ import { Card } from './parts/card.js'
 import { Fields } from './parts/fields.js'
 import { Sentences } from './parts/series.js'
 import { currentLanguage } from './texts.js'
+import { typedKeys } from './typed-keys.js'
 import { t } from './verify-texts.js'
 
 /** Gives the verdict on a plain file of signed records, as `etalon verify --billed` does. It needs no network. */
@@ -22,51 +22,51 @@ export const hasRecords = (text: string): boolean => checkAll(nobleSuite, text, 
 export function recordsJudge(text: string): SeriesJudge {
   const wording = new Wording(currentLanguage(), ownZone())
   return async (question) => {
-    const { publicKey = '' } = question
-    const isTyped = publicKey !== ''
-    const keyOn: GivenKey = (curve) => {
-      const key = parseKey(publicKey, curve)
-      if (key === undefined) throw new RangeError('not a key')
-      return key
-    }
     let checked: readonly Checked[]
     try {
-      checked = checkAll(nobleSuite, text, isTyped ? keyOn : undefined)
+      checked = checkAll(nobleSuite, text, typedKeys(question.publicKey))
     } catch {
       return { sentence: { text: t('needsMeterKey') } }
     }
-    if (checked.some(({ record, verdict }) => record && verdict.key === null))
+    if (
+      checked.some(({ record, verdict }) => record && verdict.key === null && verdict.cryptographic.verdict !== 'bad')
+    )
       return { sentence: { text: t('needsMeterKey') } }
     if (checked.some(({ record }) => record?.signer === undefined)) {
       return { sentence: { isGood: false, text: wording.text('badSignatures') } }
     }
-    return judgeEnergy(checked, question, isTyped, wording)
+    const fileKeys = fileKeysOf(checked.map(({ verdict }) => verdict))
+    const isConfirmed = fileKeys.every((key) => question.confirmedKeys?.includes(key))
+    return { ...judgeEnergy(checked, question, isConfirmed, wording), fileKeys }
   }
 }
 
 function judgeEnergy(
   checked: readonly Checked[],
   question: BillQuestion,
-  isTyped: boolean,
+  isConfirmed: boolean,
   wording: Wording,
 ): JudgedSeries {
   const billed = question.billed === undefined ? undefined : parseBilled(question.billed)
   const found = energiesIn(checked, question, billed)
-  if (isProblem(found)) return { sentence: { text: t('noWholeCharge') } }
+  const undecided = { text: t('keyUndecided'), note: t('onlyStatedKey') }
+  if (isProblem(found)) return { sentence: isConfirmed ? { text: t('noWholeCharge') } : undecided }
   const energies = found.map(({ energy }) => energy)
   const charges = energies.flatMap((it) => it.charges)
   const findings = found.flatMap((it) => it.findings)
   const signed = total(energies, 'kWh')
   const ofSession = charges.length === 1
+  const bill = billed === undefined ? null : compareBill(billed, energies)
   const outcome = {
     ...({ valid: true, isPart: false, basis: 'transactions', energies, ofSession } as const),
     // A plain file cannot prove that it contains all of a bill's charges.
     complete: ofSession,
     kWh: signed === undefined ? null : exactText(signed),
-    bill: billed === undefined ? null : compareBill(billed, energies),
+    bill: isConfirmed || bill === null ? bill : withoutMatch(bill),
     codes: new Set(findings.map(({ code }) => code)),
   }
   const { tone, sentence, advice } = overall(outcome, wording)
+  const isDecided = isConfirmed || bill?.verdict === 'differs'
   const sessions = choicesOf(charges, wording)
   const rows = [
     ...(ofSession ? sessions : []).map(
@@ -84,13 +84,13 @@ function judgeEnergy(
       <Card title={t('signedEnergy')}>
         <Fields of={rows} />
       </Card>
-      <Sentences title={wording.text('advice')} of={advice} />
+      <Sentences title={wording.text('advice')} of={isDecided ? advice : []} />
       <Sentences title={wording.text('findings')} of={findingRows(findings, wording).map(([, it]) => it)} />
     </div>
   )
-  const note = t(isTyped ? 'withoutLedger' : 'onlyStatedKey')
+  const note = t(isConfirmed ? 'withoutLedger' : 'onlyStatedKey')
   return {
-    sentence: { ...IS_GOOD[isTyped ? tone : 'open'], text: sentence, note },
+    sentence: isDecided ? { ...IS_GOOD[tone], text: sentence, note } : undecided,
     details,
     ...(!selects(question) && { sessions }),
   }

@@ -23,6 +23,8 @@ export interface JudgedSeries {
   readonly details?: ComponentChildren
   /** The charging sessions of the period, if the verdict is on the whole period. */
   readonly sessions?: readonly SessionChoice[]
+  /** The keys that come from nowhere but the file, whether or not the user has confirmed them. */
+  readonly fileKeys?: readonly string[]
 }
 
 /** Computes the verdict on a series. This can be slow, so it reports its progress. */

@@ -1,5 +1,4 @@
 import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
-import { parseKey } from '../../src/apps/verify/loose-keys.js'
 import type { Proofs } from '../../src/apps/verify/smart-meter/attestation.js'
 import { type Column, readProfiles } from '../../src/apps/verify/smart-meter/profile.js'
 import { smartMeterReport } from '../../src/apps/verify/smart-meter/report.js'
@@ -17,6 +16,7 @@ import { Fields } from './parts/fields.js'
 import { originText } from './parts/origin.js'
 import { Sentences } from './parts/series.js'
 import { currentLanguage, problemText } from './texts.js'
+import { typedKeys } from './typed-keys.js'
 import { t } from './verify-texts.js'
 
 /** Gives the verdict on the exports from a smart meter gateway, as `etalon verify` does. */
@@ -24,13 +24,15 @@ export function smartMeterJudge(texts: readonly string[], files: Pick<Files, 'ge
   const wording = new Wording(currentLanguage(), ownZone())
   let exports: readonly (readonly Column[])[] | undefined
   return async (question) => {
-    const key = question.publicKey === undefined ? undefined : parseKey(question.publicKey, 'brainpoolP256r1')
-    if (question.publicKey !== undefined && key === undefined) return { sentence: { text: t('needsMeterKey') } }
     if (files.state.length > 0 && files.genesis.length === 0) return { sentence: { text: t('noGenesis') } }
     try {
       exports ??= readProfiles(texts)
       const proofs = proofsIn(files)
-      const verdict = verifySmartMeter(nobleSuite, exports, question, { given: key && (() => key), proofs })
+      const typed = verifySmartMeter(nobleSuite, exports, question, { given: typedKeys(question.publicKey), proofs })
+      const fileKeys = typed.undecided?.keys ?? []
+      const isConfirmed = fileKeys.length > 0 && fileKeys.every((key) => question.confirmedKeys?.includes(key))
+      const given = typedKeys([question.publicKey ?? '', ...fileKeys].join('\n'))
+      const verdict = isConfirmed ? verifySmartMeter(nobleSuite, exports, question, { given }) : typed
       const { tone, sentence, note = '', summary, advice, notProven } = smartMeterReport(verdict, wording)
       const origin = proofs === undefined ? '' : originText(originOf(proofs.light, proofs.texts[0] ?? ''))
       const details = (
@@ -42,8 +44,9 @@ export function smartMeterJudge(texts: readonly string[], files: Pick<Files, 'ge
           <Sentences title={t('notProvenTitle')} of={notProven} />
         </div>
       )
-      return { sentence: { ...IS_GOOD[tone], text: sentence, note: `${note} ${origin}`.trim() }, details }
+      return { sentence: { ...IS_GOOD[tone], text: sentence, note: `${note} ${origin}`.trim() }, details, fileKeys }
     } catch (error) {
+      if (error instanceof RangeError) return { sentence: { text: t('needsMeterKey') } }
       const { code } = error as EtalonError
       if (code === 'verify/bad-option') return { sentence: { text: t('periodUnfit') } }
       const problem = problemText(error)

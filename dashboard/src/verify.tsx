@@ -18,6 +18,7 @@ import { smartMeterJudge } from './judge-smart-meter.js'
 import { BillForm, type BillQuestion, type SessionChoice } from './parts/bill-form.js'
 import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
+import { KeyConfirmation } from './parts/key-confirmation.js'
 import { type Sentence, Verdict } from './parts/verdict.js'
 import { VerifyHeader } from './parts/verify-header.js'
 import { type Scanned, scanPicture } from './scan.js'
@@ -142,7 +143,9 @@ function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
 
 function Result({ files }: { readonly files: Chosen }) {
   const begun = useMemo(() => verdictsOn(files), [files])
-  const [question, setQuestion] = useState<BillQuestion>({})
+  const [bill, setBill] = useState<BillQuestion>({})
+  const [confirmedKeys, setConfirmedKeys] = useState<readonly string[]>([])
+  const question = useMemo(() => ({ ...bill, confirmedKeys }), [bill, confirmedKeys])
   const seriesCount = begun.filter(({ series }) => series !== undefined).length
   const sum = useMemo(
     () => (seriesCount > 1 && seriesCount === begun.length ? sumOfFiles(files) : undefined),
@@ -154,6 +157,9 @@ function Result({ files }: { readonly files: Chosen }) {
   const { judged, done, all } = useFinished(asked, question)
   const sessions = useRef<readonly SessionChoice[]>([])
   sessions.current = seriesCount === 1 ? (judged?.find((it) => it.sessions)?.sessions ?? sessions.current) : []
+  // Keep the keys on the page while the verdict is computed again, so that the checkbox keeps its focus.
+  const fileKeys = useRef<readonly string[]>([])
+  if (judged !== undefined) fileKeys.current = [...new Set(judged.flatMap((it) => it.fileKeys ?? []))]
   const plainForm = hasExport(files) ? 'smart-meter' : 'records'
   const formOf = seriesCount > 1 ? 'sum' : files.records.length > 0 ? plainForm : 'series'
   const [first] = judged ?? []
@@ -163,9 +169,10 @@ function Result({ files }: { readonly files: Chosen }) {
     <>
       <Verdict {...sentence} />
       {judged === undefined && <progress aria-label={progress} value={done} max={all} />}
-      {(seriesCount === 1 || sum !== undefined) && (
-        <BillForm of={formOf} sessions={sessions.current} onAsk={setQuestion} />
+      {fileKeys.current.length > 0 && (
+        <KeyConfirmation keys={fileKeys.current} confirmed={confirmedKeys} onChange={setConfirmedKeys} />
       )}
+      {(seriesCount === 1 || sum !== undefined) && <BillForm of={formOf} sessions={sessions.current} onAsk={setBill} />}
       {judged !== undefined && judged.length > 1 ? <EachFile judged={judged} /> : first?.details}
     </>
   )

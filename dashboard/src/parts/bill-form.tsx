@@ -14,6 +14,8 @@ export type BillQuestion = Pick<
 > & {
   /** For a plain file of records. */
   readonly publicKey?: string | undefined
+  /** Keys in the files that the user has compared with the meter's. */
+  readonly confirmedKeys?: readonly string[]
 }
 
 /**

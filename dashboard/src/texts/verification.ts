@@ -214,10 +214,26 @@ export const VERIFICATION = {
     'Geben Sie den öffentlichen Schlüssel ein, der am Zähler steht. Ohne ihn lässt sich keine Signatur prüfen.',
     'Digite a chave pública indicada no medidor. Sem ela, nenhuma assinatura pode ser verificada.',
   ],
+  keyUndecided: [
+    'Not decided: the signatures are good, but the key is not confirmed.',
+    'Nicht entschieden: Die Signaturen stimmen, aber der Schlüssel ist nicht bestätigt.',
+    'Não decidido: as assinaturas conferem, mas a chave não está confirmada.',
+  ],
   onlyStatedKey: [
-    'The key comes from the file, and anyone can have written it. Enter the one that is shown on the meter.',
-    'Der Schlüssel stammt aus der Datei, und jeder kann ihn eingetragen haben. Geben Sie den ein, der am Zähler steht.',
-    'A chave vem do arquivo, e qualquer pessoa pode tê-la escrito. Digite a que está indicada no medidor.',
+    'The key comes from the file, and anyone can sign with their own key. Confirm it below.',
+    'Der Schlüssel stammt aus der Datei, und jeder kann mit einem eigenen Schlüssel signieren. Bestätigen Sie ihn unten.',
+    'A chave vem do arquivo, e qualquer pessoa pode assinar com uma chave própria. Confirme-a abaixo.',
+  ],
+  confirmKey: ['Confirm the key', 'Schlüssel bestätigen', 'Confirmar a chave'],
+  confirmKeyNote: [
+    'Compare this key with the public key on the meter or charging station, or with one that you got separately from this file. A label may show more digits before it.',
+    'Vergleichen Sie diesen Schlüssel mit dem öffentlichen Schlüssel am Zähler oder an der Ladesäule, oder mit einem, den Sie unabhängig von dieser Datei erhalten haben. Auf dem Aufkleber können weitere Ziffern davor stehen.',
+    'Compare esta chave com a chave pública indicada no medidor ou na estação de recarga, ou com uma que você recebeu separadamente deste arquivo. A etiqueta pode ter mais dígitos antes dela.',
+  ],
+  keyIsSame: [
+    'I compared it, and it is the same key',
+    'Ich habe ihn verglichen, und es ist derselbe Schlüssel',
+    'Comparei, e é a mesma chave',
   ],
   withoutLedger: [
     'This file does not show whether the meter was approved.',

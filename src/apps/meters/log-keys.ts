@@ -1,6 +1,7 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import type { PublicKey } from '../../metrology/formats/frozen/public-key.js'
 import { csvLine } from '../../metrology/formats/spreadsheet.js'
+import { GivenKeys } from '../verify/given-keys.js'
 import { parseKey } from '../verify/loose-keys.js'
 import { type Checked, check, checkAll, isContainer } from '../verify/signatures.js'
 import { connectorIn, entriesOf, type LogEntry } from './log-entries.js'
@@ -112,7 +113,7 @@ function signerFinder(announced: readonly Found[]): (checked: Checked, site: Sit
       ...ofStation.slice(0, UNNAMED_KEYS_MAX).map(({ key }) => key),
     ]
     const signer = candidates.find(
-      (key) => check(nativeSuite, record.bare, () => key as PublicKey).record?.signer !== undefined,
+      (key) => check(nativeSuite, record.bare, new GivenKeys([() => [key as PublicKey]])).record?.signer !== undefined,
     )
     if (signer !== undefined && meter !== '' && !bySerial.has(verdict.serials.at(-1)))
       bySerial.set(verdict.serials.at(-1), signer)

@@ -9,12 +9,12 @@ import { WRAPPER_BYTES_MAX } from '../readers/unwrap/part.js'
 import { unwrap, type Wrapper } from '../readers/unwrap/unwrap.js'
 import { RecordingClient } from './age/recording-client.js'
 import type { Age } from './age/report.js'
+import { GivenKeys, type KeySource, parseKeyList } from './given-keys.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import { type EvidenceKind, evidenceBytesMax, KINDS, kindOf } from './kind.js'
 import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
-import type { GivenKey } from './signatures.js'
 import { isSmartMeterExport, profileText } from './smart-meter/container.js'
 import { readProfiles } from './smart-meter/profile.js'
 import { verifySmartMeter } from './smart-meter/verdict.js'
@@ -25,8 +25,11 @@ import type { NamedBytes, TrustStore } from './x509/trust.js'
  * file cannot be read or its proof fails, because there is then no content to report. A block export is an exception: a
  * block that fails makes `valid` false, with the reason in `problem`.
  *
- * `valid` says nothing about a bill: see `complete`, `bill` and `chargeDetails`. For a ZIP archive or a PDF document,
- * it covers only one part: see `wrappers`.
+ * A file whose key comes from nowhere but the file is not decided: `valid` is false, and `undecided` has the key and how
+ * to confirm it.
+ *
+ * `valid` says nothing about a bill: see `accepted` for signed records, and otherwise `complete` and `bill`. For a ZIP
+ * archive or a PDF document, it covers only one part: see `wrappers`.
  * @param file the file's contents. Pass a certificate as bytes, because its hash depends on its encoding.
  * @throws EtalonError `receipt/not-a-receipt` for an unrecognized file, `verify/bad-option`, `release/newer`,
  *   `keys/invalid`, `log/not-proven`, or a `receipt/`, `proof/` or `dcc/` code
@@ -62,13 +65,16 @@ export async function verifyEvidence(
 
 async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: EvidenceOptions): Promise<EvidenceVerdict> {
   const spell = (name: string): string => `the option ${name}`
-  const given = Object.keys(defined(options)).map((name) => [name, spell(name)] as const)
+  const { trustFileKey } = options
+  const given = Object.keys(defined({ ...options, trustFileKey: trustFileKey || undefined })).map(
+    (name) => [name, spell(name)] as const,
+  )
   const asksAge = checkOptions(KINDS[kind], given, spell)
-  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options) }
+  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKeys(options), options) }
   if (kind === 'certificate') {
     // Loaded on demand, because the XML and ASN.1 parsers are large and only certificates and time stamps need them.
     const { verifyCertificate } = await import('./dcc/verdict.js')
-    return { kind, ...verifyCertificate(bytes, await trustOf('trust', options)) }
+    return { kind, ...verifyCertificate(bytes, await trustOf('trust', options), trustFileKey) }
   }
   const { genesis, proof, timestamps, distrustAfterMs } = options
   if (kind === 'smart-meter-export') {
@@ -79,7 +85,10 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     const other = more.find((it) => !isSmartMeterExport(it.bytes))
     if (other !== undefined) throw badOption(`${other.name} is not ${KINDS[kind].name}`)
     const exports = readProfiles([bytes, ...more.map((it) => it.bytes)].map(profileText))
-    return { kind, ...verifySmartMeter(nativeSuite, exports, options, { given: givenKey(options), proofs }) }
+    return {
+      kind,
+      ...verifySmartMeter(nativeSuite, exports, options, { given: givenKeys(options), proofs, trustFileKey }),
+    }
   }
   if (genesis === undefined) throw badOption(`${KINDS[kind].name} requires the genesis option`)
   if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
@@ -89,23 +98,34 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   const verdict = await verifyProven(light, kind, fileText(bytes), options)
   const { judgeAge } = await import('./age/verdict.js')
   const trust = await trustOf('tsaTrust', options)
-  return {
-    ...verdict,
-    ...judgeAge({ genesis, headers: light.headers, files: timestamps ?? {}, trust, distrustAfterMs }),
-  }
+  const files = timestamps ?? {}
+  const age = judgeAge({ genesis, headers: light.headers, files, trust, trustFileKey, distrustAfterMs })
+  if (age.undecided === undefined) return { ...verdict, ...age }
+  // A file that is not valid stays so, whatever its age.
+  const { undecided, ...known } = age
+  return { ...verdict, ...known, ...(verdict.valid && { valid: false, undecided }) }
 }
 
 const trustOf = async (name: 'trust' | 'tsaTrust', options: EvidenceOptions): Promise<TrustStore | undefined> =>
   (await import('./x509/trust.js')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
 
-function givenKey({ publicKey, curve }: EvidenceOptions): GivenKey | undefined {
+function givenKeys({ publicKey, curve }: EvidenceOptions): GivenKeys | undefined {
   if (publicKey === undefined) return undefined
-  return (pointCurve) => {
-    const own = parseKeyText(withoutMark(publicKey), curve)
-    const key = isProblem(own) && curve === undefined ? parseKeyText(withoutMark(publicKey), pointCurve) : own
-    if (!isProblem(key)) return key
-    throw new EtalonError('keys/invalid', `the public key: ${key.problem}`, { remedy: 'Pass the key in PEM.' })
-  }
+  const invalid = (problem: string): EtalonError =>
+    new EtalonError('keys/invalid', `the public key: ${problem}`, { remedy: 'Pass the key in PEM.' })
+  const sourceOf =
+    (text: string): KeySource =>
+    (pointCurve) => {
+      const own = parseKeyText(text, curve)
+      const key = isProblem(own) && curve === undefined ? parseKeyText(text, pointCurve) : own
+      if (!isProblem(key)) return [key]
+      const keys = parseKeyList(text, curve, pointCurve)
+      if (keys.length === 0) throw invalid(key.problem)
+      return keys
+    }
+  const texts = [publicKey].flat()
+  if (texts.length === 0) throw invalid('the list is empty')
+  return new GivenKeys(texts.map((text) => sourceOf(withoutMark(text))))
 }
 
 const bytesOf = (file: Uint8Array | string): Uint8Array =>

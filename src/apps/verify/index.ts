@@ -4,7 +4,7 @@
  * @example
  * import { verifyEvidence } from 'etalon/verify'
  *
- * const { kind, valid } = await verifyEvidence(await readFile('certificate.xml'))
+ * const { kind, valid } = await verifyEvidence(await readFile('certificate.xml'), { trust: [await readFile('roots.pem')] })
  * @module etalon/verify
  */
 import '../../platform/require-node.js'
@@ -31,4 +31,5 @@ export type { RecordsVerdict } from './record-file.js'
 export type { OfflineVerdict } from './signatures.js'
 export type { KeyAttestation } from './smart-meter/attestation.js'
 export type { SmartMeterVerdict } from './smart-meter/verdict.js'
+export type { Undecided } from './undecided.js'
 export type { SignatureReport, TrustReport, ValidSignature } from './x509/report.js'

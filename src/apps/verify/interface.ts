@@ -16,6 +16,7 @@ import type { FuelEvidence } from './fuel/evidence.js'
 import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
 import type { SmartMeterVerdict } from './smart-meter/verdict.js'
+import type { Undecided } from './undecided.js'
 import type { SignatureReport } from './x509/report.js'
 
 /**
@@ -32,8 +33,18 @@ export interface EvidenceOptions {
   readonly proof?: string | undefined
   /** Further smart meter gateway exports for the same bill, in any order. They may overlap. */
   readonly moreExports?: readonly (Uint8Array | string)[] | undefined
-  /** The meter's public key, as PEM, hexadecimal or base64. Defaults to the key stated in the file. */
-  readonly publicKey?: string | undefined
+  /**
+   * The meter's public key, as PEM, hexadecimal or base64, from its label or its operator. For several meters, pass an
+   * array, or a text with one key per line or PEM block.
+   */
+  readonly publicKey?: string | readonly string[] | undefined
+  /**
+   * Accepts a key or certificate that comes from nowhere but the file, or from its time stamps. Anyone can sign with
+   * their own key, so without this option such a file is not decided.
+   */
+  readonly trustFileKey?: boolean | undefined
+  /** If false, undecided charge detail records do not affect `accepted`. Defaults to true. */
+  readonly strict?: boolean | undefined
   /** Curve for a public key given as a bare point. Defaults to the record's curve. */
   readonly curve?: KeyCurve | undefined
   /** Trust anchors for a certificate's signer: X.509 files in PEM or DER. */
@@ -42,7 +53,7 @@ export interface EvidenceOptions {
   readonly crl?: readonly (Uint8Array | string)[] | undefined
   /** Files from `etalon timestamp attach`, keyed by name. Adds `existedBy` to the verdict. */
   readonly timestamps?: Readonly<Record<string, Uint8Array>> | undefined
-  /** Trust anchor files for time-stamp authorities. Without them, the age is unknown. */
+  /** Trust anchor files for time-stamp authorities. Without them, a file with `timestamps` is not decided. */
   readonly tsaTrust?: readonly (Uint8Array | string)[] | undefined
   /**
    * Time after which the network's keys may have been stolen. Verification throws unless the file has an earlier time
@@ -78,11 +89,10 @@ export interface EvidenceOptions {
  * The offline verdict on a calibration certificate. Only its registry can tell whether it was revoked or superseded.
  */
 export interface CertificateVerdict {
-  /**
-   * Whether the signature is valid for the whole file and, if trust anchors or revocation lists are given, the signer
-   * is trusted.
-   */
+  /** Whether the signature is valid for the whole file, and the signer is trusted. */
   readonly valid: boolean
+  /** Present if the signature is good, but no trust anchors were given. */
+  readonly undecided?: Undecided
   readonly certificate: Certificate
   readonly signature: SignatureReport
 }
@@ -90,10 +100,10 @@ export interface CertificateVerdict {
 /** The result of `verifyEvidence`: the kind of file, whether it is valid, and its contents. */
 export type EvidenceVerdict =
   | ({ readonly kind: 'receipt' } & ReceiptVerdict)
-  | ({ readonly kind: 'state'; readonly valid: true; readonly fuel?: FuelEvidence } & ProvenState)
+  | ({ readonly kind: 'state'; readonly valid: boolean; readonly fuel?: FuelEvidence } & ProvenState)
   | ({ readonly kind: 'batch-record'; readonly valid: boolean } & BatchRecordVerdict)
   | ({ readonly kind: 'fleet-record'; readonly valid: boolean } & FleetRecordVerdict)
-  | ({ readonly kind: 'log-export'; readonly valid: true } & LogExport)
+  | ({ readonly kind: 'log-export'; readonly valid: boolean } & LogExport)
   | ({ readonly kind: 'block-export' } & ExportSummary)
   | ({ readonly kind: 'records' } & RecordsVerdict)
   | ({ readonly kind: 'certificate' } & CertificateVerdict)

@@ -27,6 +27,7 @@ type OptionName =
   | 'proof'
   | 'publicKey'
   | 'curve'
+  | 'strict'
   | 'trust'
   | 'crl'
   | 'billed'
@@ -42,7 +43,7 @@ type OptionName =
   | (typeof AGE)[number]
 
 /** The options that concern time stamps. */
-const AGE = ['timestamps', 'tsaTrust', 'crl', 'distrustAfterMs'] as const
+const AGE = ['timestamps', 'tsaTrust', 'trustFileKey', 'crl', 'distrustAfterMs'] as const
 
 /** The options that describe a line item on a bill. */
 const LINE = ['billed', 'register', 'serial', 'session', 'user', 'outlet'] as const
@@ -68,6 +69,7 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
         'proof',
         'publicKey',
         'curve',
+        'trustFileKey',
         'billed',
         'fromMs',
         'toMs',
@@ -76,8 +78,11 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
         'moreExports',
       ],
     },
-    records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', ...LINE] },
-    certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
+    records: {
+      name: 'a file of signed meter records',
+      options: ['publicKey', 'curve', 'trustFileKey', 'strict', ...LINE],
+    },
+    certificate: { name: 'a calibration certificate', options: ['trust', 'crl', 'trustFileKey'] },
   }
 
 const BY_FORMAT = new Map<unknown, EvidenceKind>([

@@ -24,9 +24,17 @@ export function checkOptions(
   }
   const asksAge = written('timestamps', 'distrustAfterMs') !== undefined
   demand(written('curve'), 'publicKey')
+  const trusting = written('trustFileKey')
+  const source = file.options.includes('timestamps')
+    ? written('tsaTrust')
+    : written('publicKey', 'proof', 'trust', 'crl')
+  if (trusting !== undefined && source !== undefined) {
+    const remedy = `Omit ${trusting}.`
+    throw new EtalonError('verify/bad-option', `${trusting} cannot be combined with ${source}`, { remedy })
+  }
   const selectsOnlyForBills = file.options.includes('publicKey') && !file.options.includes('fromMs')
   if (selectsOnlyForBills) demand(written('register', 'serial', 'session', 'user', 'outlet'), 'billed')
-  if (!asksAge && file.options.includes('timestamps')) demand(written('crl', 'tsaTrust'), 'timestamps')
+  if (!asksAge && file.options.includes('timestamps')) demand(written('crl', 'tsaTrust', 'trustFileKey'), 'timestamps')
   if (written('timestamps')) demand(written('distrustAfterMs', 'crl'), 'tsaTrust')
   return asksAge
 }

@@ -8,16 +8,26 @@ import { isTooLarge, readContainer } from '../../metrology/formats/containers/co
 import { recordFileText } from '../../metrology/formats/containers/file-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { type ChargeDetailVerdict, compareChargeDetails } from './bill/charge-details.js'
-import { billOf, energiesIn, type RecordsBill } from './bill/records-bill.js'
-import { withQuality } from './records.js'
-import { checkAll, formatOf, type GivenKey, type OfflineVerdict } from './signatures.js'
+import { billOf, energiesIn, type RecordsBill, withUnconfirmedKey } from './bill/records-bill.js'
+import type { GivenKeys } from './given-keys.js'
+import { validityOf, withQuality } from './records.js'
+import { checkAll, fileKeysOf, formatOf, type OfflineVerdict } from './signatures.js'
+import type { Undecided } from './undecided.js'
 
 /** The verdict on a file that holds one signed record or a container of records. */
 export interface RecordsVerdict {
   /**
-   * Whether there is at least one record and every signature is good. Quality findings and the bill do not affect it.
+   * Whether there is at least one record, and every signature is good and made by a key from outside the file. Quality
+   * findings and the bill do not affect it.
    */
   readonly valid: boolean
+  /** Present if every signature is good, but a key comes only from the file. */
+  readonly undecided?: Undecided
+  /**
+   * Whether the file is valid, and the bill and every charge detail record that is not cancelled match. With
+   * `strict: false`, a charge detail record may also be undecided. `etalon verify` exits with 0 only if this is true.
+   */
+  readonly accepted: boolean
   readonly records: readonly OfflineVerdict[]
   /** Present if the `billed` option was given. */
   readonly bill?: RecordsBill
@@ -41,23 +51,32 @@ export function recordsProblem(bytes: Uint8Array, name: string): string | undefi
   return contained?.problem ?? 'no reader recognizes its content'
 }
 
-/**
- * Verifies the records in a file with the given key, or else with the keys that the file states.
- * @param line a bill line. Its `billed` amount, such as `30 kWh`, is compared with the charges that it selects.
- */
+interface RecordsQuestion extends BillLine {
+  /** An amount such as `30 kWh`. It is compared with the charges that the bill line selects. */
+  readonly billed?: string | undefined
+  readonly trustFileKey?: boolean | undefined
+  readonly strict?: boolean | undefined
+}
+
+/** Verifies the records in a file with the given keys, or else with the keys that the file states. */
 export function verifyRecords(
   bytes: Uint8Array,
-  given: GivenKey | undefined,
-  line: BillLine & { readonly billed?: string | undefined } = {},
+  given: GivenKeys | undefined,
+  { trustFileKey, strict = true, ...line }: RecordsQuestion = {},
 ): RecordsVerdict {
   checkSession(line.session)
   const text = recordFileText(bytes)
   const details = new Set<ChargeDetail>()
   const checked = checkAll(nativeSuite, text, given, details)
   const records = withQuality(checked)
-  const valid = records.length > 0 && records.every(({ cryptographic }) => cryptographic.verdict === 'good')
+  const validity = validityOf(records, trustFileKey)
+  const unconfirmed = new Set(trustFileKey === true ? [] : fileKeysOf(records))
   const billed = line.billed === undefined ? undefined : parseBilled(line.billed)
-  const bill = billed === undefined ? {} : { bill: billOf(billed, energiesIn(checked, line, billed)) }
-  const chargeDetails = compareChargeDetails(details, checked)
-  return { valid, records, ...bill, ...(chargeDetails.length === 0 ? {} : { chargeDetails }) }
+  const compared = billed && billOf(billed, energiesIn(checked, line, billed))
+  const bill = compared && unconfirmed.size > 0 ? withUnconfirmedKey(compared) : compared
+  const chargeDetails = compareChargeDetails(details, checked, unconfirmed)
+  const passes = ({ verdict, cancelled }: ChargeDetailVerdict): boolean =>
+    cancelled === true || verdict === 'matches' || (verdict === 'undecided' && !strict)
+  const accepted = validity.valid && (bill === undefined || bill.verdict === 'matches') && chargeDetails.every(passes)
+  return { ...validity, accepted, records, ...(bill && { bill }), ...(chargeDetails.length > 0 && { chargeDetails }) }
 }

@@ -2,17 +2,29 @@ import { nativeSuite } from '../../base/crypto/native.js'
 import { changesInSignedOrder, firmwareText } from '../../metrology/formats/firmware.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import { qualitiesOf } from './compare-records.js'
-import { type Checked, check, checkAll, type GivenKey, isContainer, type OfflineVerdict } from './signatures.js'
+import type { GivenKeys } from './given-keys.js'
+import { type Checked, check, checkAll, fileKeysOf, isContainer, type OfflineVerdict } from './signatures.js'
+import { type Undecided, unconfirmedKeys } from './undecided.js'
 
 /** The verdicts on signed records, with the findings on their quality. */
 
 /** Verifies all records in a container. Returns `undefined` if the text is not a container. */
-export const verifyContainer = (text: string, given: GivenKey | undefined): readonly OfflineVerdict[] | undefined =>
+export const verifyContainer = (text: string, given: GivenKeys | undefined): readonly OfflineVerdict[] | undefined =>
   isContainer(text) ? withQuality(checkAll(nativeSuite, text, given)) : undefined
 
 /** Verifies a record with the given key, or else with the key that the record states. */
-export const verifyOffline = (record: BareRecord, given: GivenKey | undefined): OfflineVerdict =>
+export const verifyOffline = (record: BareRecord, given: GivenKeys | undefined): OfflineVerdict =>
   withQuality([check(nativeSuite, record, given)])[0] as OfflineVerdict
+
+/** Records are valid if there is at least one, every signature is good, and no key comes only from the file. */
+export function validityOf(
+  records: readonly OfflineVerdict[],
+  trustFileKey: boolean | undefined,
+): { readonly valid: boolean; readonly undecided?: Undecided } {
+  const areGood = records.length > 0 && records.every(({ cryptographic }) => cryptographic.verdict === 'good')
+  const keys = areGood && trustFileKey !== true ? fileKeysOf(records) : []
+  return keys.length === 0 ? { valid: areGood } : { valid: false, undecided: unconfirmedKeys('meter', keys) }
+}
 
 export function withQuality(checked: readonly Checked[]): readonly OfflineVerdict[] {
   const records = checked.flatMap(({ record }) => record ?? [])

@@ -13,6 +13,7 @@ import {
   type SignedRecord,
 } from '../../metrology/rules/pki/signed-record.js'
 import type { CheckedRecord } from './compare-records.js'
+import type { GivenKeys } from './given-keys.js'
 import { LooseKeys, parseKey } from './loose-keys.js'
 
 /** Checks the signatures of records without a network. It also runs in browsers. */
@@ -50,12 +51,6 @@ export interface OfflineKey extends Pick<PublicKey, 'curve' | 'key'> {
   readonly source: 'given' | 'stated'
 }
 
-/**
- * Returns the key that the user supplied.
- * @param curve the curve to assume if the key is a bare point
- */
-export type GivenKey = (curve: KeyCurve | undefined) => PublicKey
-
 /** The compact form of a JWS. Its header is a JSON object, so it begins with `ey` in base64url. */
 const JWS = /^\s*ey[\w-]*\.[\w-]*\.[\w-]*\s*$/
 
@@ -79,7 +74,7 @@ export interface Checked {
 export function checkAll(
   suite: CryptoSuite,
   text: string,
-  given: GivenKey | undefined,
+  given: GivenKeys | undefined,
   details?: Set<ChargeDetail>,
 ): readonly Checked[] {
   const records = readContainer(text, details)
@@ -96,7 +91,7 @@ export function checkAll(
 function checkContained(
   suite: CryptoSuite,
   { format: name, text, publicKey, damage }: ContainedRecord,
-  given: GivenKey | undefined,
+  given: GivenKeys | undefined,
   loose: LooseKeys,
 ): Checked {
   if (damage !== undefined) return unread('message', 'malformed', damage)
@@ -112,7 +107,7 @@ function checkContained(
 export function check(
   suite: CryptoSuite,
   record: BareRecord,
-  given: GivenKey | undefined,
+  given: GivenKeys | undefined,
   contained?: string,
   loose?: LooseKeys,
 ): Checked {
@@ -126,16 +121,19 @@ export function check(
   const curve = isPlain(format) ? undefined : curveOf(first)
   const statedText = contained ?? first.publicKey
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
-  const hasSigned = (key: PublicKey): boolean => checkRecord(suite, key, first) === 'good'
-  const key = first.unchecked === undefined ? (given?.(curve) ?? stated ?? loose?.find(curve, hasSigned)) : undefined
+  const hasSigned = (key: PublicKey): boolean => {
+    const own = isPlain(format) ? readCorrectedRecord(key.curve, input) : first
+    return !isProblem(own) && checkRecord(suite, key, own) === 'good'
+  }
+  const key = first.unchecked === undefined ? keyOf({ curve, given, stated, loose }, hasSigned) : undefined
   // Parse the record again with the key's curve, because formats that do not specify a signature scheme use the key's
   // scheme.
   const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
   if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
-  const source = given === undefined ? 'stated' : 'given'
+  const source = key !== undefined && given?.on(curve).some((it) => it.key === key.key) ? 'given' : 'stated'
   const isOther = given !== undefined && statedText !== undefined && stated?.key !== key?.key
   const { clock = 'not-stated', timeMs = null, counter = null, serials = [], readings } = signed
-  const cryptographic = cryptographicVerdict(suite, signed, key)
+  const cryptographic = cryptographicVerdict(suite, signed, key, given)
   const verdict: OfflineVerdict = {
     format,
     cryptographic,
@@ -155,6 +153,34 @@ export function check(
   return { verdict, record: { bare: record, signed, curve: key?.curve ?? curve ?? '', signer } }
 }
 
+interface KeyChoice {
+  readonly curve: KeyCurve | undefined
+  readonly given: GivenKeys | undefined
+  readonly stated: PublicKey | undefined
+  readonly loose: LooseKeys | undefined
+}
+
+/**
+ * Selects the key to check a record with. A single given key is the meter's, so any other signer is wrong. A list may
+ * merely lack a meter, so its records are checked with their own key, which leaves them undecided.
+ */
+function keyOf({ curve, given, stated, loose }: KeyChoice, hasSigned: (key: PublicKey) => boolean) {
+  if (given === undefined) return stated ?? loose?.find(curve, hasSigned)
+  const keys = given.on(curve)
+  if (keys.length === 1) return keys[0]
+  if (stated !== undefined && hasSigned(stated)) return stated
+  return given.signer(curve, hasSigned) ?? stated ?? loose?.find(curve, hasSigned)
+}
+
+/** Returns the keys that made a good signature, but come from nowhere but the file. */
+export const fileKeysOf = (verdicts: readonly OfflineVerdict[]): readonly string[] => [
+  ...new Set(
+    verdicts.flatMap(({ key, cryptographic }) =>
+      key?.source === 'stated' && cryptographic.verdict === 'good' ? key.key : [],
+    ),
+  ),
+]
+
 /** Returns whether records of a format have a separate signature. */
 const isPlain = (format: string): boolean => format === 'fabpki' || format.startsWith('etalon-')
 
@@ -162,10 +188,15 @@ function cryptographicVerdict(
   suite: CryptoSuite,
   signed: SignedRecord,
   key: PublicKey | undefined,
+  given: GivenKeys | undefined,
 ): OfflineVerdict['cryptographic'] {
   if (signed.unchecked !== undefined) return { verdict: 'not-checked', problem: signed.unchecked }
-  if (key === undefined) return { verdict: 'not-checked', problem: 'the record states no public key that can be read' }
-  return { verdict: checkRecord(suite, key, signed) }
+  if (key !== undefined) return { verdict: checkRecord(suite, key, signed) }
+  if (given === undefined)
+    return { verdict: 'not-checked', problem: 'the record states no public key that can be read' }
+  return given.isExhausted
+    ? { verdict: 'not-checked', problem: 'too many keys were tried; pass fewer keys, or split the file' }
+    : { verdict: 'bad', problem: 'none of the given keys made it' }
 }
 
 /** Returns the curve to assume for a record's key if that is a bare point, or `undefined` for RSA. */

@@ -16,8 +16,6 @@ interface Verdicts {
   /** Height at which the key's status was read. */
   readonly knownAtHeight: number | null
   readonly quality: { readonly findings: readonly string[] }
-  /** Whether the key comes from the record itself, in which case a matching signature is not reported as good. */
-  readonly isKeyStated?: boolean
   readonly typeApproval?: ApprovalStatus | undefined
 }
 
@@ -32,7 +30,7 @@ export function verdictRows(it: Verdicts): readonly (readonly [string, string])[
   const { key, cryptographic, legal, knownAtHeight, quality } = it
   const { verdict, problem } = cryptographic
   const isChecked = verdict !== 'not-checked'
-  const result = it.isKeyStated === true && verdict === 'good' ? 'matches' : (SIGNATURE[verdict] ?? verdict)
+  const result = SIGNATURE[verdict] ?? verdict
   const signature = `${result}${problem === undefined ? '' : `: ${problem}`}`
   return [
     ['signature', problem === undefined && isChecked ? `${signature} (${named(key)})` : signature],

@@ -1,3 +1,5 @@
+import type { Undecided } from '../undecided.js'
+
 /** What time stamps prove about the age of an evidence file. */
 export interface Age {
   /**
@@ -6,6 +8,8 @@ export interface Age {
    * that the file lists.
    */
   readonly existedBy: string | null
+  /** Present if the age is unknown. The file is then not decided, so `valid` is false. */
+  readonly undecided?: Undecided
   readonly timestamps: {
     /** The blocks, each with its earliest accepted time stamp. */
     readonly blocks: readonly {

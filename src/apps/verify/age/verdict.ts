@@ -1,6 +1,8 @@
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { Digest, Genesis, Height } from '../../../protocol/types/index.js'
+import { UNSTAMPED, unconfirmedKeys } from '../undecided.js'
+import { fingerprintOf } from '../x509/signer.js'
 import type { TrustStore } from '../x509/trust.js'
 import { type RecordAge, RecordVerifier, type UnsupportedRecord } from './record-age.js'
 import type { Age } from './report.js'
@@ -21,6 +23,8 @@ export interface AgeQuestion {
   /** The files written by `etalon timestamp attach`, keyed by name. */
   readonly files: Readonly<Record<string, Uint8Array>>
   readonly trust: TrustStore | undefined
+  /** Whether to accept the authorities' certificates in the stamps, if there is no `trust`. */
+  readonly trustFileKey?: boolean | undefined
   readonly distrustAfterMs: number | undefined
 }
 
@@ -30,7 +34,7 @@ export interface AgeQuestion {
  */
 export function judgeAge(question: AgeQuestion): Age {
   const { headers, distrustAfterMs, trust } = question
-  const { stamped, unverified, faults } = readRecords(question)
+  const { stamped, unverified, faults, signers } = readRecords(question)
   const notes = new Set([...faults, ...[...unverified.values()].flat().map(({ why }) => why)])
   const isInTime = (timeMs = Number.POSITIVE_INFINITY): boolean =>
     distrustAfterMs === undefined || timeMs <= distrustAfterMs
@@ -67,19 +71,22 @@ export function judgeAge(question: AgeQuestion): Age {
       `block ${late.height} has no time stamp from before ${timeText(distrustAfterMs ?? 0)}${earliest}`,
     )
   }
-  const undecided = blocks.find(({ unsupported }) => unsupported !== undefined)
-  if (undecided !== undefined)
+  const unverifiable = blocks.find(({ unsupported }) => unsupported !== undefined)
+  if (unverifiable !== undefined)
     throw new EtalonError(
       'proof/unsupported-algorithm',
-      `the time stamp of block ${undecided.height} was not checked; ${undecided.unsupported}`,
+      `the time stamp of block ${unverifiable.height} was not checked; ${unverifiable.unsupported}`,
     )
   if (trust === undefined)
     notes.add('the authorities were not checked, because no trust anchors were given (--tsa-trust)')
+  const isStamped = blocks.length > 0 && blocks.every(({ height }) => stamped.has(height))
+  const undecided = isStamped ? unconfirmedKeys('authority', signers) : UNSTAMPED
   const ages = blocks.flatMap(({ age }) => age ?? [])
   const isProven = ages.length > 0 && ages.length === blocks.length
   const unchecked = ages.flatMap((it) => it.unchecked)
   return {
     existedBy: isProven ? timeText(Math.max(...ages.map(({ timeMs }) => timeMs))) : null,
+    ...(!isProven && { undecided }),
     timestamps: {
       blocks: blocks.map(({ height, hash, age }) => ({
         height,
@@ -107,10 +114,12 @@ interface Unverified {
   readonly why: string
 }
 
-function readRecords({ genesis, files, trust }: AgeQuestion): {
+function readRecords({ genesis, files, trust, trustFileKey }: AgeQuestion): {
   readonly stamped: ReadonlyMap<Height, readonly Stamped[]>
   readonly unverified: ReadonlyMap<Height, readonly Unverified[]>
   readonly faults: readonly string[]
+  /** The fingerprints of the authorities' certificates. */
+  readonly signers: readonly string[]
 } {
   const records = Object.keys(files).filter((name) => /\.ers$/i.test(name))
   if (records.length > RECORDS_MAX)
@@ -122,6 +131,7 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
   const stamped = new Map<Height, Stamped[]>()
   const unverified = new Map<Height, Unverified[]>()
   const faults: string[] = []
+  const signers = new Set<string>()
   for (const name of records) {
     try {
       const file = files[name.slice(0, -4)]
@@ -132,7 +142,10 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       const { hash, header } = readStampedFile(genesis, file)
       const tokens = verifier.tokensOf(file, files[name] as Uint8Array)
       const ids = tokens.map(({ id }) => id).join()
-      const age = ages.get(ids) ?? verifier.ageOf(tokens, trust)
+      const anchors = tokens.map(({ signer }) => signer.x509)
+      for (const it of anchors) signers.add(fingerprintOf(it))
+      const own = trustFileKey === true ? { anchors, revocationLists: [] } : undefined
+      const age = ages.get(ids) ?? verifier.ageOf(tokens, trust ?? own)
       ages.set(ids, age)
       const { height } = header
       if (age !== undefined && 'unsupported' in age) {
@@ -145,5 +158,5 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       faults.push(`${name}: ${(error as Error).message}`)
     }
   }
-  return { stamped, unverified, faults }
+  return { stamped, unverified, faults, signers: [...signers] }
 }

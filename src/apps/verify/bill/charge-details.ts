@@ -17,7 +17,7 @@ import { isOfUser, outletOf } from '../../../metrology/formats/user.js'
 import type { Checked } from '../signatures.js'
 import { comparePeriods, type PeriodsFinding } from './charge-periods.js'
 import { compareTimes, type StatedTime } from './charge-times.js'
-import { billOf, energiesIn, type RecordsBill } from './records-bill.js'
+import { billOf, energiesIn, type RecordsBill, withUnconfirmedKey } from './records-bill.js'
 
 /** Compares OCPI and OICP charge detail records with their signed values. Each record is one line of a bill. */
 
@@ -31,7 +31,7 @@ export interface ChargeDetailVerdict {
   readonly verdict: BillVerdict['verdict']
   readonly energy: RecordsBill
   readonly times: readonly StatedTime[]
-  /** Present if the charging periods may bill more than the signed energy. */
+  /** Present if the charging periods may bill more energy or time than the meter signed. */
   readonly periods?: PeriodsFinding
   /** Whether the signatures prove that the compared values are the start and end of the same transactions. */
   readonly wholeTransactions: boolean
@@ -46,9 +46,11 @@ const unread = (billedKWh: string, problem: string): RecordsBill => ({
   billedKWh,
 })
 
+/** @param unconfirmed the keys that come only from the file. A record that they signed never matches */
 export function compareChargeDetails(
   details: ReadonlySet<ChargeDetail>,
   checked: readonly Checked[],
+  unconfirmed: ReadonlySet<string>,
 ): readonly ChargeDetailVerdict[] {
   /**
    * Maps each signed charge to the record that bills it, or to `null` if different records do. An identical repeat, as
@@ -65,12 +67,15 @@ export function compareChargeDetails(
     const billed = detail.credits !== undefined || cancelled.has(detail) ? [] : energy.charges
     const keys = billed.map((it) => `${own[0]?.record?.signer} ${chargeKey(it)}`)
     for (const key of keys) claims.set(key, claims.has(key) && claims.get(key) !== name ? null : name)
-    return { detail, energy, keys, ...compareTimes(detail, own, energy.charges) }
+    const isConfirmed = !own.some(({ record }) => unconfirmed.has(record?.signer ?? ''))
+    return { detail, energy, keys, isConfirmed, ...compareTimes(detail, own, energy.charges) }
   })
-  return lines.map(({ detail, energy: own, keys, times, doubt }) => {
+  return lines.map(({ detail, energy: own, keys, isConfirmed, times, doubt, hours }) => {
     const isSpoiled = own.verdict === 'matches' && keys.some((key) => claims.get(key) === null)
-    const energy = isSpoiled ? undecided(own, 'Another charge detail record bills the same signed charge.') : own
-    const periods = comparePeriods(detail, own)
+    const single = isSpoiled ? undecided(own, 'Another charge detail record bills the same signed charge.') : own
+    const energy = isConfirmed ? single : withUnconfirmedKey(single)
+    const findings = [comparePeriods(detail, own), hours]
+    const periods = findings.find((it) => it?.verdict === 'differs') ?? findings.find((it) => it !== undefined)
     const differs = [energy, ...times].some((it) => it.verdict === 'differs')
     const plain = differs ? 'differs' : (periods?.verdict ?? energy.verdict)
     const outcome =
@@ -82,7 +87,7 @@ export function compareChargeDetails(
       id: detail.id ?? null,
       ...outcome,
       energy,
-      times,
+      times: isConfirmed ? times : times.map(unconfirmedTime),
       ...(periods && { periods }),
       wholeTransactions,
       ...(cancelled.has(detail) && { cancelled: true as const }),
@@ -90,19 +95,36 @@ export function compareChargeDetails(
   })
 }
 
-/**
- * Returns the credit records and the records that they cancel. A credit cancels a record from the same operator if it
- * repeats that record's energy and cost, which it may negate.
- */
+const unconfirmedTime = ({ withinSession: _, ...time }: StatedTime): StatedTime =>
+  time.verdict === 'matches' ? { ...time, verdict: 'undecided' } : time
+
+/** Returns the credit records and the records that they cancel. Ids are unique only per operator. */
 function cancelledIn(details: readonly ChargeDetail[]): Set<ChargeDetail> {
-  const figuresOf = ({ energy, cost }: ChargeDetail): string => [energy, cost].map((it) => Math.abs(Number(it))).join()
   const groups = Map.groupBy(details, ({ party, id, credits }) => `${party} ${(credits ?? id)?.toLowerCase()}`)
   const cancelled = [...groups.values()].filter((group) => {
     const originals = group.filter(({ credits }) => credits === undefined)
-    const isOne = new Set(originals.map((it) => JSON.stringify(it))).size === 1
-    return isOne && originals.length < group.length && new Set(group.map(figuresOf)).size === 1
+    const [original] = originals
+    if (original === undefined || new Set(originals.map((it) => JSON.stringify(it))).size > 1) return false
+    const credits = group.filter((it) => it.credits !== undefined)
+    return credits.length > 0 && credits.every((credit) => refunds(credit, original))
   })
   return new Set(cancelled.flat())
+}
+
+/**
+ * In OCPI, a credit has its own id, repeats the original record, and negates every amount of its cost. Some operators
+ * negate the energy too.
+ */
+function refunds(credit: ChargeDetail, original: ChargeDetail): boolean {
+  const repeated = ({ energy, currency, users }: ChargeDetail): string =>
+    JSON.stringify([Math.abs(Number(energy)), currency, users]).toLowerCase()
+  const amounts = ({ costs }: ChargeDetail, sign: number): string =>
+    costs.map((it) => (it === undefined ? '' : sign * Number(it))).join()
+  return (
+    credit.id?.toLowerCase() !== original.id?.toLowerCase() &&
+    repeated(credit) === repeated(original) &&
+    amounts(credit, -1) === amounts(original, 1)
+  )
 }
 
 function amountOf({ energy, credits }: ChargeDetail): Decimal | undefined {

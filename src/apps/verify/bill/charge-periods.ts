@@ -11,7 +11,7 @@ import {
 import type { RecordsBill } from './records-bill.js'
 
 /**
- * A mismatch between the signed energy and the `ENERGY` volumes in an OCPI record's charging periods. The price is
+ * A mismatch between the signed session and the energy or the hours in an OCPI record's charging periods. The price is
  * computed from those volumes.
  */
 export interface PeriodsFinding {

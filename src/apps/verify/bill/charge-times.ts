@@ -7,6 +7,8 @@ import type { ChargeDetail } from '../../../metrology/formats/containers/charge-
 import { parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
 import { ZONES } from '../../../metrology/rules/pki/findings/times.js'
 import type { Checked } from '../signatures.js'
+import { compareHours, type Durations, durationsOf, hoursText, roundingMsAt } from './charge-hours.js'
+import type { PeriodsFinding } from './charge-periods.js'
 
 /** Compares the times in a charge detail record with the signed ones. */
 
@@ -36,6 +38,8 @@ export interface ComparedTimes {
   readonly times: readonly StatedTime[]
   /** Why the record cannot count as a match, even if none of its times differs. */
   readonly doubt?: string | undefined
+  /** Present if the hours of charging, parking or reservation do not fit into the session. */
+  readonly hours?: PeriodsFinding | undefined
 }
 
 const NAMES = ['start', 'end', 'hours'] as const
@@ -48,6 +52,8 @@ const DOUBTS = {
     'Its times are not the signed ones. The meter vouches only for durations, so its clock may be off, or this is another charge.',
   otherDay: 'Its times are further from the signed ones than any time zone explains.',
   idle: 'It lasts longer than the signed session and its stated idle time together.',
+  reservation: 'It starts before the signed session and charges for a reservation, but does not state its duration.',
+  total: 'Its total_time is longer than the time from its start to its end.',
   shorter: 'It states less time than the meter signed, and no session times that explain this.',
   unreadable: 'One of its times cannot be read.',
 } as const
@@ -73,10 +79,17 @@ export function compareTimes(
     signed: null,
     verdict: 'undecided',
   })
-  const comparison = { detail, signed, longer, isRelative: readings.some(({ clock }) => clock === 'relative') }
+  const isRelative = readings.some(({ clock }) => clock === 'relative')
+  const comparison = { detail, signed, longer, isRelative, durations: durationsOf(detail) }
   const isLocal = readings.some(({ localMs }) => localMs !== undefined)
-  if (isLocal || readings.some(({ clock }) => clock === 'unknown')) {
-    return { times: names.map(uncompared), doubt: doubtWithoutClock(names, comparison, isLocal) }
+  const hasClock = !isLocal && !readings.some(({ clock }) => clock === 'unknown')
+  const ofHours = hoursFinding(comparison, hasClock, isLocal)
+  const spanMs = timeIn(detail.end) - timeIn(detail.start)
+  const exceedsSpan = hours * HOUR_MS > spanMs + CHARGE_TIME_APART_MS_MAX + toleranceMs('hours', detail)
+  const ofTotal = exceedsSpan ? DOUBTS.total : undefined
+  if (!hasClock) {
+    const doubt = doubtWithoutClock(names, comparison, isLocal) ?? ofTotal
+    return { times: names.map(uncompared), doubt, hours: ofHours }
   }
   const times: StatedTime[] = []
   let doubt: string | undefined
@@ -84,12 +97,25 @@ export function compareTimes(
     if (Number.isNaN(signed[name])) times.push(uncompared(name))
     else {
       const { doubt: own, ...judged } = judge(name, comparison)
-      const text = name === 'hours' ? `${Number((signed.hours / HOUR_MS).toFixed(4))}` : timeText(signed[name])
+      const text = name === 'hours' ? hoursText(signed.hours) : timeText(signed[name])
       times.push({ ...uncompared(name), signed: text, ...judged })
       doubt ??= own
     }
   }
-  return { times, doubt }
+  return { times, doubt: doubt ?? ofTotal, hours: ofHours }
+}
+
+function hoursFinding(comparison: Comparison, hasClock: boolean, isLocal: boolean): PeriodsFinding | undefined {
+  const { detail, signed, longer, isRelative, durations } = comparison
+  const spanMs = timeIn(detail.end) - timeIn(detail.start)
+  // A clock in local time is set back by an hour when daylight saving time ends.
+  const signedMs = signed.hours + (isLocal ? HOUR_MS : 0)
+  const excessMs = [longer.start + longer.end, longer.hours].find((it) => !Number.isNaN(it)) ?? 0
+  const statedMs = Number.isNaN(spanMs) ? signed.hours + excessMs : spanMs
+  const isStartKnown = hasClock && !isRelative && !Number.isNaN(longer.start)
+  const reservableMs = isStartKnown ? Math.max(0, longer.start) : statedMs
+  const room = { signedMs, isReliable: hasClock, statedMs, reservableMs, toleranceMs: CHARGE_TIME_APART_MS_MAX }
+  return compareHours(durations, room)
 }
 
 interface Comparison {
@@ -105,11 +131,11 @@ interface Comparison {
    * only informative.
    */
   readonly isRelative: boolean
+  readonly durations: Durations
 }
 
 function toleranceMs(name: Name, { hours = '' }: ChargeDetail): number {
-  const roundingMs = HOUR_MS / 2 / 10 ** Math.max(1, parseDecimal(hours)?.places ?? 0)
-  return CHARGE_TIME_APART_MS_MAX + (name === 'hours' ? roundingMs : 0)
+  return CHARGE_TIME_APART_MS_MAX + (name === 'hours' ? roundingMsAt(parseDecimal(hours)?.places ?? 0) : 0)
 }
 
 /**
@@ -118,13 +144,17 @@ function toleranceMs(name: Name, { hours = '' }: ChargeDetail): number {
  */
 function doubtWithoutClock(
   names: readonly Name[],
-  { detail, signed, longer }: Comparison,
+  { detail, signed, longer, durations }: Comparison,
   isLocal: boolean,
 ): string | undefined {
   if (names.some((it) => Number.isNaN(longer[it]) && !Number.isNaN(signed[it]))) return DOUBTS.unreadable
-  const idleMs = detail.idleHours * HOUR_MS
+  const parkingMs = durations.parking.netMs
+  const idleMs = parkingMs + durations.reservation.netMs
   const zonesMs = ZONES.east - ZONES.west
-  const isFar = [longer.start, longer.end].some((it) => it < -zonesMs || it > zonesMs + idleMs)
+  const isFar =
+    [longer.start, longer.end].some((it) => it < -zonesMs) ||
+    longer.start > zonesMs + idleMs ||
+    longer.end > zonesMs + parkingMs
   if (isFar && isPlausible(signed.start, signed.end)) return DOUBTS.otherDay
   // Allow an extra hour for a clock in local time, which is set back when daylight saving time ends.
   const explainedMs = idleMs + (isLocal ? HOUR_MS : 0) + CHARGE_TIME_APART_MS_MAX + toleranceMs('hours', detail)
@@ -133,8 +163,9 @@ function doubtWithoutClock(
 
 function judge(
   name: Name,
-  { detail, signed, longer, isRelative }: Comparison,
+  comparison: Comparison,
 ): Pick<StatedTime, 'verdict' | 'withinSession'> & Pick<ComparedTimes, 'doubt'> {
+  const { detail, signed, longer, isRelative, durations } = comparison
   if (Number.isNaN(longer[name])) return { verdict: 'undecided', doubt: DOUBTS.unreadable }
   const apartMsMax = toleranceMs(name, detail)
   if (Math.abs(longer[name]) <= apartMsMax) return { verdict: 'matches' }
@@ -145,18 +176,39 @@ function judge(
   const sessionLongerMs =
     name === 'start' ? signed.start - timeIn(detail.sessionStart) : timeIn(detail.sessionEnd) - signed.end
   if (isIdleOicp && sessionLongerMs >= -apartMsMax) return { verdict: 'matches', withinSession: true }
-  // The checks below use the excess duration because, unlike a time of day, a duration does not depend on how the
-  // meter's clock is set.
-  const excessMs = name === 'hours' ? longer.hours : longer.start + longer.end
   if (isRelative) {
-    const isTooLong = isLonger && excessMs > apartMsMax && detail.idleHours <= 0
+    // Unlike a time of day, the excess duration does not depend on how the meter's clock is set.
+    const excessMs = name === 'hours' ? longer.hours : longer.start + longer.end
+    const idleMs = durations.parking.netMs + durations.reservation.netMs
+    const isTooLong = isLonger && exceeds(excessMs, idleMs, apartMsMax) && !hasOpenReservation(comparison)
     return isTooLong ? { verdict: 'differs' } : { verdict: 'undecided', doubt: DOUBTS.relative }
   }
   if (isIdleOicp && Number.isNaN(sessionLongerMs)) return { verdict: 'undecided', doubt: DOUBTS.shorter }
-  if (!isLonger || detail.idleHours <= 0) return { verdict: 'differs' }
+  if (!isLonger) return { verdict: 'differs' }
   // OCPI counts a reservation or parking as part of the session, and a meter need not sign them.
-  const isUnexplained = excessMs > detail.idleHours * HOUR_MS + 2 * apartMsMax
-  return { verdict: 'undecided', doubt: isUnexplained ? DOUBTS.idle : undefined }
+  if (!exceeds(longer[name], idleMsFor(name, comparison), apartMsMax)) return { verdict: 'undecided' }
+  const mayBeReserved = name === 'start' || (name === 'hours' && longer.start > CHARGE_TIME_APART_MS_MAX)
+  return mayBeReserved && hasOpenReservation(comparison)
+    ? { verdict: 'undecided', doubt: DOUBTS.reservation }
+    : { verdict: 'differs' }
+}
+
+/** Returns whether an excess is more than the stated idle time explains. That time has a tolerance of its own. */
+const exceeds = (excessMs: number, idleMs: number, apartMsMax: number): boolean =>
+  excessMs > idleMs + apartMsMax + Math.min(idleMs, CHARGE_TIME_APART_MS_MAX)
+
+const hasOpenReservation = ({ detail }: Comparison): boolean =>
+  detail.hasReservationCost && detail.statedHours.reservation.length === 0
+
+/**
+ * Returns how much idle time can explain a time's excess. A reservation precedes the session, so it explains only an
+ * early start. Parking explains either end, but each hour of it only once.
+ */
+function idleMsFor(name: Name, { longer, durations: { parking, reservation } }: Comparison): number {
+  if (name === 'end') return parking.netMs
+  if (name === 'start') return reservation.netMs + Math.max(0, parking.netMs - Math.max(0, longer.end || 0))
+  const reservedMs = Number.isNaN(longer.start) ? reservation.netMs : Math.min(reservation.netMs, longer.start)
+  return parking.netMs + Math.max(0, reservedMs)
 }
 
 /** Parses a time, or returns NaN if it is unreadable. In OCPI, a time without a zone is in UTC. */

@@ -95,6 +95,13 @@ function countedByKey(checked: readonly Checked[], scope: string): ReadonlyMap<s
   return byKey.size > 0 ? byKey : { problem: 'It has no signed records.' }
 }
 
+/** A key from the file cannot confirm a bill. A difference stands, because the file then contradicts itself. */
+export const withoutMatch = <Bill extends BillVerdict>(bill: Bill): Bill =>
+  bill.verdict === 'matches' ? { ...bill, verdict: 'undecided', differenceKWh: null } : bill
+
+export const withUnconfirmedKey = (bill: RecordsBill): RecordsBill =>
+  bill.verdict === 'matches' ? { ...withoutMatch(bill), problem: 'The key comes only from the file.' } : bill
+
 export function billOf(billed: Billed, found: readonly KeyEnergy[] | Problem): RecordsBill {
   if (isProblem(found)) return { ...compareBill(billed, [null]), signedKWh: null, ...found, registers: [], charges: [] }
   const energies = found.map(({ energy }) => energy)

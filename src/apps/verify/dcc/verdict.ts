@@ -1,4 +1,6 @@
 import type { CertificateVerdict } from '../interface.js'
+import { unconfirmedKeys } from '../undecided.js'
+import { fingerprintOf } from '../x509/signer.js'
 import type { TrustStore } from '../x509/trust.js'
 import { readCertificateFile, reportSignature } from './file.js'
 
@@ -7,8 +9,15 @@ import { readCertificateFile, reportSignature } from './file.js'
  * revocation up to now applies.
  * @throws EtalonError as `readCertificateFile`
  */
-export function verifyCertificate(bytes: Uint8Array, store: TrustStore | undefined): CertificateVerdict {
+export function verifyCertificate(
+  bytes: Uint8Array,
+  store: TrustStore | undefined,
+  trustFileKey = false,
+): CertificateVerdict {
   const { certificate, signature: finding } = readCertificateFile(bytes)
-  const signature = reportSignature(finding, store, Date.now())
-  return { valid: signature.state === 'valid' && signature.trust.state !== 'not-trusted', certificate, signature }
+  const signature = reportSignature(finding, store?.anchors.length === 0 ? undefined : store, Date.now())
+  if (signature.state !== 'valid' || finding.state !== 'valid') return { valid: false, certificate, signature }
+  if (signature.trust.state !== 'not-checked' || trustFileKey)
+    return { valid: signature.trust.state !== 'not-trusted', certificate, signature }
+  return { valid: false, undecided: unconfirmedKeys('signer', [fingerprintOf(finding.signer)]), certificate, signature }
 }

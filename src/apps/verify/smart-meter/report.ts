@@ -27,7 +27,7 @@ export function smartMeterReport(
   verdict: SmartMeterVerdict,
   wording: Wording,
 ): BillReport & { readonly notProven: readonly string[] } {
-  const { valid, problem, meter, fromMs, toMs, checked, key, attestation, energy, bill } = verdict
+  const { problem, meter, fromMs, toMs, checked, key, attestation, energy, bill } = verdict
   const values = {
     meters: verdict.meters.slice(0, NAMES_LISTED_MAX).join(', '),
     registers: verdict.registers.slice(0, NAMES_LISTED_MAX).join(', '),
@@ -56,6 +56,7 @@ export function smartMeterReport(
   }
   if (key !== null) summary.push([own('key'), key.key])
   for (const later of verdict.laterKeys ?? []) summary.push([own('laterKey'), later])
+  for (const open of key === null ? (verdict.undecided?.keys ?? []) : []) summary.push([own('key'), open])
   if (attestation !== null) summary.push([wording.text('network'), attestation.network])
   const notProven = [own('notOthers'), own('notMeter')]
   if (attestation !== null) notProven.push(own('notLater'), ...uncheckedApproval(attestation, wording))
@@ -63,19 +64,23 @@ export function smartMeterReport(
   const advice = bill?.verdict === 'differs' ? (['askCorrection', 'askAuthority'] as const) : []
   return {
     tone: toneOf(verdict),
-    sentence: problem === null ? sentenceOf(verdict, wording) : own(problem),
+    sentence:
+      problem === null || (key !== null && bill?.verdict === 'differs')
+        ? sentenceOf(verdict, wording)
+        : own(reasonOf(verdict, problem)),
     note: key === null ? undefined : own(key.source),
     summary,
     advice: advice.map((it) => wording.text(it)),
-    notProven: valid ? notProven : [],
+    notProven: key === null ? [] : notProven,
   }
 }
 
+const reasonOf = ({ undecided }: SmartMeterVerdict, problem: NonNullable<SmartMeterVerdict['problem']>) =>
+  problem === 'several-keys' && undecided !== undefined ? 'several-unconfirmed' : problem
+
 function toneOf(verdict: SmartMeterVerdict): BillReport['tone'] {
-  const { valid, key, energy, bill } = verdict
-  if (!valid) return isUnchecked(verdict) ? 'open' : 'bad'
-  // A key taken from the file itself is untrusted, so the readings can neither confirm nor refute a bill.
-  if (key?.source === 'stated') return 'open'
+  const { valid, undecided, energy, bill } = verdict
+  if (!valid) return isUnchecked(verdict) || (undecided !== undefined && bill?.verdict !== 'differs') ? 'open' : 'bad'
   if (bill?.verdict === 'differs') return 'bad'
   return energy?.kWh && bill?.verdict !== 'undecided' ? 'good' : 'open'
 }

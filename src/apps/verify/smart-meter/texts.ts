@@ -30,6 +30,16 @@ export const TEXTS = {
     'Die Datei ist ungültig: Die Messwerte sind mit verschiedenen Schlüsseln signiert. Wurde der Schlüssel des Gateways erneuert, fügen Sie einen Beweis hinzu, der alle seine Schlüssel enthält.',
     'O arquivo não é válido: chaves diferentes assinaram as leituras. Se a chave do gateway foi renovada, adicione uma prova que contenha todas as suas chaves.',
   ],
+  'unconfirmed-key': [
+    'Not decided: the signatures are good, but the key is not confirmed.',
+    'Nicht entschieden: Die Signaturen stimmen, aber der Schlüssel ist nicht bestätigt.',
+    'Não decidido: as assinaturas conferem, mas a chave não está confirmada.',
+  ],
+  'several-unconfirmed': [
+    "Not decided: different keys signed the readings, and they are not confirmed. If the gateway's key was renewed, confirm each key, or add a proof that contains them all.",
+    'Nicht entschieden: Die Messwerte sind mit verschiedenen Schlüsseln signiert, die nicht bestätigt sind. Wurde der Schlüssel des Gateways erneuert, bestätigen Sie jeden, oder fügen Sie einen Beweis hinzu, der alle enthält.',
+    'Não decidido: chaves diferentes assinaram as leituras, e não estão confirmadas. Se a chave do gateway foi renovada, confirme cada uma ou adicione uma prova que contenha todas.',
+  ],
   'other-key': [
     'The file is not valid: the key that signed it is not the one that you supplied, or is not in the proof.',
     'Die Datei ist ungültig: Der signierende Schlüssel ist nicht der angegebene oder steht nicht im Beweis.',
@@ -51,9 +61,9 @@ export const TEXTS = {
     'As leituras assinadas se contradizem: o registrador diminui ou tem dois valores no mesmo instante.',
   ],
   stated: [
-    "The key came from the file and proves nothing: anyone can sign with a key of their own. Add the gateway's proof from your metering operator.",
-    'Der Schlüssel stammt aus der Datei und beweist nichts: Jeder kann mit einem eigenen Schlüssel signieren. Fügen Sie den Beweis zum Gateway hinzu, den Ihr Messstellenbetreiber hat.',
-    'A chave veio do arquivo e não prova nada: qualquer pessoa pode assinar com uma chave própria. Adicione a prova do gateway, fornecida pelo operador da medição.',
+    "The key came from the file and proves nothing: anyone can sign with a key of their own. Get the gateway's key or proof from your metering operator.",
+    'Der Schlüssel stammt aus der Datei und beweist nichts: Jeder kann mit einem eigenen Schlüssel signieren. Den Schlüssel des Gateways oder den Beweis dazu erhalten Sie von Ihrem Messstellenbetreiber.',
+    'A chave veio do arquivo e não prova nada: qualquer pessoa pode assinar com uma chave própria. Peça a chave ou a prova do gateway ao operador da medição.',
   ],
   given: [
     'The readings were signed with the key that you supplied. Nothing shows whether the gateway was approved.',

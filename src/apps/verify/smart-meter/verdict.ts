@@ -9,7 +9,9 @@ import type { SeriesOptions } from '../../../client/series/verdict.js'
 import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.js'
-import type { GivenKey } from '../signatures.js'
+import { withoutMatch } from '../bill/records-bill.js'
+import type { GivenKeys } from '../given-keys.js'
+import { type Undecided, unconfirmedKeys } from '../undecided.js'
 import { attestKeys, type KeyAttestation, type Proofs } from './attestation.js'
 import { energyBetween, shown } from './energy.js'
 import { type Column, readingsOf, type StatedReading } from './profile.js'
@@ -17,13 +19,14 @@ import { type Column, readingsOf, type StatedReading } from './profile.js'
 /** The verdict on an export from a German smart meter gateway. It covers only the readings in `checked`. */
 export interface SmartMeterVerdict {
   /**
-   * Whether at least one reading was checked, and all checked readings were signed by one key. If a key or a proof is
-   * given, the signing key must match it, and the proof must show that the key was entitled. How much a valid verdict
-   * proves depends on where the key came from (see `key`). Several keys are accepted only if the proof attests all of
-   * them for the same instrument, and a given key must then match one of them.
+   * Whether at least one reading was checked, and all checked readings were signed by one key from outside the file:
+   * a given key, or one that the proof shows to have been entitled. Several keys are accepted if all of them are given,
+   * or if the proof attests all of them for the same instrument. A given key must then match one of them.
    */
   readonly valid: boolean
-  /** Why the file is not valid. */
+  /** Present if the signatures are good, but a key comes only from the file. */
+  readonly undecided?: Undecided
+  /** Why `valid` is false. */
   readonly problem:
     | 'meter-unclear'
     | 'register-unclear'
@@ -33,6 +36,7 @@ export interface SmartMeterVerdict {
     | 'several-keys'
     | 'other-key'
     | 'not-entitled'
+    | 'unconfirmed-key'
     | null
   /** The meters in the file, and the selected one. */
   readonly meters: readonly string[]
@@ -51,22 +55,28 @@ export interface SmartMeterVerdict {
     readonly signature: CryptographicVerdict
   }[]
   /**
-   * The gateway's public key as a brainpoolP256r1 point in hexadecimal, or `null` unless the file is valid. A `stated`
-   * key came from the file and proves nothing, a `given` key was supplied by the caller, and an `attested` key is
-   * vouched for by the network.
+   * The gateway's public key as a brainpoolP256r1 point in hexadecimal, or `null` if the file has a problem other than
+   * `unconfirmed-key`. A `stated` key came from the file and proves nothing, a `given` key was supplied by the caller,
+   * and an `attested` key is vouched for by the network.
    */
   readonly key: { readonly key: string; readonly source: 'stated' | 'given' | 'attested' } | null
-  /** Further attested keys, if the gateway's key was renewed between the checked readings. */
+  /** Further keys, if the gateway's key was renewed between the checked readings. */
   readonly laterKeys?: readonly string[]
   /** `null` unless a given proof contains the key. */
   readonly attestation: KeyAttestation | null
-  /** `null` unless the file is valid. */
+  /** `null` whenever `key` is. */
   readonly energy: SeriesEnergy | null
   /** `null` unless the `billed` option was given. */
   readonly bill: BillVerdict | null
 }
 
 type Question = Pick<SeriesOptions, 'billed' | 'serial' | 'register' | 'fromMs' | 'toMs'>
+
+interface Trusted {
+  readonly given?: GivenKeys | undefined
+  readonly proofs?: Proofs | undefined
+  readonly trustFileKey?: boolean | undefined
+}
 
 const SCHEME = { curve: 'brainpoolP256r1', hash: 'sha256', encoding: 'compact' } as const
 
@@ -75,14 +85,14 @@ export function verifySmartMeter(
   suite: CryptoSuite,
   exports: readonly (readonly Column[])[],
   question: Question,
-  trusted: { readonly given?: GivenKey | undefined; readonly proofs?: Proofs | undefined },
+  trusted: Trusted,
 ): SmartMeterVerdict {
   const billed = question.billed === undefined ? undefined : parseBilled(question.billed)
   const { fromMs: earliestMs = 0, toMs: latestMs = Number.MAX_SAFE_INTEGER } = question
   if (!Number.isInteger(earliestMs) || !Number.isInteger(latestMs) || earliestMs >= latestMs)
     throw new EtalonError('verify/bad-option', 'the period must be in whole milliseconds, and end after it begins')
   const columns = exports.flat()
-  const given = trusted.given?.(SCHEME.curve)
+  const given = trusted.given?.on(SCHEME.curve)
   const { meters, meter, registers, register } = select(columns, question)
   const { readings, timesMs } = readingsOf(columns.filter((it) => it.meter === meter && it.register === register))
   const { fromMs = timesMs[0] ?? null, toMs = timesMs.at(-1) ?? null } = question
@@ -93,10 +103,16 @@ export function verifySmartMeter(
     exports.length > 1,
   )
   const seals = used.map((it) => checkSeal(suite, it))
-  const [key, ...laterKeys] = new Set(seals.flatMap((it) => it.key ?? []))
+  const keys = [...new Set(seals.flatMap((it) => it.key ?? []))]
+  const [key, ...laterKeys] = keys
   const signed = seals.map((it) => ({ key: it.key, timeMs: it.reading.timeMs }))
   const attestation = trusted.proofs === undefined ? null : attestKeys(suite, trusted.proofs, signed)
-  const isOtherKey = given !== undefined && (given.curve !== SCHEME.curve || ![key, ...laterKeys].includes(given.key))
+  const others = keys.filter((own) => !given?.some((it) => it.curve === SCHEME.curve && it.key === own))
+  // A single given key is the gateway's, so any other signer is wrong. A list may merely lack this gateway.
+  const isKeyNamed = given?.length === 1
+  const isOtherKey = given !== undefined && (isKeyNamed || attestation !== null) && others.length === keys.length
+  const source = attestation !== null ? 'attested' : others.length === 0 ? 'given' : 'stated'
+  const isUnconfirmed = source === 'stated' && trusted.trustFileKey !== true
   const problems = [
     ['no-reading', columns.length === 0],
     ['meter-unclear', meter === null],
@@ -104,22 +120,27 @@ export function verifySmartMeter(
     ['no-reading', used.length === 0],
     ['unsigned', seals.some(({ signature }) => signature === 'not-checked')],
     ['bad-signature', seals.some(({ signature }) => signature !== 'good')],
-    ['several-keys', laterKeys.length > 0 && attestation === null],
+    ['several-keys', laterKeys.length > 0 && source === 'stated'],
     ['other-key', isOtherKey || (trusted.proofs !== undefined && attestation === null)],
     ['not-entitled', attestation?.entitled === false],
+    ['unconfirmed-key', isUnconfirmed],
   ] as const
   const problem = problems.find(([, applies]) => applies)?.[0] ?? null
   const valid = problem === null
-  const source = attestation !== null ? 'attested' : given !== undefined ? 'given' : 'stated'
+  const isRead = valid || problem === 'unconfirmed-key'
+  const mayBeRenewed = problem === 'several-keys' && isUnconfirmed && !isKeyNamed && trusted.proofs === undefined
+  const bill = billed === undefined ? null : compareBill(billed, [isRead ? energy : null])
   return {
-    ...{ valid, problem, meters, meter, registers, fromMs, toMs },
+    valid,
+    ...((problem === 'unconfirmed-key' || mayBeRenewed) && { undecided: unconfirmedKeys('gateway', others) }),
+    ...{ problem, meters, meter, registers, fromMs, toMs },
     entries: timesMs.length,
     checked: seals.map(({ reading, signature }) => ({ ...shown(reading), signature })),
-    key: valid && key !== undefined ? { key, source } : null,
-    ...(valid && laterKeys.length > 0 && { laterKeys }),
+    key: isRead && key !== undefined ? { key, source } : null,
+    ...(isRead && laterKeys.length > 0 && { laterKeys }),
     attestation,
-    energy: valid ? energy : null,
-    bill: billed === undefined ? null : compareBill(billed, [valid ? energy : null]),
+    energy: isRead ? energy : null,
+    bill: valid || bill === null ? bill : withoutMatch(bill),
   }
 }
 

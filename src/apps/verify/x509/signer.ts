@@ -17,6 +17,9 @@ export interface CertificateDigest {
   readonly digest: Uint8Array
 }
 
+/** Returns the SHA-256 of a certificate, in hexadecimal. */
+export const fingerprintOf = ({ raw }: X509Certificate): string => createHash('sha256').update(raw).digest('hex')
+
 type Selected = Pick<SignatureFinding & { readonly state: 'valid' }, 'signer' | 'isCertificateSigned'>
 
 /**

@@ -1,7 +1,7 @@
 import { readInstrumentPublicKey } from '../../../apps/readers/instrument-key.js'
 import { HASHES, isSignedBy } from '../../../apps/verify/detached-signature.js'
-import { verifyContainer, verifyOffline } from '../../../apps/verify/records.js'
-import type { GivenKey, OfflineVerdict } from '../../../apps/verify/signatures.js'
+import { validityOf, verifyContainer, verifyOffline } from '../../../apps/verify/records.js'
+import type { OfflineVerdict } from '../../../apps/verify/signatures.js'
 import { fromBase64, fromHex } from '../../../base/bytes.js'
 import { timeText } from '../../../base/time-text.js'
 import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
@@ -10,52 +10,58 @@ import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
 import { command } from '../../command.js'
+import { givenKeys, type KeyOptions } from '../../options/public-keys.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
+import { undecidedRows } from '../../text/undecided-text.js'
 import { verdictRows } from '../../text/verdict-text.js'
 
 /** Verifies records with just a public key. This needs neither a network nor a genesis file. */
 
-/** A public key on the command line: its file, and the curve if the file contains only a point. */
-interface KeyFile {
-  readonly path: string
-  readonly curve: KeyCurve | undefined
-}
+export const printOffline = (
+  file: { readonly path: string; readonly curve: KeyCurve | undefined } | undefined,
+  record: BareRecord,
+  json: boolean | undefined,
+): void => printOfflineVerdict(record, { publicKey: file && [file.path], curve: file?.curve, json })
 
-/**
- * Verifies a record, or all records in a container, and prints the verdicts.
- * @param file the public key. If omitted, the key embedded in the record is used
- */
-export function printOffline(file: KeyFile | undefined, record: BareRecord, json: boolean | undefined): void {
-  const given: GivenKey | undefined =
-    file && ((pointCurve) => readInstrumentPublicKey(file.path, file.curve, pointCurve))
+/** Verifies a record, or all records in a container, and prints the verdicts. */
+export function printOfflineVerdict(
+  record: BareRecord,
+  options: KeyOptions & { readonly json?: boolean | undefined },
+): void {
+  const given = givenKeys(options)
   const contained = record.signature === undefined ? verifyContainer(record.message, given) : undefined
   const verdicts = contained ?? [verifyOffline(record, given)]
+  const validity = validityOf(verdicts, options.trustFileKey)
   const text =
-    verdicts.length === 0 ? 'the container has no records' : verdicts.map((it) => textOf(it, file?.path)).join('\n')
-  printResult(json, contained === undefined ? verdicts[0] : { records: verdicts }, text)
-  failUnless(verdicts.length > 0 && verdicts.every(({ cryptographic }) => cryptographic.verdict === 'good'))
+    verdicts.length === 0 ? 'the container has no records' : verdicts.map((it) => textOf(it, options)).join('\n')
+  printResult(options.json, { ...validity, ...(contained === undefined ? verdicts[0] : { records: verdicts }) }, text)
+  failUnless(validity.valid)
 }
 
-export function textOf(it: OfflineVerdict, path: string | undefined): string {
+export function textOf(it: OfflineVerdict, options: KeyOptions): string {
   const { format, cryptographic, quality, key, counter, serials, readings } = it
   const values = readings.map(({ reason = '-', value, obis = '', unit, ...time }) => {
     const at = readingTime(time)
     const quantity = value === undefined || unit === undefined ? (value ?? '-') : quantityText({ value, unit })
     return ['reading', `${at}  ${reason}  ${quantity}  ${obis}`.trimEnd()] as const
   })
-  const isKeyStated = key?.source === 'stated'
-  const named = isKeyStated ? 'the key in the file' : 'this key'
-  return card(titleOf(it, path), [
-    ...(isKeyStated ? [UNKNOWN_KEY] : []),
-    ['format', format],
-    ...verdictRows({ ...it, key: named, legal: null, knownAtHeight: null, isKeyStated }),
-    ...quality.notes.map((note) => ['note', note] as const),
-    ...(counter === null ? [] : ([['counter', `${counter}`]] as const)),
-    ...(serials.length === 0 ? [] : ([['serial', serials.join(', ')]] as const)),
-    ...(cryptographic.verdict === 'good' || readings.length === 0 ? [] : [UNPROVEN]),
-    ...values,
-  ])
+  const named = key?.source === 'stated' ? 'the key in the file' : 'this key'
+  const { undecided } = validityOf([it], options.trustFileKey)
+  const title = titleOf(it, options.publicKey ?? [])
+  return card(
+    undecided === undefined ? title : 'NOT DECIDED: the signature is good, but its key comes only from the file',
+    [
+      ...(undecided === undefined ? [] : undecidedRows(undecided, 'public key')),
+      ['format', format],
+      ...verdictRows({ ...it, key: named, legal: null, knownAtHeight: null }),
+      ...quality.notes.map((note) => ['note', note] as const),
+      ...(counter === null ? [] : ([['counter', `${counter}`]] as const)),
+      ...(serials.length === 0 ? [] : ([['serial', serials.join(', ')]] as const)),
+      ...(cryptographic.verdict === 'good' || readings.length === 0 ? [] : [UNPROVEN]),
+      ...values,
+    ],
+  )
 }
 
 /**
@@ -67,18 +73,13 @@ function readingTime({ timeMs, localMs }: Pick<Reading, 'timeMs' | 'localMs'>): 
   return timeMs === undefined ? 'unknown time' : timeText(timeMs)
 }
 
-const UNKNOWN_KEY = [
-  'not proven',
-  "whose key it is: anyone can write a key into a record. Pass the meter's key with --public-key, or use `etalon meter check-record`",
-] as const
-
 const UNPROVEN = ['readings', 'as stated in the record, without proof'] as const
 
-function titleOf({ cryptographic: { verdict }, key }: OfflineVerdict, path: string | undefined): string {
+function titleOf({ cryptographic: { verdict }, key }: OfflineVerdict, paths: readonly string[]): string {
   if (verdict === 'not-checked') return 'signature not checked'
   if (key === null) return `signature ${verdict}`
-  if (path !== undefined) return `signature ${verdict}: by the ${key.curve} key in ${path}`
-  return verdict === 'good' ? 'signature matches the key in the file' : `signature ${verdict}: by the key in the file`
+  if (key.source === 'stated') return `signature ${verdict}: by the key in the file`
+  return `signature ${verdict}: by the ${key.curve} key in ${paths.join(' or ')}`
 }
 
 export const verifyFile = command('verify-file')

@@ -11,7 +11,9 @@ import type { Check } from '../../check.js'
 import { readTrustFiles } from '../../files/certificate-files.js'
 import { genesisOf } from '../../network.js'
 import { optionalTime } from '../../options/times.js'
+import { printResult } from '../../output.js'
 import { card } from '../../table.js'
+import { undecidedRows } from '../../text/undecided-text.js'
 import type { VerifyOptions } from './options.js'
 
 /** Checks the time stamps on the block headers that were accepted while verifying a file. */
@@ -21,6 +23,8 @@ export class AgeCheck implements Check {
   readonly #distrustAfterMs: number | undefined
   /** The result formatted for display. It is set by `finish`. */
   text = ''
+  /** False if `finish` found the age to be unknown. */
+  isDecided = true
 
   constructor(options: VerifyOptions) {
     this.#options = options
@@ -28,14 +32,25 @@ export class AgeCheck implements Check {
     this.light = new RecordingClient(genesisOf(options), nativeSuite)
   }
 
-  finish(): Age {
-    const { timestamps, tsaTrust, crl } = this.#options
+  finish(): Age & { readonly valid?: false } {
+    const { timestamps, tsaTrust, trustFileKey, crl, json } = this.#options
     const { genesis, headers } = this.light
     const trust = tsaTrust && trustStoreOf(readTrustFiles(tsaTrust), readTrustFiles(crl))
     const files = timestamps === undefined ? {} : filesIn(timestamps)
-    const age = judgeAge({ genesis, headers, files, trust, distrustAfterMs: this.#distrustAfterMs })
+    const age = judgeAge({ genesis, headers, files, trust, trustFileKey, distrustAfterMs: this.#distrustAfterMs })
     const { blocks, revocation, notes } = age.timestamps
-    this.text = card(age.existedBy === null ? 'age UNKNOWN' : `existed by ${age.existedBy}`, [
+    if (age.undecided !== undefined) {
+      this.isDecided = false
+      const rows = [
+        ['cause', age.undecided.message] as const,
+        ...undecidedRows(age.undecided, 'certificate SHA-256'),
+        ...notes.map((it) => ['note', it] as const),
+      ]
+      // This goes before the verdict on the file's contents, because the first line must agree with the exit status.
+      if (json !== true) printResult(false, undefined, card('NOT DECIDED: age UNKNOWN', rows))
+      return { ...age, valid: false }
+    }
+    this.text = card(`existed by ${age.existedBy}`, [
       ...[...new Set(blocks.flatMap(({ authority }) => authority ?? []))].map((it) => ['stamped by', it] as const),
       [
         'revocation',

@@ -5,18 +5,20 @@ import { readTrustFiles } from '../../files/certificate-files.js'
 import { failUnless, printResult } from '../../output.js'
 import { card } from '../../table.js'
 import { certificateRows, signatureRows } from '../../text/signature-text.js'
+import { undecidedRows } from '../../text/undecided-text.js'
 import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 
 /** Verifies the signature and the signer of a calibration certificate, and prints the verdict. */
 export function printCertificate(
   { bytes, wrappers }: Extract<Evidence, { kind: 'certificate' }>,
-  { trust, crl, json }: VerifyOptions,
+  { trust, crl, trustFileKey, json }: VerifyOptions,
 ): void {
-  const verdict = verifyCertificate(bytes, trustStoreOf(readTrustFiles(trust), readTrustFiles(crl)))
-  const { certificate, signature, valid } = verdict
+  const verdict = verifyCertificate(bytes, trustStoreOf(readTrustFiles(trust), readTrustFiles(crl)), trustFileKey)
+  const { certificate, signature, valid, undecided } = verdict
   const text = card(`${titleOf(verdict)}: certificate ${certificate.identifier}`, [
     ...signatureRows(signature),
+    ...(undecided === undefined ? [] : undecidedRows(undecided, 'signer SHA-256')),
     ...certificateRows(certificate),
     ['not checked', 'whether it is registered, superseded or revoked; see `etalon log dcc check`'],
   ])
@@ -24,7 +26,8 @@ export function printCertificate(
   failUnless(valid)
 }
 
-function titleOf({ signature }: CertificateVerdict): string {
+function titleOf({ signature, undecided }: CertificateVerdict): string {
+  if (undecided !== undefined) return 'NOT DECIDED, because only the file says who signed it'
   switch (signature.state) {
     case 'none':
       return 'NOT SIGNED'
@@ -41,5 +44,5 @@ function titleOf({ signature }: CertificateVerdict): string {
 const BY_TRUST = {
   trusted: 'valid',
   'not-trusted': 'NOT VALID, because its signer is not trusted',
-  'not-checked': 'signature valid, signer not checked',
+  'not-checked': 'valid for the key in the file',
 } as const

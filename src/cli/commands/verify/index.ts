@@ -21,9 +21,9 @@ export const verify = declared.action(async (path, further, options) => {
       if (error instanceof CheckFailed) return error
       throw error
     })
-    if (options.json !== true && stamps !== undefined) printResult(false, undefined, stamps.text)
+    if (options.json !== true && stamps?.isDecided === true) printResult(false, undefined, stamps.text)
     if (options.json !== true) say(`${path} was read as ${ALL_KINDS[evidence.kind].name}`)
-    failUnless(failed === undefined)
+    failUnless(failed === undefined && stamps?.isDecided !== false)
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
     if (error.code === 'verify/bad-option') throw usage(error.message, error.remedy)
@@ -36,7 +36,6 @@ export const verify = declared.action(async (path, further, options) => {
 
 const ALL_KINDS = {
   ...KINDS,
-  records: { ...KINDS.records, options: [...KINDS.records.options, 'strict'] },
   ledger: { name: "a replica's data folder", options: ['genesis'] },
 } as const
 
@@ -60,7 +59,9 @@ function checkFlags(path: string, kind: Evidence['kind'], { json: _, part: __, .
   const flagOf = (key: string): string => declared.options.find((it) => it.attributeName() === key)?.long ?? key
   // Allow `--page` for any state proof here, because whether it applies depends on the key, which is checked later.
   const like: typeof APPLIES_LIKE = kind === 'state' ? { ...APPLIES_LIKE, page: 'genesis' } : APPLIES_LIKE
-  const given = Object.keys(flags).map((key) => [like[key] ?? key, flagOf(key)] as const)
+  const given = Object.keys(flags).map(
+    (key) => [like[key] ?? key, key === 'strict' && !flags.strict ? '--no-strict' : flagOf(key)] as const,
+  )
   return checkOptions({ name: `${path}, which is ${name}`, options }, given, flagOf)
 }
 

@@ -38,8 +38,14 @@ export const declared = checking('verify')
   .option('--outlet <id>', 'outlet on the bill, such as DE*ABC*E100*1; only its charges count')
   .option('--user <id>', 'card or contract on the bill; only its charges count')
   .option('--session [time]', 'the bill covers one charging session: the only one, or the one at this time')
-  .option('--strict', 'fail unless every charge detail record matches (default: only if one differs)')
-  .option('--public-key <file>', "the meter's public key, for signed records (default: the key in the file)")
+  .option('--strict', 'fail unless every charge detail record matches (the default)')
+  .option('--no-strict', 'accept undecided charge detail records')
+  .option(
+    '--public-key <file>',
+    "the meter's public key from its label or its operator, or a list of keys; may be repeated",
+    collect,
+  )
+  .option('--trust-file-key', 'accept a key or certificate that comes only from the file, although anyone can make one')
   .option('--curve <name>', 'curve, if the public key is a raw point')
   .option(
     '--trust <file>',

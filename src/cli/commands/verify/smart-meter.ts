@@ -10,10 +10,11 @@ import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { lightOf } from '../../check.js'
 import { readBillPeriod, wordingOf } from '../../options/bill-period.js'
+import { givenKeys } from '../../options/public-keys.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
+import { undecidedRows } from '../../text/undecided-text.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
-import { givenKey } from './records.js'
 import { titledReport } from './series.js'
 
 /** Verifies exports from a smart meter gateway, compares them with the bill, and prints the verdict. */
@@ -22,18 +23,20 @@ export async function printSmartMeter(
   flags: VerifyOptions,
   furtherPaths: readonly string[] = [],
 ): Promise<void> {
-  const { proof, page, json } = flags
+  const { proof, page, trustFileKey, json } = flags
   refuseExisting(page)
   const question = { ...flags, ...readBillPeriod(flags) }
   const proofs = proof === undefined ? undefined : { light: lightOf(flags), texts: [readTextFile(proof)] }
   const exports = readProfiles(await exportTexts(bytes, furtherPaths, flags.part))
-  const verdict = verifySmartMeter(nativeSuite, exports, question, { given: givenKey(flags), proofs })
+  const verdict = verifySmartMeter(nativeSuite, exports, question, { given: givenKeys(flags), proofs, trustFileKey })
   if (page !== undefined) {
     writeNewFile(page, pageOf(verdict, wordingOf(flags, flags.language)))
     say(`page written to ${page}`)
   }
   const report = smartMeterReport(verdict, wordingOf(flags))
-  const limits = report.notProven.map((it) => ['not proven', it] as const)
+  // The report already shows the keys.
+  const steps = verdict.undecided === undefined ? [] : undecidedRows({ ...verdict.undecided, keys: [] }, '')
+  const limits = [...steps, ...report.notProven.map((it) => ['not proven', it] as const)]
   printResult(json, { kind, ...verdict, wrappers }, titledReport(stateOf(verdict), verdict.bill, report, limits))
   failUnless(verdict.valid && (verdict.bill === null || verdict.bill.verdict === 'matches'))
 }
@@ -58,10 +61,11 @@ async function exportTexts(first: Uint8Array, paths: readonly string[], part?: s
 const BY_SOURCE = {
   attested: 'valid, and the network attests the key',
   given: 'valid for the given key',
-  stated: 'signatures match the key in the file',
+  stated: 'valid for the key in the file',
 } as const
 
 function stateOf(verdict: SmartMeterVerdict): string {
+  if (verdict.undecided !== undefined) return 'NOT DECIDED: the key comes only from the file'
   if (verdict.key !== null) return BY_SOURCE[verdict.key.source]
   return isUnchecked(verdict) ? 'NOT CHECKED' : 'NOT VALID'
 }

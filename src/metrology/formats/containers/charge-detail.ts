@@ -18,13 +18,20 @@ export interface ChargeDetail {
   /** Start and end of the OICP session, which encloses the charging time. */
   readonly sessionStart: string | undefined
   readonly sessionEnd: string | undefined
-  /** Total reservation and parking time, in hours. Infinite if the record mentions such time but gives no duration. */
-  readonly idleHours: number
+  /** The hours that an OCPI record states besides `total_time`. */
+  readonly statedHours: StatedHours
+  /** Whether an OCPI record charges for a reservation. That says nothing about how long the reservation lasted. */
+  readonly hasReservationCost: boolean
   /** The operator that issued the record. Ids are unique only per operator. */
   readonly party: string
-  /** For a credit record, the id of the record that it cancels. */
+  /**
+   * For a credit record, the id of the record that it cancels. OCPI requires a credit to negate the cost, so a record
+   * with a positive cost, or none, is a bill whatever its flag says.
+   */
   readonly credits: string | undefined
-  readonly cost: string | undefined
+  /** The amounts in `total_cost`, before and after taxes. An amount is `undefined` if it is not stated. */
+  readonly costs: readonly (string | undefined)[]
+  readonly currency: string | undefined
   /** The ids of the card and of its contract. */
   readonly users: readonly string[]
   /** The id of the EVSE. */
@@ -33,12 +40,25 @@ export interface ChargeDetail {
   readonly isUnread?: true
 }
 
+/** Durations in hours, as written. */
+export interface StatedHours {
+  /** The `TIME`, `PARKING_TIME` and `RESERVATION_TIME` volumes of the charging periods. */
+  readonly charging: readonly string[]
+  readonly parking: readonly string[]
+  readonly reservation: readonly string[]
+  /** `total_parking_time`, if the record has it. */
+  readonly totalParking: readonly string[]
+}
+
 const OCPI = { energy: 'total_energy', start: 'start_date_time', end: 'end_date_time', hours: 'total_time' } as const
 const OICP = { energy: 'ConsumedEnergy', start: 'ChargingStart', end: 'ChargingEnd', hours: 'total_time' } as const
 
 /** Puts quotes around the amounts in JSON text, so that parsing keeps the trailing zeros that show their precision. */
 export const withExactTotals = (json: string): string =>
-  json.replaceAll(/("(?:total_energy|total_time|volume|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
+  json.replaceAll(
+    /("(?:total_energy|total_time|total_parking_time|volume|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g,
+    '$1"$2"',
+  )
 
 /**
  * Returns how many charge detail records a text seems to have, whether or not it is valid JSON. Returns 0 if the text
@@ -70,7 +90,10 @@ export function chargeDetailOf(members: Members): ChargeDetail | undefined {
 function detailOf(members: Members, names: ChargeDetail['names'], id: string | undefined): ChargeDetail {
   const tokens = [members.cdr_token, ...Object.values(objectOf(members.Identification))].map(objectOf)
   const users = [members.auth_id, ...tokens.flatMap((it) => [it.uid, it.contract_id, it.UID, it.EvcoID])]
-  const price = objectOf(members.total_cost)
+  // OICP has none of the fields with which OCPI explains a longer session or cancels a record.
+  const ocpi = names === OCPI ? members : {}
+  const costs = amountsOf(ocpi.total_cost)
+  const isRefund = costs.some((it) => it !== undefined) && costs.every((it) => it === undefined || Number(it) <= 0)
   return {
     id,
     names,
@@ -82,14 +105,21 @@ function detailOf(members: Members, names: ChargeDetail['names'], id: string | u
     hours: text(members[names.hours]),
     sessionStart: text(members.SessionStart),
     sessionEnd: text(members.SessionEnd),
-    idleHours: idleHoursOf(members),
+    statedHours: {
+      charging: volumesOf(ocpi, 'TIME'),
+      parking: volumesOf(ocpi, 'PARKING_TIME'),
+      reservation: volumesOf(ocpi, 'RESERVATION_TIME'),
+      totalParking: (ocpi.total_parking_time ?? null) === null ? [] : [text(ocpi.total_parking_time) ?? ''],
+    },
+    hasReservationCost: amountsOf(ocpi.total_reservation_cost).some((it) => Number(it) > 0),
     // An EVSE id begins with the country and the operator.
     party: [members.country_code, members.party_id, text(members.EvseID)?.replaceAll('*', '').slice(0, 5)]
       .map(text)
       .join()
       .toLowerCase(),
-    credits: members.credit === true ? text(members.credit_reference_id) : undefined,
-    cost: text(price.excl_vat ?? price.before_taxes ?? members.total_cost),
+    credits: ocpi.credit === true && isRefund ? text(ocpi.credit_reference_id) : undefined,
+    costs,
+    currency: text(ocpi.currency),
     users: users.flatMap((it) => text(it) || []),
     outlet: text(objectOf(members.cdr_location).evse_id ?? members.EvseID),
   }
@@ -101,14 +131,8 @@ const volumesOf = (members: Members, kind: string): readonly string[] =>
     .filter(({ type }) => type === kind)
     .map(({ volume }) => text(volume) ?? '')
 
-function idleHoursOf(members: Members): number {
-  const { total_parking_time: parking, total_reservation_cost: reservation } = members
-  const hoursIn = (volume: string): number =>
-    /^-?\d/.test(volume) && !Number.isNaN(Number(volume)) ? Number(volume) : Infinity
-  const hoursOf = (kind: string): number => volumesOf(members, kind).reduce((sum, volume) => sum + hoursIn(volume), 0)
-  const unstated = typeof reservation === 'object' && reservation !== null ? Number.POSITIVE_INFINITY : 0
-  return (
-    Math.max(hoursOf('PARKING_TIME'), typeof parking === 'number' ? parking : 0) +
-    (hoursOf('RESERVATION_TIME') || unstated)
-  )
+/** Returns a price's amounts. It is a number in OCPI 2.1.1, and lists its taxes separately in 2.3.0. */
+function amountsOf(price: unknown): readonly (string | undefined)[] {
+  const { excl_vat: net, incl_vat: gross, before_taxes: untaxed, taxes } = objectOf(price)
+  return [net ?? untaxed ?? price, gross, ...listOf(taxes).map(({ amount }) => amount)].map(text)
 }
