@@ -214,6 +214,8 @@ verify home/export.xml: --billed 26kWh exit:1
 
 /** Command lines for calibrations from a counter, the instrument behind a result, and safe stops. */
 const COUNTER_COMMANDS = `
+measure propose platform-2 2.0.0: @tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-6 as:maker
+measure approve platform-2 2.0.0: --code net-mass.js as:notified
 measure propose platform-2: 1.0.0 {} --device-parameters {"tareGram":{"minimum":0,"maximum":500}} --device-values tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-5 as:maker
 measure approve platform-2: 1.0.0 --code net-mass.js as:notified
 measure register ramp: platform-2 --instrument scale-1 as:utility
@@ -230,8 +232,6 @@ status --safe-to-stop: exit:1
 /** Command lines for device values that were corrected after a result, or that a version ignores. */
 const CORRECTION_COMMANDS = `
 measure calibrate --reason: correction --from-counter 2 ramp 1.0.0 {"tareGram":205} as:notified
-measure propose platform-2 2.0.0: @tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-6 as:maker
-measure approve platform-2 2.0.0: --code net-mass.js as:notified
 measure reevaluate --json: late.json
 measure identify ramp:
 meter show scale-1:

@@ -63,7 +63,7 @@ describe('a charge detail record', () => {
       { id: 'C-1', verdict: 'matches' },
       { id: null, verdict: 'undecided' },
     ])
-    expect((await verify(file, '--strict')).exit).toBe(1)
+    expect((await verify(file)).exit).toBe(1)
   })
 
   it.each([
@@ -100,11 +100,12 @@ describe('a charge detail record', () => {
   ])(
     'that bills 11.75 kWh, and whose charging periods state %s kWh, gets the verdict "%s"',
     async (volumes, verdict) => {
-      const dimensions = (volume) => `{"dimensions":[{"type":"TIME","volume":99},{"type":"ENERGY","volume":${volume}}]}`
+      const dimensions = (volume) =>
+        `{"dimensions":[{"type":"MAX_POWER","volume":99},{"type":"ENERGY","volume":${volume}}]}`
       const periods = `[${volumes.split(', ').map(dimensions)}]`
       const file = cdr('11.75', undefined, { charging_periods: '!' }).replace('"!"', periods)
       expect((await verdictOf(file)).chargeDetails).toMatchObject([{ verdict, energy: { verdict: 'matches' } }])
-      const { exit, title } = await verify(file, '--strict')
+      const { exit, title } = await verify(file)
       expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
     },
   )
@@ -128,17 +129,26 @@ describe('a charge detail record', () => {
     },
   )
 
-  it('is undecided if its amount matches only after rounding, and then fails only with --strict', async () => {
-    const { exit, stdout } = await verify(cdr('11.7'))
-    expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
-    expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
-    expect((await verify(cdr('11.75'), '--strict')).exit).toBe(0)
+  it('is undecided if its amount matches only after rounding, and then passes only with --no-strict', async () => {
+    const { exit, stdout, stderr } = await verify(cdr('11.7'))
+    expect([exit, stdout]).toEqual([1, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
+    expect(stderr).toContain('pass --no-strict')
+    const exits: unknown[] = []
+    for (const [energy, flag] of [
+      ['11.7', '--strict'],
+      ['11.7', '--no-strict'],
+      ['31.75', '--no-strict'],
+    ])
+      exits.push((await verify(cdr(energy), flag)).exit)
+    expect(exits).toEqual([1, 0, 1])
+    expect((await verdictOf(cdr('11.7'))).accepted).toBe(false)
+    expect((await verdictOf(cdr('11.7'), { publicKey, strict: false })).accepted).toBe(true)
   })
 
   it('is counted only once if a log repeats it, and must match the card and the outlet in the signed records', async () => {
     const signed = [BEGIN, END].map((it) => withMembers(it, '"ID":"04A1","CI":"DE*ABC*E1*2"'))
     const at = (evse: string) => cdr('11.75', signed, { cdr_token: { uid: '04a1' }, cdr_location: { evse_id: evse } })
-    const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`, '--strict')
+    const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`)
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/card +04A1\n +outlet +DE\*ABC\*E1\*2/)])
     expect((await verify(at('DE*ABC*E1*1'))).stdout).toContain('No charge has the meter, the outlet and the card')
     const otherCard = at('DEABCE12').replace('"uid":"04a1"', '"uid":"04b2"')
@@ -153,28 +163,67 @@ describe('a charge detail record', () => {
     const { exit, title } = await verify(cdr('11.75', undefined, { [member]: value }))
     expect([exit, title]).toEqual([1, `the charge detail record C-1 DIFFERS from its signed values in ${member}`])
     const unset = record(1, 'B', 10, 100_000, { TM: ocmfTime(START_MS, 'U') })
-    const outcome = await verify(cdr('11.75', [unset, END], { [member]: value }))
+    const outcome = await verify(cdr('11.75', [unset, END], { [member]: value }), '--no-strict')
     expect([outcome.exit, outcome.stdout]).toEqual([0, expect.stringContaining('not compared')])
   })
 
+  const periods = (volumes: Readonly<Record<string, unknown>>) => ({
+    charging_periods: Object.entries(volumes).map(([type, volume]) => ({ dimensions: [{ type, volume }] })),
+  })
+  const early = { start_date_time: '2026-03-01T08:00:00Z', total_time: 3 }
+  const late = { end_date_time: '2026-03-01T13:00:00Z', total_time: 3 }
+  const both = { ...early, ...late, total_time: 5 }
+  const reservationCost = (excl_vat: number) => ({ total_reservation_cost: { excl_vat } })
   it.each([
-    { charging_periods: [{ dimensions: [{ type: 'RESERVATION_TIME', volume: 0.5 }] }] },
-    { total_parking_time: 0.5 },
-  ])(
-    'that declares idle time (%j) may state a longer duration than the meter signed, but not a shorter one',
-    async (idle) => {
-      const longer = { start_date_time: '2026-03-01T09:30:00Z', end_date_time: '2026-03-01T11:30:00Z', total_time: 2 }
-      expect((await verify(cdr('11.75', undefined, { ...idle, ...longer }))).exit).toBe(0)
-      expect((await verify(cdr('11.75', undefined, longer))).exit).toBe(1)
-      expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
-    },
-  )
+    ['parking explains a late end', { ...late, total_parking_time: 2 }, 'matches'],
+    ['parking explains an early start', { ...early, ...periods({ PARKING_TIME: 2, TIME: 1 }) }, 'matches'],
+    ['a reservation explains an early start', { ...early, ...periods({ RESERVATION_TIME: 2, TIME: 1 }) }, 'matches'],
+    [
+      'both explain their own end',
+      { ...both, ...periods({ RESERVATION_TIME: 2, TIME: 1, PARKING_TIME: 2 }) },
+      'matches',
+    ],
+    ['parking lies within the signed session', periods({ TIME: 0.75, PARKING_TIME: 0.25 }), 'matches'],
+    ['a reservation explains no late end', { ...late, ...periods({ RESERVATION_TIME: 2 }) }, 'differs'],
+    ['a reservation cost explains no late end', { ...late, ...reservationCost(2) }, 'differs'],
+    ['a free reservation explains nothing', { ...early, ...reservationCost(0) }, 'differs'],
+    ['a reservation cost states no duration', { ...early, ...reservationCost(2) }, 'undecided'],
+    [
+      'a reservation explains only its duration',
+      { ...early, ...periods({ RESERVATION_TIME: 1 }), ...reservationCost(2) },
+      'differs',
+    ],
+    ['parking explains only its duration', { ...late, total_parking_time: 1 }, 'differs'],
+    ['parking counts only once', { ...both, total_time: undefined, total_parking_time: 2 }, 'differs'],
+    [
+      'parking explains no shorter session',
+      { start_date_time: '2026-03-01T10:30:00Z', total_parking_time: 1 },
+      'differs',
+    ],
+    ['unreadable parking explains nothing', { ...late, ...periods({ PARKING_TIME: 'long' }) }, 'differs'],
+    ['an unreadable time is not accepted', periods({ TIME: '9,0' }), 'undecided'],
+    ['charging cannot outlast the signed session', periods({ TIME: 9 }), 'differs'],
+    ['parking is not charging', { ...late, total_parking_time: 2, ...periods({ TIME: 3 }) }, 'differs'],
+    ['parking cannot outlast the session', periods({ PARKING_TIME: 9 }), 'undecided'],
+    ['total parking cannot outlast the session', { total_parking_time: 9 }, 'undecided'],
+    ['an hour is either charging or parking', periods({ TIME: 1, PARKING_TIME: 1 }), 'undecided'],
+    ['a reservation needs an early start', periods({ RESERVATION_TIME: 0.5 }), 'undecided'],
+    ['total_time must fit between start and end', { total_time: 2, total_parking_time: 1 }, 'undecided'],
+  ])('is excused by an unsigned field only as OCPI defines it: %s', async (_, fields, verdict) => {
+    expect((await verdictOf(cdr('11.75', undefined, fields))).chargeDetails).toMatchObject([{ verdict }])
+  })
+
+  it("is not excused by OCPI's fields if it is an OICP record", async () => {
+    const oicp = { total_energy: undefined, total_time: undefined, ConsumedEnergy: 11.75, total_parking_time: 2 }
+    const file = cdr('11.75', undefined, { ...oicp, ChargingEnd: late.end_date_time })
+    expect((await verdictOf(file)).chargeDetails).toMatchObject([{ verdict: 'differs' }])
+  })
 
   it('is undecided if it states another date than a meter with a relative clock signed, and fails if it also overstates the duration', async () => {
     const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
     const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
-    expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
-    const { exit, stdout } = await verify(cdr('11.75', relative, later), '--strict')
+    expect((await verify(cdr('11.75', relative))).exit).toBe(0)
+    const { exit, stdout } = await verify(cdr('11.75', relative, later))
     expect([exit, stdout]).toEqual([1, expect.stringMatching(/NOT DECIDED: its energy matches.*another charge/s)])
     expect((await verify(cdr('11.75', relative, { ...later, total_time: 9 }))).title).toMatch(
       /DIFFERS .* in total_time$/,
@@ -232,6 +281,13 @@ describe('a charge detail record', () => {
     ['31.75', {}, 0],
     ['31.75', { total_energy: -31.75 }, 0],
     ['11.75', { total_cost: { excl_vat: -0.01 } }, 1],
+    ['31.75', { total_cost: { excl_vat: 5 } }, 1],
+    ['11.75', { total_cost: { excl_vat: 5 }, credit_reference_id: 'C-2' }, 1],
+    ['31.75', { total_cost: { excl_vat: -5, incl_vat: -1 } }, 1],
+    ['31.75', { total_cost: undefined }, 1],
+    ['31.75', { currency: 'HUF' }, 1],
+    ['31.75', { cdr_token: { uid: 'other' } }, 1],
+    ['31.75', { id: 'C-1' }, 1],
     ['11.75', { credit_reference_id: 'C-9' }, 1],
     ['11.75', { party_id: 'XYZ' }, 1],
     ['11.75', { credit: false }, 1],
@@ -244,9 +300,16 @@ describe('a charge detail record', () => {
         cdr(energy, undefined, credit),
         cdr('11.75', undefined, { id: 'C-2' }),
       ]
-      expect((await verify(`[${list}]`, '--strict')).exit).toBe(exit)
+      expect((await verify(`[${list}]`)).exit).toBe(exit)
     },
   )
+
+  it('that is flagged as a credit, but has a positive cost, bills its session a second time', async () => {
+    const cost = { total_cost: { excl_vat: 5 } }
+    const again = cdr('11.75', undefined, { ...cost, id: 'C-2', credit: true, credit_reference_id: 'C-0' })
+    const { chargeDetails } = await verdictOf(`[${cdr('11.75', undefined, cost)},${again}]`)
+    expect(chargeDetails?.map(({ verdict }) => verdict)).toEqual(['undecided', 'undecided'])
+  })
 
   it('is compared with its own signed values, even in a list, in a log, or in base64', async () => {
     const other = [record(7, 'B', 10, 200_000), record(8, 'E', 11, 205_000)].map((it) => btoa(it))
@@ -268,7 +331,7 @@ describe('a charge detail record', () => {
     [/total_energy is not a number/, cdr('"31,75"')],
   ])('is reported with a reason if it is undecided: %s', async (cause, file) => {
     const { exit, title, stdout } = await verify(file)
-    expect([exit, title, stdout]).toEqual([0, expect.stringContaining('NOT DECIDED'), expect.stringMatching(cause)])
+    expect([exit, title, stdout]).toEqual([1, expect.stringContaining('NOT DECIDED'), expect.stringMatching(cause)])
   })
 
   const weak = testKey('secp192r1', 3_790)
@@ -336,4 +399,84 @@ describe('--billed with signed records', () => {
       if (verdict === 'undecided') expect(bill?.problem).toContain('Those before and after it would show it')
     },
   )
+})
+
+describe('a key that comes only from the file', () => {
+  const withKey = (energy: string, key = publicKey): string =>
+    cdr(energy).replace('"encoding_method"', `"public_key":"${key}",$&`)
+  const run = (file: string, ...more: readonly string[]) => {
+    writeFileSync(at('file'), file)
+    return inProcess('verify', at('file'), ...more)
+  }
+  const keyFile = (name: string, text: string): readonly string[] => {
+    writeFileSync(at(name), text)
+    return ['--public-key', at(name)]
+  }
+
+  it('leaves the file, the bill and its charge detail records undecided, and is shown with the way to confirm it', async () => {
+    const verdict = await verdictOf(withKey('11.75'), { billed: '11.75 kWh', strict: false })
+    expect(verdict).toMatchObject({
+      valid: false,
+      accepted: false,
+      undecided: { code: 'proof/not-decided', keys: [publicKey], remedy: expect.stringContaining('trustFileKey') },
+      bill: { verdict: 'undecided' },
+      chargeDetails: [{ verdict: 'undecided' }],
+      records: [{ cryptographic: { verdict: 'good' } }, { cryptographic: { verdict: 'good' } }],
+    })
+    expect(JSON.stringify(verdict)).not.toContain('matches')
+    const { exit, stdout } = await run(withKey('11.75'), '--billed', '11.75 kWh', '--no-strict')
+    expect([exit, stdout]).toEqual([
+      1,
+      expect.stringMatching(`NOT DECIDED[^]*${publicKey}[^]*--public-key.*--trust-file-key`),
+    ])
+    expect(stdout).not.toMatch(/not valid|matches/i)
+  })
+
+  it('can still show that a bill or a charge detail record differs', async () => {
+    expect(await verdictOf(withKey('31.75'), { billed: '31.75 kWh' })).toMatchObject({
+      valid: false,
+      bill: { verdict: 'differs' },
+      chargeDetails: [{ verdict: 'differs' }],
+    })
+  })
+
+  it('is accepted with --trust-file-key, which cannot be combined with a key', async () => {
+    expect((await run(withKey('11.75'), '--trust-file-key')).exit).toBe(0)
+    expect(await verdictOf(withKey('11.75'), { trustFileKey: true })).toMatchObject({ valid: true, accepted: true })
+    expect((await run(withKey('11.75'), '--trust-file-key', '--public-key', at('key'))).exit).toBe(2)
+    expect((await verdictOf(withKey('11.75'), { publicKey, trustFileKey: false })).valid).toBe(true)
+  })
+
+  const spki = (key: string): string => `3059301306072a8648ce3d020106082a8648ce3d030107034200${key}`
+  const pem = (key: string): string =>
+    `-----BEGIN PUBLIC KEY-----\n${Buffer.from(spki(key), 'hex').toString('base64')}\n-----END PUBLIC KEY-----\n`
+  const [second, third] = [meterKey(2).key, meterKey(3).key]
+  it.each([
+    ['bare points', `${second}\r\n${publicKey}\r\n`],
+    ['hexadecimal DER', `${spki(second)}\n${spki(publicKey)}`],
+    ['PEM blocks', pem(second) + pem(publicKey)],
+    ['a table', `meter,key\nm-2,${second}\nm-1,"${publicKey}"\n`],
+  ])('is confirmed by a list of keys, which also serves records that state none: %s', async (_, list) => {
+    for (const file of [withKey('11.75'), withKey('11.75', second), cdr('11.75')]) {
+      expect((await run(file, ...keyFile('list', list))).exit).toBe(0)
+      expect((await verdictOf(file, { publicKey: list })).accepted).toBe(true)
+    }
+  })
+
+  it('is confirmed by one of several key files, or of an array of keys', async () => {
+    expect((await run(withKey('11.75'), '--public-key', at('key'), ...keyFile('second', second))).exit).toBe(0)
+    expect((await verdictOf(withKey('11.75'), { publicKey: [second, publicKey] })).accepted).toBe(true)
+    await expect(verdictOf(withKey('11.75'), { publicKey: [] })).rejects.toMatchObject({ code: 'keys/invalid' })
+  })
+
+  it('stays undecided if a list lacks it, and the file itself is no list of keys', async () => {
+    const list = `${second}\n# revoked: ,${publicKey}\n${third}`
+    expect(await verdictOf(withKey('11.75'), { publicKey: list })).toMatchObject({
+      valid: false,
+      undecided: { keys: [publicKey] },
+      chargeDetails: [{ verdict: 'undecided' }],
+    })
+    expect((await verdictOf(cdr('11.75'), { publicKey: list })).records[0].cryptographic.verdict).toBe('bad')
+    expect((await run(withKey('11.75'), '--public-key', at('file'))).stderr).toContain('keys/invalid')
+  })
 })

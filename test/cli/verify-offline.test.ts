@@ -119,13 +119,12 @@ describe('records in formats other than OCMF', () => {
     expect(stdout).toMatch(/reading +2026-03-01T10:30:00.000 local time {2}E/)
   })
 
-  it("are checked against their embedded key if no key is given, with a warning that the key's owner is not proven", async () => {
+  it('are not decided if their key comes only from the record, although the signature is good', async () => {
     const { exit, stdout } = await offline(pcdfRecord(key))
-    const first = /^signature matches the key in the file\n {2}not proven +whose key it is: .* --public-key, or use/
-    expect([exit, stdout]).toEqual([0, expect.stringMatching(first)])
-    expect(stdout).not.toMatch(/\b(good|valid)\b/)
+    const first = `^NOT DECIDED: the signature is good.*\n  public key +${key.key}\n  what to do .* --public-key`
+    expect([exit, stdout]).toEqual([1, expect.stringMatching(first)])
     const json = lastJson(await offline(pcdfRecord(key), '--json'))
-    expect(json).toMatchObject({ cryptographic: { verdict: 'good' }, key: { source: 'stated' } })
+    expect(json).toMatchObject({ valid: false, cryptographic: { verdict: 'good' }, key: { source: 'stated' } })
     const changed = await offline(pcdfRecord(key).replace('0012.345', '0002.345'))
     expect([changed.exit, changed.stdout]).toEqual([
       1,

@@ -68,7 +68,7 @@ describe('a recalibration', () => {
   })
 
   it('applies at once to unsigned data', () => {
-    const bench = new DeviceBench().withDevice()
+    const bench = new DeviceBench().switchTo('1.4.0').withDevice()
     bench.calibrate({ gainPpm: 10 })
     bench.calibrate({ gainPpm: 20 }, 'body')
     expect([10, 20].map((gainPpm) => bench.recordWith({ gainPpm }).code)).toEqual(['measuring/not-attested', ''])
@@ -115,7 +115,7 @@ describe('an authority', () => {
   })
 
   it('cannot recalibrate a system that it operates', () => {
-    const bench = new DeviceBench().withDevice()
+    const bench = new DeviceBench().switchTo('1.4.0').withDevice()
     bench.register('own', 'heat', { operator: 'body' })
     bench.calibrate({ gainPpm: 10 }, 'maker', { system: 'own' })
     expect(outcomeOf(bench.calibrate({ gainPpm: 20 }, 'body', { system: 'own' }))).toMatch(OWN)
@@ -153,7 +153,7 @@ describe('a software version that ignores a device parameter', () => {
   const IGNORES = 'measuring/not-calibrated 0.1.0 ignores the device value gainPpm, which 1.0.0 applies'
 
   it('is refused on systems calibrated with that parameter, as long as a version that uses the parameter is in effect', () => {
-    const bench = new DeviceBench().withUncorrectedVersions()
+    const bench = new DeviceBench().switchTo('1.4.0').withUncorrectedVersions()
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toBe(IGNORES)
     bench.register('other', 'heat')
     expect(bench.measure('other', '0.1.0', BRAKE).code).toBe('')
@@ -162,7 +162,7 @@ describe('a software version that ignores a device parameter', () => {
   })
 
   it('is refused even if the version that uses the parameter has never run', () => {
-    const bench = new DeviceBench().withUncorrectedVersions()
+    const bench = new DeviceBench().switchTo('1.4.0').withUncorrectedVersions()
     bench.approveDeclaring([GAIN], { version: '2.0.0', supersedes: '1.0.0' })
     expect(outcomeOf(bench.measure('flat', '0.1.0', BRAKE))).toContain('which 2.0.0 applies')
   })
@@ -191,7 +191,7 @@ describe('a software version that ignores a device parameter', () => {
   })
 
   it('gets the usual refused-version outcome once it has been withdrawn', () => {
-    const bench = new DeviceBench().withUncorrectedVersions()
+    const bench = new DeviceBench().switchTo('1.4.0').withUncorrectedVersions()
     bench.withdrawAs('body', '0.1.0')
     expect(bench.measure('flat', '0.1.0', BRAKE).value.outcome).toBe('refused-version')
   })
@@ -199,7 +199,7 @@ describe('a software version that ignores a device parameter', () => {
 
 describe('transferring an instrument', () => {
   it('stops the former operator from recording results of built-in algorithms, deployed algorithms and programs, until the instrument is transferred back', () => {
-    const bench = new DeviceBench().withInstrument()
+    const bench = new DeviceBench().switchTo('1.4.0').withInstrument()
     bench.transfer('body')
     const refusal = 'measuring/not-operator meter was transferred to body, which needs a system of its own'
     expect(['scale', 'brake'].map((system) => outcomeOf(bench.signed(system, 1)))).toEqual([refusal, refusal])
@@ -211,7 +211,7 @@ describe('transferring an instrument', () => {
   })
 
   it('stops an organization from recording results if the former operator appointed it, but not if the manufacturer did', () => {
-    const bench = new DeviceBench().withInstrument()
+    const bench = new DeviceBench().switchTo('1.4.0').withInstrument()
     bench.transfer('maker')
     const register = (system: string, from: string) =>
       bench.send('register', { system, software: 'brake', operator: 'ptb', instrument: 'meter' }, from).code
@@ -226,7 +226,7 @@ describe('transferring an instrument', () => {
   })
 
   it('stops the former operator from recording results, even in a system that the manufacturer registered', () => {
-    const bench = new DeviceBench().withInstrument()
+    const bench = new DeviceBench().switchTo('1.4.0').withInstrument()
     const args = { system: 'delivered', software: 'brake', operator: 'grid', instrument: 'meter' }
     expect(bench.send('register', args, 'maker').code).toBe('')
     bench.transfer('body')
@@ -234,7 +234,7 @@ describe('transferring an instrument', () => {
   })
 
   it('lets the new operator appoint the former operator to run a system', () => {
-    const bench = new DeviceBench().withInstrument()
+    const bench = new DeviceBench().switchTo('1.4.0').withInstrument()
     bench.transfer('body')
     const args = { system: 'service', software: 'brake', operator: 'grid', instrument: 'meter' }
     expect(bench.send('register', args, 'body').code).toBe('')
@@ -244,7 +244,7 @@ describe('transferring an instrument', () => {
 
 describe("a result's quality findings", () => {
   it('report an expired verification in both the result and the event, without changing findingHash', () => {
-    const bench = new DeviceBench().withInstrument()
+    const bench = new DeviceBench().switchTo('1.4.0').withInstrument()
     const before = bench.signed('brake', 1).value
     expect(before.quality).toEqual({ findings: [] })
     const period = { instrument: 'meter', sinceMs: 0, untilMs: bench.chain.timeMs }
@@ -255,7 +255,7 @@ describe("a result's quality findings", () => {
   })
 
   it('report an instrument key on a weak elliptic curve', () => {
-    const bench = new DeviceBench().withInstrument()
+    const bench = new DeviceBench().switchTo('1.4.0').withInstrument()
     const key = testKey('secp192r1', 2)
     bench.chain.enliven('old', key, { operator: 'grid' })
     bench.register('weak', 'brake', { instrument: 'old' })
@@ -264,7 +264,7 @@ describe("a result's quality findings", () => {
   })
 
   it('are absent for unsigned raw data', () => {
-    const { outcome, quality } = new DeviceBench().withProgram().record().value
+    const { outcome, quality } = new DeviceBench().switchTo('1.4.0').withProgram().record().value
     expect([outcome, quality]).toEqual(['measured', undefined])
   })
 })

@@ -6,7 +6,7 @@ import { BRAKE, fileOf, LOAD } from './measuring-bench.js'
 import { ProgramBench, RESULT, sha256, VECTOR } from './measuring-programs.js'
 import type { Result } from './support.js'
 
-/** Calls of `measuring` 1.3.0 and 1.4.0. */
+/** Calls of `measuring` 1.3.0 and later. */
 
 export const GAIN = { name: 'gainPpm', minimum: -500, maximum: 500 }
 export const OFFSET = { name: 'offset', minimum: 0, maximum: 9 }
@@ -120,13 +120,17 @@ const CASES: Readonly<Record<string, (it: DeviceBench) => Result>> = {
   'calibrate bad-parameters': (it) => it.withDevice().calibrate({ gainPpm: 501 }),
   'calibrate sealed': (it) => it.withDevice().calibrate({ gainPpm: 1 }, 'body'),
   'calibrate no-instrument': (it) => it.withDevice().calibrate({ gainPpm: 1 }, 'maker', { fromCounter: 1 }),
+  'calibrate no-counter': (it) => {
+    it.withDevice().calibrateMeter({ gainPpm: 1 }, 'maker')
+    return it.calibrateMeter({ gainPpm: 2 }, 'body')
+  },
   'measureAttested not-calibrated': (it) => it.withDevice().recordWith({}),
   'measure not-calibrated': (it) => it.withUncorrectedVersions().measure('flat', '0.1.0', BRAKE),
   'measureCode not-calibrated': (it) => it.withUncorrectedVersions().code('flat', LOAD, { version: '0.2.0' }),
   'measureSigned not-calibrated': (it) => it.withUncorrectedVersions().signed('metered', 1, { version: '0.1.0' }),
 }
 
-/** Produces every refusal that 1.3.0 and 1.4.0 add, for refusals.test.ts. */
+/** Produces every refusal that 1.3.0 and later versions add, for refusals.test.ts. */
 export const DEVICE_CASES = Object.fromEntries(
   Object.entries(CASES).map(([name, produce]) => [
     `measuring.${name.replace(' ', ' measuring/')}`,

@@ -97,7 +97,18 @@ export async function recordPrograms(processes: RealNetwork) {
       const options = ['--counter', counter, '--instrument-key', pem, '--out', at(`shop-${counter}.json`)]
       await as('maker', 'measure', 'run', 'shop', '1.0.0', '{"gram":700}', ...options)
     }
-    await as('notified', 'measure', 'calibrate', 'shop', '1.0.0', '{"tare":210}', '--reason', '<b>drift</b>')
+    await as(
+      'notified',
+      'measure',
+      'calibrate',
+      'shop',
+      '1.0.0',
+      '{"tare":210}',
+      '--reason',
+      '<b>drift</b>',
+      '--from-counter',
+      '4',
+    )
     return at('shop-2.json.data')
   }
 

@@ -274,6 +274,7 @@ async function program(submit: Submit, network: RealNetwork): Promise<void> {
   const [software, version, system, codeHash] = ['heat', '1.0.0', 'flat-7', hashOf(code)]
   const vectors = [{ rawData: hashOf(rawData), result: resultWith(4), deviceValues: '{"gain":0}' }]
   const deviceParameters = [{ name: 'gain', minimum: -5, maximum: 5 }]
+  const retiredParameters = ['offset']
   const terms = { parameters: '{}', sourceHash: hashOf('sources'), vectors, certificate: 'DE-26-M-2' }
   const { parametersHash } = await submit('maker', 'measuring', 'proposeProgram', {
     software,
@@ -282,10 +283,18 @@ async function program(submit: Submit, network: RealNetwork): Promise<void> {
     ...terms,
     profile: 1,
     deviceParameters,
+    retiredParameters,
   })
   await submit('utility', 'measuring', 'register', { system, software })
   await submit('utility', 'measuring', 'measureAttested', { system, version, inputHash: hashOf('too early') })
-  await submit('notified', 'measuring', 'approve', { software, version, codeHash, parametersHash, deviceParameters })
+  await submit('notified', 'measuring', 'approve', {
+    software,
+    version,
+    codeHash,
+    parametersHash,
+    deviceParameters,
+    retiredParameters,
+  })
   await submit('maker', 'measuring', 'calibrate', { system, version, values: '{"gain":2}', reason: 'factory' })
   await submit('notified', 'measuring', 'calibrate', { system, version, values: '{"gain":-3}', reason: 'drift' })
   const urls = network.urls()

@@ -32,7 +32,8 @@ const genesis = parseGenesis(GENESIS)
 
 async function check(file: string | Uint8Array, options: EvidenceOptions = {}) {
   const period = { fromMs: MIDNIGHT_MS, toMs: MIDNIGHT_MS + DAY_MS }
-  const verdict = await verifyEvidence(file, { billed: '12.000 kWh', ...period, ...options })
+  const trustFileKey = options.publicKey === undefined && options.proof === undefined
+  const verdict = await verifyEvidence(file, { billed: '12.000 kWh', trustFileKey, ...period, ...options })
   if (verdict.kind !== 'smart-meter-export') throw new Error(`read as ${verdict.kind}`)
   return verdict
 }
@@ -181,6 +182,18 @@ describe('a bill', () => {
 })
 
 describe("the gateway's key", () => {
+  it('leaves the export undecided if it comes only from the file, so that a bill can differ but not match', async () => {
+    for (const publicKey of [undefined, [stranger.point, new SmartMeterGateway().point]]) {
+      expect(await check(XML, { publicKey, trustFileKey: false })).toMatchObject({
+        valid: false,
+        undecided: { keys: [gateway.point] },
+        bill: { verdict: 'undecided' },
+      })
+    }
+    expect((await check(XML, { trustFileKey: false, billed: '13 kWh' })).bill?.verdict).toBe('differs')
+    expect(await outcome(XML, { publicKey: [stranger.point, gateway.point] })).toBe('matches')
+  })
+
   it('can be attested by a proof or supplied by the user, and must then match the key in the file', async () => {
     expect(await check(XML, { genesis, proof: gateway.proof() })).toMatchObject({
       key: { source: 'attested' },
@@ -221,12 +234,17 @@ it('etalon verify reads a smart meter container that is larger than a calibratio
   const day = ['--from', '2026-01-14', '--to', '2026-01-14', '--zone', 'Europe/Berlin']
   const page = ['--page', at('bill.html'), '--language', 'de']
   const { exit, stdout } = await inProcess('verify', at('export.cms'), '--billed', '12 kWh', ...day, ...page)
-  expect([exit, stdout.split('\n')[0]]).toEqual([0, 'signatures match the key in the file; the bill matches'])
+  expect([exit, stdout.split('\n')[0]]).toEqual([
+    1,
+    'NOT DECIDED: the key comes only from the file; the bill is NOT DECIDED',
+  ])
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain('The key came from the file and proves nothing')
-  expect(readFileSync(at('bill.html'), 'utf8')).toContain('<section class="open"><h1>Die Rechnung stimmt')
+  expect(readFileSync(at('bill.html'), 'utf8')).toContain('<section class="open"><h1>Nicht entschieden')
   writeFileSync(at('export.xml'), XML)
   expect(await inProcess('verify', at('export.xml'), '--billed', '14 kWh', ...day)).toMatchObject({ exit: 1 })
-  expect(await inProcess('verify', at('export.xml'), '--serial', '12345678')).toMatchObject({ exit: 0 })
+  expect(await inProcess('verify', at('export.xml'), '--serial', '12345678', '--trust-file-key')).toMatchObject({
+    exit: 0,
+  })
 })
 
 describe('several exports', () => {
@@ -248,7 +266,7 @@ describe('several exports', () => {
     const run = (second: string) => {
       writeFileSync(at('a.xml'), morning)
       writeFileSync(at('b.xml'), second)
-      return inProcess('verify', at('a.xml'), at('b.xml'), '--billed', '13 kWh')
+      return inProcess('verify', at('a.xml'), at('b.xml'), '--billed', '13 kWh', '--trust-file-key')
     }
     expect(await run(evening)).toMatchObject({ exit: 0, stdout: expect.stringContaining('the bill matches') })
     expect((await run(evening.slice(0, -40))).stderr).toContain('(export 2 of 2)')
@@ -286,6 +304,12 @@ describe("a gateway's renewed key", () => {
       laterKeys: [renewed.point],
       bill: { verdict: 'matches' },
     })
+  })
+
+  it('is accepted if both keys are given, and is not decided if neither is', async () => {
+    expect(await outcome(xml, { publicKey: [gateway.point, renewed.point] })).toBe('matches')
+    expect(await outcome(xml, { publicKey: gateway.point })).toBe('several-keys')
+    expect((await check(xml, { trustFileKey: false })).undecided?.keys).toEqual([gateway.point, renewed.point])
   })
 
   it.each([

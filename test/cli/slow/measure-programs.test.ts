@@ -96,7 +96,10 @@ describe('device parameters', () => {
     await done('maker', ...calibrate(200))
     await done('maker', ...run('1'))
     expect((await done('maker', ...run('3'))).stdout).toMatch(/net +500 g\n +device values +tare=200 \(revision 1\)/)
-    expect((await done('notified', ...calibrate(210))).stdout).toContain('tare 200 -> 210 from counter 4')
+    expect((await as('notified', ...calibrate(210))).exit).toBe(1)
+    expect((await done('notified', ...calibrate(210), '--from-counter', '4')).stdout).toContain(
+      'tare 200 -> 210 from counter 4',
+    )
     await done('maker', ...run('2'))
 
     const late = /tare=200 \(revision 1\).*a late result that fills a gap.*independent voter +(yes|no)/s
@@ -120,7 +123,7 @@ describe('device parameters', () => {
     expect((await done('maker', ...run('10'))).stdout).toMatch(/net +480 g\n.*\(revision 3, from counter 10\)/)
   })
 
-  it('cause a warning if a calibration starts at an unusual counter, and are listed with their instrument', async () => {
+  it('cause a notice if a calibration starts at an unusual counter, and are listed with their instrument', async () => {
     const calibrate = async (tare: number, from: string) => {
       const args = ['shop', '1.0.0', `{"tare":${tare}}`, '--reason', 'K-2', '--from-counter', from]
       return (await done('notified', 'measure', 'calibrate', ...args)).stderr
@@ -146,10 +149,11 @@ describe('device parameters', () => {
     expect((await offline('net-9.json')).stderr).toContain('later corrections of the device values were not checked')
   })
 
-  it('are named at every step if a new version drops them', async () => {
+  it('can be dropped only by a version that retires them', async () => {
     const version = (number: string, ...more: string[]) =>
       done('maker', ...proposal('till', number, 'sum.wasm', 'abc'), ...more)
-    const approve = (number: string) => done('notified', 'measure', 'approve', 'till', number, '--code', at('sum.wasm'))
+    const approve = (number: string) =>
+      done('notified', 'measure', 'approve', 'till', number, '--code', at('sum.wasm'), '--yes')
     const declared = [...RANGE, '--device-values', '{"tare":0}']
     await version('1.0.0', ...declared)
     await approve('1.0.0')
@@ -161,15 +165,32 @@ describe('device parameters', () => {
     expect((await done('nmi', 'measure', 'identify', 'kiosk')).stdout).not.toContain('ignores the stored')
 
     const drops = 'drops the device parameter tare of 1.0.0'
-    expect((await version('1.0.1', ...declared)).stderr).not.toContain('drops')
-    expect((await version('1.0.2')).stderr).toContain(drops)
-    expect((await version('1.1.0', '--supersedes', '1.0.0')).stderr).toContain(drops)
-    expect((await approve('1.1.0')).stderr).toContain(drops)
-    const ignores = '1.1.0 ignores the stored device value tare=15'
-    expect((await run('1.1.0')).stderr).toContain(ignores)
-    expect((await done('nmi', 'measure', 'reevaluate', at('till-1.1.0.json'))).stderr).toContain(ignores)
+    const refused = await as('maker', ...proposal('till', '1.1.0', 'sum.wasm', 'abc'), '--supersedes', '1.0.0')
+    expect([refused.exit, refused.stderr]).toEqual([1, expect.stringMatching(`${drops}.*--retire-parameter tare`)])
+    const mistyped = await as('maker', ...proposal('till', '1.1.0', 'sum.wasm', 'abc'), '--retire-parameter', 'tara')
+    expect(mistyped.exit).toBe(2)
+
+    await version('1.1.0', '--supersedes', '1.0.0', '--retire-parameter', 'tare')
+    expect((await approve('1.1.0')).stderr).toContain('retired parameter tare')
+    await run('1.1.0')
+    await version('1.2.0', '--supersedes', '1.1.0')
+    expect((await done('nmi', 'measure', 'show', 'till', '1.2.0')).stdout).toMatch(/retired parameter +tare/)
+
+    // A program can propose and approve a version without the commands' checks.
+    const { codeHash, parametersHash, sourceHash, vectors } = lastJson(
+      await done('nmi', 'measure', 'show', 'till', '1.2.0', '--json'),
+    )
+    const id = { software: 'till', version: '1.3.0', codeHash }
+    const terms = { parameters: '{}', sourceHash, vectors, certificate: 'X', supersedes: '1.1.0' }
+    await done('maker', 'tx', 'submit', 'measuring', 'proposeProgram', JSON.stringify({ ...id, ...terms }))
+    const approval = await as('notified', 'measure', 'approve', 'till', '1.3.0', '--code', at('sum.wasm'))
+    expect([approval.exit, approval.stderr]).toEqual([1, expect.stringContaining(drops)])
+    await done('notified', 'tx', 'submit', 'measuring', 'approve', JSON.stringify({ ...id, parametersHash }))
+    const ignores = '1.3.0 ignores the stored device value tare=15'
+    expect((await as('maker', 'measure', 'run', 'kiosk', '1.3.0', `@${at('vector')}`)).stderr).toContain(ignores)
     expect((await done('nmi', 'measure', 'identify', 'kiosk')).stdout).toContain(ignores)
-    expect((await version('1.2.0', '--supersedes', '1.1.0')).stderr).not.toContain('drops')
+    const measurement = { system: 'kiosk', version: '1.3.0', rawData: utf8('abc'), salt: new Uint8Array(32) }
+    await expect(clientOf().measure(measurement)).rejects.toMatchObject({ code: 'measuring/not-calibrated' })
   })
 
   it('trigger a warning at proposal and approval if the program ignores them or fails on a permitted value', async () => {
@@ -180,7 +201,9 @@ describe('device parameters', () => {
     }
     const options = ['--device-parameters', JSON.stringify(ranges), '--device-values', '{"tare":0,"gain":0,"fixed":1}']
     const proposed = await done('maker', ...proposal('loose', '1.0.0', 'net.js', '{"gram":300}'), ...options)
-    const approved = await done('notified', 'measure', 'approve', 'loose', '1.0.0', '--code', at('net.js'))
+    const approval = ['measure', 'approve', 'loose', '1.0.0', '--code', at('net.js')]
+    expect((await as('notified', ...approval)).stderr).toContain('cli/not-confirmed')
+    const approved = await done('notified', ...approval, '--yes')
     for (const { stderr } of [proposed, approved]) {
       expect(stderr.match(/^warning: .*/gm)).toEqual([
         expect.stringContaining('with tare=500, the program gives no result'),
@@ -231,13 +254,13 @@ describe('a measuring result', () => {
 
 describe('a measuring program', () => {
   it("computes and recomputes a result according to its version's execution profile", async () => {
-    await done('maker', 'measure', 'register', 'lab', 'scale')
     for (const [version, options, digit] of [
       ['2.0.0', [], 4],
       ['3.0.0', ['--no-profile'], 5],
     ] as const) {
-      const proposed = await done('maker', ...proposal('scale', version, 'sum.wasm', '123'), ...options)
-      const approved = await done('notified', 'measure', 'approve', 'scale', version, '--code', at('sum.wasm'))
+      const proposed = await done('maker', ...proposal('adder', version, 'sum.wasm', '123'), ...options)
+      const approved = await done('notified', 'measure', 'approve', 'adder', version, '--code', at('sum.wasm'))
+      if (version === '2.0.0') await done('maker', 'measure', 'register', 'lab', 'adder')
       for (const { stderr } of [proposed, approved]) {
         expect(stderr).toContain('changes with short reads')
         expect(stderr.includes('has no profile')).toBe(options.length > 0)
@@ -338,7 +361,7 @@ describe('a measuring program', () => {
 
 describe('the withdrawal of a program version', () => {
   it('is reported by an online reevaluation, even if the approval was saved before the withdrawal', async () => {
-    await done('notified', 'measure', 'withdraw', 'scale', '3.0.0', '--reason', 'drifts')
+    await done('notified', 'measure', 'withdraw', 'adder', '3.0.0', '--reason', 'drifts')
     const { stderr } = await done('nmi', 'measure', 'reevaluate', at('3.0.0.json'))
     expect(stderr).toMatch(/notified withdrew this version on .*: drifts\nidentical/)
     expect((await offline('3.0.0.json')).stderr).toMatch(
@@ -347,23 +370,39 @@ describe('the withdrawal of a program version', () => {
   })
 
   it('can be made by the manufacturer while the version awaits approval', async () => {
-    await done('maker', ...proposal('scale', '4.0.0', 'sum.wasm', '1'))
-    await done('maker', 'measure', 'withdraw', 'scale', '4.0.0')
+    await done('maker', ...proposal('adder', '4.0.0', 'sum.wasm', '1'))
+    await done('maker', 'measure', 'withdraw', 'adder', '4.0.0')
   })
+})
+
+async function voteFor(version: string, newer: string): Promise<void> {
+  const { result } = lastJson(await done('nmi', 'org', 'propose', 'contract', 'measuring', version, '--json'))
+  for (const voter of ['nmi', 'notified', 'maker']) await as(voter, 'org', 'vote', `${result.proposal}`, '--approve')
+  const client = clientOf()
+  await eventually(async () => !(await runsVersion(client, 'measuring', newer)), 'the vote back')
+}
+
+it('on a network that runs measuring 1.4.0, the commands refuse an ignored value and a change without a counter', async () => {
+  await voteFor('1.4.0', '1.5.0')
+  const retiring = [...proposal('till', '1.4.0', 'sum.wasm', 'abc'), '--retire-parameter', 'tare']
+  for (const [organization, args, message] of [
+    ['maker', ['measure', 'run', 'kiosk', '1.3.0', `@${at('vector')}`], 'measure/ignores-value'],
+    ['maker', proposal('scale', '1.4.0', 'sum.wasm', 'abc'), 'measure/ignores-value'],
+    ['maker', retiring, 'need measuring 1.5.0'],
+    ['notified', ['measure', 'calibrate', 'shop', '1.0.0', '{"tare":1}', '--reason', 'K-4'], 'needs --from-counter'],
+  ] as const)
+    expect(await as(organization, ...args)).toMatchObject({ exit: 1, stderr: expect.stringContaining(message) })
 })
 
 describe('on a network that runs version 1.2.0 of the measuring contract', () => {
   it('a program is proposed without a profile, and device parameters are refused', async () => {
-    const { result } = lastJson(await done('nmi', 'org', 'propose', 'contract', 'measuring', '1.2.0', '--json'))
-    for (const voter of ['nmi', 'notified', 'maker']) await as(voter, 'org', 'vote', `${result.proposal}`, '--approve')
-    const client = clientOf()
-    await eventually(async () => !(await runsVersion(client, 'measuring', '1.3.0')), 'the vote back')
-    const old = proposal('scale', '5.0.0', 'sum.wasm', '1')
+    await voteFor('1.2.0', '1.3.0')
+    const old = proposal('adder', '5.0.0', 'sum.wasm', '1')
     expect((await as('maker', ...old, ...RANGE, '--device-values', '{"tare":1}')).stderr).toContain(
       'need measuring 1.3.0',
     )
     expect((await done('maker', ...old)).stderr).toContain('warning: profiles need measuring 1.3.0')
-    await done('notified', 'measure', 'approve', 'scale', '5.0.0', '--code', at('sum.wasm'))
+    await done('notified', 'measure', 'approve', 'adder', '5.0.0', '--code', at('sum.wasm'))
     const { stdout } = await done('maker', 'measure', 'run', 'lab', '5.0.0', at('nan'), '--out', at('old.json'))
     expect(stdout).not.toContain('independent voter')
     expect(lastJson(await offline('old.json'))).toMatchObject({ same: true, approval: { profile: null } })

@@ -53,22 +53,29 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
   })
   afterAll(() => browser?.close())
 
-  it("checks a smart meter gateway's export, and reports success only after it gets a proof that the network attests the gateway's key", async () => {
+  it("checks a smart meter gateway's export, and reports success only after the user or a proof confirms the gateway's key", async () => {
     const gateway = new SmartMeterGateway()
     const xmlOf = (...hours: readonly number[]) => exportXml({ [IMPORT]: hours.map((it) => gateway.reading(it)) })
     writeFileSync(at('export.cms'), inContainer(xmlOf(0, 24, 48), 1_000))
     writeFileSync(at('proof.json'), gateway.proof())
     await open(xmlOf(0, 2))
+    await says(/^Not decided: the signatures are good/)
+    const confirmation = page.getByLabel('I compared it')
+    await confirmation.check()
     await says(/^The signed readings add up to 1 kWh/)
     writeFileSync(at('later.xml'), xmlOf(48, 72))
     await page.locator('input[type=file]').setInputFiles([at('later.xml'), at('export.cms')])
+    await confirmation.check()
     await says(/^The signed readings add up to 36 kWh/)
     await choose('export.cms')
+    await confirmation.check()
     await says(/^The signed readings add up to 24 kWh/)
     await page.getByText('More from the bill').click()
     await page.locator('[name=from]').fill('2026-01-15')
     await compare('12')
     await says(/^The bill matches/)
+    await confirmation.uncheck()
+    await says(/^Not decided/)
     expect(await page.locator('.headline:not(.good)').textContent()).toContain('came from the file and proves nothing')
     await choose('proof.json')
     expect(await page.locator('.headline.good').textContent()).toContain('The network attests the key')
@@ -210,6 +217,27 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await ask(1, '18.43')
     await says(/^The bill matches/)
     expect([await page.locator('.headline.good').count(), await isTooWide()]).toEqual([1, false])
+  })
+
+  it('leaves a charging session undecided until the user confirms the key in its file', async () => {
+    await open(GOOD)
+    const save = (name: string, message: string, key: string): void =>
+      writeFileSync(
+        at(name),
+        `<values><value><signedData>${message}</signedData><publicKey>${key}</publicKey></value></values>`,
+      )
+    save('own.xml', oneCharge().records[1]?.record.message ?? '', meterKey(1).key)
+    await choose('own.xml')
+    await says(/^Not decided: the signatures are good/)
+    await compare('19.43')
+    await says(/^The bill differs/)
+    await compare('18.43')
+    await says(/^Not decided/)
+    const shown = await page.locator('.file-key code').textContent()
+    expect([shown?.replaceAll(' ', '').toLowerCase(), await isTooWide()]).toEqual([meterKey(1).key, false])
+    await page.getByLabel('I compared it').check()
+    await says(/^The bill matches/)
+    expect([await page.locator('.headline.good').count(), await violations(page)]).toEqual([1, []])
   })
 
   it('adds up several series and compares the total with the billed energy', async () => {

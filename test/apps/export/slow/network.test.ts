@@ -288,18 +288,22 @@ describe('the tables exported from a network', () => {
       [1, 0],
       [2, 0],
     ])
+    expect(await parquet.query('SELECT software, version, name FROM measuring_retired_parameters')).toEqual([
+      ['heat', '1.0.0', 'offset'],
+    ])
     expect(await parquet.query('SELECT measuring_system, instrument, finding FROM measuring_findings')).toEqual(
       Array(3).fill(['lane-4', 'rollers', 'verification-expired']),
     )
   })
 
-  const SCHEMA_8_TABLES = [
+  const LATER_TABLES = [
     'pump_results',
     'pump_inspections',
     'pump_verdicts',
     'station_credits',
     'instrument_suspensions',
     'instrument_approvals',
+    'measuring_retired_parameters',
   ]
   const CHECK_TABLES = ['calibration_counters', 'findings']
   const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]
@@ -313,7 +317,7 @@ describe('the tables exported from a network', () => {
     async (older, schemaVersion, lacked) => {
       cpSync(at('stopped'), at(older), { recursive: true })
       const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))
-      expect(tablesAfter(schemaVersion)).toEqual([...lacked.map((name) => `measuring_${name}`), ...SCHEMA_8_TABLES])
+      expect(tablesAfter(schemaVersion)).toEqual([...lacked.map((name) => `measuring_${name}`), ...LATER_TABLES])
       for (const name of tablesAfter(schemaVersion)) {
         rmSync(at(older, name), { recursive: true })
         delete manifest.tables[name]

@@ -74,7 +74,7 @@ async function verdictOn(text: string, options: EvidenceOptions) {
   )
   const json = lastJson(outcome)
   expect(json.error ?? summary(json)).toMatchObject(verdict)
-  expect(outcome.exit).toBe('code' in verdict ? 1 : 0)
+  expect(outcome.exit).toBe('valid' in verdict && verdict.valid ? 0 : 1)
   return verdict
 }
 
@@ -213,7 +213,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     const stamps = await folderOf(own).stamp(authority, [series])
     const forged = seriesWith(instrumentAt(2_000))
     expect(await verdictOn(forged, { ...stamped, timestamps: stamps.filesFor(series) })).toMatchObject({
-      valid: true,
+      valid: false,
       existedBy: null,
       revocation: 'unknown',
     })
@@ -331,6 +331,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       await verdictOn(state, { ...stamped, tsaTrust: anchorsOf(await newAuthority({ name: 'Example' })) }),
     ).toEqual(error('bad-time-stamp', 'no chain leads'))
     expect(await verdictOn(state, { ...stamped, tsaTrust: undefined })).toMatchObject({
+      valid: false,
       existedBy: null,
       revocation: 'unknown',
     })
@@ -373,7 +374,9 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     const [file, out] = [saved(state), newPath()]
     await inProcess('timestamp', 'attach', file, '--data', path, '--out', out)
     const line = ['verify', file, '--genesis', saved(JSON.stringify(own)), '--timestamps', out]
-    expect((await inProcess(...line)).stdout).toContain('age UNKNOWN')
+    expect((await inProcess(...line)).stdout).toMatch(/^NOT DECIDED: age UNKNOWN.*SHA-256 +[\da-f]{64}.*--tsa-trust/s)
+    const trusting = await inProcess(...line, '--trust-file-key')
+    expect([trusting.exit, trusting.stdout]).toEqual([0, expect.stringContaining(`existed by ${day(0)}`)])
     expect((await inProcess(...line, '--tsa-trust', authority.rootPath)).stdout).toContain(`existed by ${day(0)}`)
   })
 

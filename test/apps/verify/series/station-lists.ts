@@ -71,5 +71,5 @@ export async function writeTimedRecords({ charges }, random, judge) {
   const isUnconfirmed = offMs !== 0 || (isRelative && isOcpi && idleMs > 0 && !signsIdle)
   judge(`in ${kind}`, await ask(0, 0), [isUnconfirmed ? 'undecided' : 'matches'])
   judge(`repeated a month later in ${kind}`, await ask(30 * DAY_MS, 0), [isRelative ? 'undecided' : 'differs'])
-  judge(`nine hours too long in ${kind}`, await ask(0, 9 * HOUR_MS), [isOcpi && idleMs > 0 ? 'undecided' : 'differs'])
+  judge(`nine hours too long in ${kind}`, await ask(0, 9 * HOUR_MS), ['differs'])
 }

@@ -138,10 +138,10 @@ describe('signed records', () => {
     expect(await verdictOf(record, { publicKey: 'no key' })).toBe('keys/invalid')
   })
 
-  it('are reported with the detected file type, and with a warning that an embedded key proves nothing', async () => {
+  it('are reported with the detected file type, and as not decided if the key is embedded', async () => {
     const { exit, stdout, stderr } = await command(alfenRecord(testKey('secp192r1', 943)))
-    expect([exit, stderr]).toEqual([0, `${at('file')} was read as a file of signed meter records\n`])
-    expect(stdout).toContain('anyone can write a key into a record')
+    expect([exit, stderr]).toEqual([1, `${at('file')} was read as a file of signed meter records\n`])
+    expect(stdout).toMatch(/^NOT DECIDED/)
   })
 
   it('cause a usage error if given with a genesis file, an unknown curve, or a curve without a key', async () => {
@@ -188,11 +188,16 @@ describe('a calibration certificate', () => {
       Buffer.from(wide, 'utf16le').swap16(),
       files.xml.replace('?>', `?><!-- <values> ${' '.repeat(70_000)}-->`),
     ]
-    for (const file of forms) expect(await verdictOf(file)).toBe('valid certificate')
+    for (const file of forms) expect(await verdictOf(file, { trust: files.trust })).toBe('valid certificate')
   })
 
-  it('is reported as "signer not checked" without --trust, and as "NOT SIGNED" without a signature', async () => {
-    expect((await command(files.xml)).stdout).toMatch(/^signature valid, signer not checked: certificate LAB-1\n/)
+  it('is not decided without trust anchors, and is reported as "NOT SIGNED" without a signature', async () => {
+    const undecided = /^NOT DECIDED.*: certificate LAB-1\n.*signer SHA-256 +[\da-f]{64}\n.* --trust\./s
+    for (const given of [{}, { crl: files.crl }])
+      expect(await command(files.xml, given)).toMatchObject({ exit: 1, stdout: expect.stringMatching(undecided) })
+    expect(await verifyEvidence(files.cms)).toMatchObject({ valid: false, undecided: { code: 'proof/not-decided' } })
+    expect((await command(files.xml, {}, '--trust-file-key')).exit).toBe(0)
+    expect((await command(files.xml, { crl: files.crl }, '--trust-file-key')).exit).toBe(2)
     expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
   })
 
@@ -209,7 +214,7 @@ describe('a calibration certificate', () => {
 
   it('can be read from a pipe', () => {
     writeFileSync(at('piped'), files.xml)
-    const line = 'cat "$0" | "$1" "$2" verify /dev/stdin'
+    const line = 'cat "$0" | "$1" "$2" verify /dev/stdin --trust-file-key'
     expect(spawnSync('sh', ['-c', line, at('piped'), process.execPath, BUILT]).status).toBe(0)
   })
 })
