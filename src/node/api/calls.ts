@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { utf8 } from '../../base/bytes.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
-import { IDEMPOTENCY_KEY_MAX, keyedNonce, NONCE_BYTES } from '../../protocol/codec/idempotency.js'
+import { IDEMPOTENCY_KEY_MAX, keyedNonce, NONCE_BYTES, withSortedKeys } from '../../protocol/codec/idempotency.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
 import type { TransactionFields } from '../../protocol/codec/transaction.js'
 import type { Digest } from '../../protocol/types/index.js'
@@ -98,15 +98,17 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
           ? replica.status().timeMs + validityMs(context.genesis.parameters, VALIDITY_MS)
           : Number(validUntil)
       const key = headers['idempotency-key'] as string | undefined
+      const isKeyed = key !== undefined
+      const args = textOf(body ?? {})
       const fields: TransactionFields = {
         ...params,
         organization: context.organization,
         authentication: { mode: 'vouched', client },
-        args: utf8(textOf(body ?? {})),
+        // A keyed call is encoded as the SDKs encode it, so that a retry is the same transaction wherever it is made.
+        args: utf8(isKeyed ? withSortedKeys(args) : args),
         validUntilMs,
         nonce: nonceOf(client, key, validUntil !== undefined),
       }
-      const isKeyed = key !== undefined
       const { id, outcome, isInvalid } = await calls.submit({ fields, client, address: ip, isKeyed, wait })
       if (outcome === undefined) {
         return reply.code(202).send({ transaction: id, validUntil: validUntilMs } satisfies AcceptedCall)

@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { EtalonClient, encodeCall, LightClient } from '../../../src/client/index.js'
-import { transactionDigest } from '../../../src/protocol/codec/statements.js'
-import { encodeTransactionBody } from '../../../src/protocol/codec/transaction.js'
+import { encodeVouched } from '../../../src/node/api/retries/keyed-calls.js'
 import { post } from '../../support/http.js'
 import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.js'
 import { sleepMachine } from '../../support/machine-sleep.js'
@@ -65,9 +64,9 @@ const setLinks = (change: 'disconnect' | 'reconnect', id: number, others: number
   for (const other of others) network.network[change](id, other)
 }
 
-it('the API derives the same transaction ids as 0.7.0, and recognizes a retry with reordered JSON keys', async () => {
-  const { networkId, sha256 } = network.get(0).replica.context
-  const body = encodeTransactionBody(networkId, {
+/** Executes the call as releases up to 0.9.0 encoded it, with its keys in the order of the request. */
+async function payAsBefore() {
+  const call = encodeVouched(network.get(0).replica.context, {
     organization: 'org0',
     authentication: { mode: 'vouched', client: TEST_CLIENT },
     contract: 'logbook',
@@ -76,17 +75,23 @@ it('the API derives the same transaction ids as 0.7.0, and recognizes a retry wi
     validUntilMs: validUntil,
     nonce: createHash('sha256').update('["etalon idempotency key","meter-reader","fee-9"]').digest().subarray(0, 12),
   })
-  const transaction = transactionDigest(sha256, networkId, body)
+  expect(await submit(call)).toMatchObject({ kind: 'final' })
+  expect(call.id).not.toBe((await sdkCall()).id)
+  return { transaction: call.id }
+}
+
+it('the API encodes a keyed call as the SDKs do, in whatever order its JSON keys are', async () => {
+  const { id: transaction } = await sdkCall()
   expect(await pay(FIRST, { wait: 'accepted' })).toMatchObject({ transaction })
   expect(await pay(REORDERED)).toMatchObject({ transaction, status: 'done' })
   expect(await executed()).toBe(1)
-  // As in 0.7.0, other arguments make another call.
+  // Other arguments make another call.
   await pay(FIRST.replace('80', '90'))
   expect(await executed()).toBe(2)
 })
 
-it('the API recognizes a retry with reordered JSON keys after a restart, and long after the deadline', async () => {
-  const { transaction } = await pay(FIRST)
+it('the API recognizes a call from before an upgrade, at once and long after the deadline', async () => {
+  const { transaction } = await payAsBefore()
   await restart()
   expect(await pay(REORDERED)).toMatchObject({ transaction, status: 'done' })
   sleepMachine(3 * WINDOW_MS)
@@ -96,8 +101,8 @@ it('the API recognizes a retry with reordered JSON keys after a restart, and lon
   expect(await executed()).toBe(1)
 })
 
-it('a retry with reordered JSON keys executes only once, even at a replica that is still catching up', async () => {
-  const { transaction } = await pay(FIRST)
+it('a call from before an upgrade executes only once, even at a replica that is still catching up', async () => {
+  const { transaction } = await payAsBefore()
   await network.stop(0)
   network.loseDisk(0)
   setLinks('disconnect', 0, [1, 2, 3])
@@ -161,9 +166,18 @@ it.each(['final', 'pending', 'from before a restart'])(
   },
 )
 
-it('an SDK call that is overtaken by its HTTP retry does not execute too', async () => {
-  await pay(FIRST)
-  expect(await submit(await sdkCall())).toMatchObject({ code: 'transaction/outcome-unknown' })
+it('an HTTP call gives a retry in an SDK its receipt, also after a restart and after the deadline', async () => {
+  const { transaction } = await pay(FIRST)
+  const retry = () => {
+    const identity = { organization: 'org0', client: TEST_CLIENT }
+    const client = new EtalonClient({ genesis: network.genesis, urls: [url], identity, token: TEST_TOKEN })
+    return client.submit('logbook', 'append', JSON.parse(FIRST), { idempotencyKey: 'fee-9', validUntil })
+  }
+  expect(await retry()).toMatchObject({ transaction })
+  await restart()
+  expect(await retry()).toMatchObject({ transaction })
+  sleepMachine(WINDOW_MS)
+  expect(await retry()).toMatchObject({ transaction })
   expect(await executed()).toBe(1)
 })
 

@@ -55,12 +55,12 @@ export class JsonCalls {
 
   async #submit(call: JsonCall, own: EncodedCall): Promise<Submitted> {
     const { fields, isKeyed } = call
-    const first = isKeyed ? await this.#keyed.resolve(fields, own) : own
-    if ('kind' in first) return this.#explained(own, first)
-    const { id, bytes } = first
+    const known = isKeyed ? await this.#keyed.earlierOutcome(fields, own) : undefined
+    if (known !== undefined) return this.#explained(own, known)
+    const { id, bytes } = own
     const outcome = await this.#order(call, bytes)
     if (outcome?.kind !== 'refused' || outcome.code !== 'transaction/expired') return { id, outcome }
-    if (isKeyed) return this.#explained(first, await this.#keyed.settle(fields, id))
+    if (isKeyed) return this.#explained(own, await this.#keyed.settle(fields, id))
     return { id, outcome: await settleExpired(this.#modules, { ...fields, id }) }
   }
 
