@@ -39,14 +39,13 @@ const withoutChannels = {
   load: (id) =>
     id.endsWith('/client/transport/failover.ts') ? 'export const dialersOf = undefined, inTurn = undefined' : undefined,
 }
-/** The pages read from one replica, so they never compare the answers of several. */
+/** The pages read from one replica, so they never ask a quorum. */
 const withoutQuorums = {
   name: 'without-quorums',
   load(id) {
     if (id.endsWith('/client/reads/quorum-read.ts')) return 'export class QuorumReads {}'
-    if (id.endsWith('/client/calls/absence.ts')) return 'export const searchExpired = undefined, timeOf = undefined'
-    const isConfirming = id.endsWith('/client/reads/confirmed-query.ts')
-    return isConfirming ? 'export const confirmFresh = undefined, confirmQuery = undefined' : undefined
+    const isAbsence = id.endsWith('/client/calls/absence.ts')
+    return isAbsence ? 'export const searchExpired = undefined, timeOf = undefined' : undefined
   },
 }
 /** The pages use tables only for their keys. The async methods serve queries, and a bundler keeps unused methods. */

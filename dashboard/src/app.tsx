@@ -57,7 +57,10 @@ export function App() {
   return (
     <>
       <Header network={live.status?.network} page={page} />
-      <main key={`${page}/${argument}`} class={live.isReachable ? undefined : 'stale'}>
+      <main
+        key={`${page}/${argument}`}
+        class={live.isReachable && live.status?.stale === undefined ? undefined : 'stale'}
+      >
         <Page live={live} page={page} argument={argument} hasNames={hasNames} />
       </main>
     </>
@@ -105,6 +108,9 @@ function Page(properties: {
       {isReachable ? null : (
         <Verdict isGood={false} text={t('unreachable')} note={t('outdated', { time: formatTime(answeredMs) })} />
       )}
+      {isReachable && status.stale !== undefined ? (
+        <Verdict isGood={false} text={t('behind')} note={t('behindNote', { height: status.finalized })} />
+      ) : null}
       {PAGES[page]?.(live, argument, status)}
     </>
   )

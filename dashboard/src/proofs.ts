@@ -10,11 +10,11 @@ let client: Promise<EtalonClient> | undefined
 
 /**
  * Returns a client that verifies every answer in the browser. It trusts the genesis document of this replica, so the
- * pages show the id of the network for comparison.
+ * pages show the id of the network for comparison. It accepts a stale replica's state, which every page marks as such.
  */
 export function verifyingClient(): Promise<EtalonClient> {
   client ??= genesisText().then(
-    (genesis) => new EtalonClient({ genesis: parseGenesis(genesis), urls: [BASE], ...READER }),
+    (genesis) => new EtalonClient({ genesis: parseGenesis(genesis), urls: [BASE], rejectStale: false, ...READER }),
   )
   client.catch(() => {
     client = undefined

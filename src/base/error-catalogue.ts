@@ -1016,7 +1016,7 @@ export const ERROR_GROUPS = {
       },
       'read/behind': {
         status: 503,
-        title: 'The replica did not reach the requested height within a few seconds',
+        title: 'The replica is behind or cut off, or did not reach the requested height within a few seconds',
         remedy: 'Retry after the given time, or use another replica.',
       },
       'read/overtaken': {

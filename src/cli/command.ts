@@ -18,7 +18,7 @@ const GENESIS = ['--genesis <file>', 'genesis file (or ETALON_GENESIS)'] as cons
 /** The option that names the receivers of a bearer token. */
 export const TOKEN_URL = [
   '--token-url <url>',
-  "URL that may receive the token; may be repeated (default: the first URL, or the token's replica in an `up` folder)",
+  'URL that may receive the token; may be repeated (required with several URLs, except in an `up` folder)',
   collect,
 ] as const
 
@@ -71,6 +71,7 @@ export const reading = (name: string) =>
     .option('--key <file>', 'member key file, for replicas that restrict reads')
     .option('--token-file <file>', 'bearer token file, for replicas that restrict reads')
     .option(...TOKEN_URL)
+    .option('--allow-stale', 'read from a replica that is behind or cut off, as in an audit')
     .optionsGroup('')
 
 /** A command that acts on behalf of a member or a client. */

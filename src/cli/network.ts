@@ -72,19 +72,21 @@ export const urlsOf = (options: NetworkOptions): readonly string[] => endpointsO
  * current context, or the default folder.
  * @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid`
  */
-export function genesisOf({ genesis, up }: NetworkOptions): Genesis {
-  if (genesis !== undefined) return readGenesisFile(genesis)
-  if (up !== undefined) return readGenesisFile(join(up, 'genesis.json'))
-  const { ETALON_GENESIS } = process.env
-  if (ETALON_GENESIS) return readGenesisFile(ETALON_GENESIS)
-  const context = currentContext()
-  if (context !== undefined) return readGenesisFile(context.genesis)
+export function genesisOf(options: NetworkOptions): Genesis {
+  const path = genesisPathOf(options)
+  if (path !== undefined) return readGenesisFile(path)
+  throw usage('no genesis file given', HOW_TO_GIVE_GENESIS)
+}
+
+export const HOW_TO_GIVE_GENESIS =
+  'Use --genesis FILE, set ETALON_GENESIS, or use --up with a folder created by `etalon up`.'
+
+/** Returns the file that `genesisOf` reads, or `undefined` if none is given. @throws EtalonError `cli/unreadable` */
+export function genesisPathOf({ genesis, up }: NetworkOptions): string | undefined {
+  if (genesis !== undefined) return genesis
+  if (up !== undefined) return join(up, 'genesis.json')
   const path = join(UP_FOLDER, 'genesis.json')
-  if (existsSync(path)) return readGenesisFile(path)
-  throw usage(
-    'no genesis file given',
-    'Use --genesis FILE, set ETALON_GENESIS, or use --up with a folder created by `etalon up`.',
-  )
+  return process.env.ETALON_GENESIS || (currentContext()?.genesis ?? (existsSync(path) ? path : undefined))
 }
 
 /**

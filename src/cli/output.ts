@@ -28,11 +28,11 @@ export function say(text: string): void {
   process.stderr.write(`${escaped(text)}\n`)
 }
 
-/** Returns a listener that warns when a read came from a stale replica. Each distinct message is printed only once. */
-export function staleWarner(): (warning: Error) => void {
+/** Returns a listener that prints each distinct message only once. */
+export function sayingOnce(prefix: string): (notice: Error) => void {
   const said = new Set<string>()
   return ({ message }) => {
-    if (!said.has(message)) say(`warning: ${message}`)
+    if (!said.has(message)) say(`${prefix}: ${message}`)
     said.add(message)
   }
 }

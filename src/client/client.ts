@@ -29,13 +29,18 @@ import {
 } from './measuring/measure-program.js'
 import { BlockStream, type BlocksOptions } from './reads/block-stream.js'
 import { Blocks } from './reads/blocks.js'
-import { type ConfirmedQuery, confirmFresh, confirmQuery } from './reads/confirmed-query.js'
+import { type ConfirmedQuery, Queries } from './reads/queries.js'
 import { QuorumReads, type QuorumState } from './reads/quorum-read.js'
-import { abandonedRead, fetchStateFile, type ReadOptions, readQuery, readState, withMinHeight } from './reads/reads.js'
+import {
+  abandonedRead,
+  fetchStateFile,
+  type ReadOptions,
+  type ReadTerms,
+  readState,
+  withMinHeight,
+} from './reads/reads.js'
 import type { VerifiedState } from './reads/state-answer.js'
 import { readContent, type TransactionContent } from './reads/transaction-content.js'
-import { queryWith } from './transport/ask.js'
-import { warnOfDefaultTokenUrls } from './transport/bearer-token.js'
 import type { Channel, WebSocketLike } from './transport/channel.js'
 import type { Environment } from './transport/environment.js'
 import { dialersOf, inTurn } from './transport/failover.js'
@@ -57,8 +62,8 @@ export interface ClientOptions extends Environment {
   /** Bearer token, if the organization's replica vouches for this client. */
   readonly token?: string
   /**
-   * URLs of the replica that knows the token. The token is sent only to these. By default, it is sent to any of `urls`
-   * for submissions, and only to the first for reads. The client warns once if that default covers several URLs.
+   * URLs of the replica that knows the token. The token is sent only to these, and their answers to queries are
+   * believed. Required with a token if `urls` has several addresses.
    */
   readonly tokenUrls?: readonly string[]
   /** The cryptographic primitives. Default: `nobleSuite`. */
@@ -74,10 +79,17 @@ export interface ClientOptions extends Environment {
   /** Hash of the header at height 0. Required to read state from a network that has no blocks yet. */
   readonly genesisHash?: Digest
   /**
-   * Called whenever a read could be served only by a replica that is behind or cut off. The result is valid, but the
-   * network may have newer state.
+   * Whether state reads, queries and `height` throw `read/behind` if only replicas that are behind or cut off answer.
+   * Pass `false` to read their old state, as in an audit. Default: `true`.
+   */
+  readonly rejectStale?: boolean | undefined
+  /**
+   * Called whenever a read is served by a replica that is behind or cut off. The result is valid, but the network may
+   * have newer state. Unless `rejectStale` is `false`, that happens only for receipts and blocks.
    */
   readonly onStale?: ((warning: EtalonError) => void) | undefined
+  /** Called whenever a query returns an answer that f + 1 voters did not confirm, because `urls` has too few of them. */
+  readonly onUnconfirmed?: ((warning: EtalonError) => void) | undefined
   /** Creates a channel's WebSocket. By default, Node uses the `ws` package, and browsers use their own `WebSocket`. */
   readonly webSocket?: (url: string, headers: Readonly<Record<string, string>>) => WebSocketLike
 }
@@ -92,8 +104,8 @@ const VALIDITY_MS = 45_000
  * A client that submits transactions and reads data through any replica. If a replica times out, the client sends the
  * same bytes to the next one.
  *
- * Receipts, blocks and state are verified against the genesis. `confirmedQuery` and `fresh` queries require f + 1
- * matching answers. Other queries and `status` trust a single replica.
+ * Receipts, blocks and state are verified against the genesis. Queries require f + 1 matching answers, unless the
+ * client has a token or fewer addresses. `status` trusts a single replica.
  * @example
  * const identity = readMemberKey(await readFile('alice.key.json', 'utf8'))
  * const client = new EtalonClient({ genesis, urls: ['http://127.0.0.1:8080'], identity })
@@ -108,12 +120,12 @@ export class EtalonClient {
   readonly #blocks: Blocks
   readonly #submissions: Submissions
   readonly #quorum: QuorumReads
+  readonly #queries: Queries
   readonly #attesters: Attesters
   /** The view and height of the newest receipt for this client's own transactions. */
   #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
 
   constructor(options: ClientOptions) {
-    warnOfDefaultTokenUrls(options)
     this.#options = options
     this.#suite = options.suite ?? nobleSuite
     this.light = new LightClient(options.genesis, this.#suite, options.genesisHash)
@@ -121,6 +133,7 @@ export class EtalonClient {
     this.#blocks = new Blocks(this.#requests, this.light, this.#suite.sha256)
     this.#submissions = new Submissions(this.#requests, this.#blocks, this.light, options.token !== undefined)
     this.#quorum = new QuorumReads(this.#requests, this.light, this.#suite.sha256)
+    this.#queries = new Queries(this.#requests, options.onUnconfirmed)
     this.#attesters = new Attesters(this.#requests, this.light, this.#suite)
   }
 
@@ -303,7 +316,7 @@ export class EtalonClient {
   async receipt(transaction: Digest, options: ReadOptions = {}): Promise<VerifiedReceipt> {
     const path = `/v1/transactions/${transaction}`
     const read = this.#submissions.receiptReader(transaction)
-    return this.#read(options, (least, signal) => this.#requests.ask(withMinHeight(path, least), { signal }, read))
+    return this.#read(options, ({ least, signal }) => this.#requests.ask(withMinHeight(path, least), { signal }, read))
   }
 
   /**
@@ -336,18 +349,21 @@ export class EtalonClient {
 
   /**
    * Returns the highest height that a replica proves, or 0 if there are no blocks. It waits until a quorum of
-   * up-to-date voters has answered, or all requests have ended. If no replica is up to date, but one is a voter that
-   * only lacks peers (such as one restored for an audit), it still returns the height and calls `onStale`.
-   * @param options set `rejectStale` to throw in that case instead, if the program must not miss a block
-   * @throws EtalonError `read/behind` if every replica that answers is behind, has halted, or is a cut-off observer
+   * up-to-date voters has answered, or all requests have ended.
+   * @throws EtalonError `read/behind` if every replica that answers is behind or cut off, unless `rejectStale` is `false`
    */
-  async height(options?: { readonly rejectStale?: boolean }): Promise<Height> {
-    const { block, stale, isAlone } = await this.#blocks.tip()
+  async height(options: Pick<ReadOptions, 'rejectStale'> = {}): Promise<Height> {
+    const rejectStale = this.#rejectsStale(options)
+    const { block, stale } = await this.#blocks.tip(rejectStale ? this.#requests.timeoutMs : 0)
     if (stale !== undefined) {
-      if (!isAlone || options?.rejectStale) throw stale
+      if (rejectStale) throw stale
       this.#options.onStale?.(stale)
     }
     return block?.height ?? 0
+  }
+
+  #rejectsStale({ rejectStale }: ReadOptions): boolean {
+    return (rejectStale ?? this.#options.rejectStale) !== false
   }
 
   /**
@@ -386,8 +402,12 @@ export class EtalonClient {
   }
 
   /** Runs a read at the height that its options require, unless it is cancelled first. */
-  #read<T>(options: ReadOptions, read: (least: Height, signal: AbortSignal) => Promise<T>): Promise<T> {
-    const work = async (signal: AbortSignal): Promise<T> => read(await this.#least(options), signal)
+  #read<T>(options: ReadOptions, read: (terms: ReadTerms) => Promise<T>): Promise<T> {
+    // An answer at the certified height of a fresh read is current, whatever its replica says about itself.
+    const rejectStale = !options.fresh && this.#rejectsStale(options)
+    const catchUpMs = rejectStale ? (options.timeoutMs ?? this.#requests.timeoutMs) : 0
+    const work = async (signal: AbortSignal): Promise<T> =>
+      read({ least: await this.#least(options), rejectStale, catchUpMs, signal })
     return cancellable(options, work, (why) => abandonedRead(options, why))
   }
 
@@ -398,9 +418,11 @@ export class EtalonClient {
   }
 
   /**
-   * Runs a contract query on one replica. The answer is not proven: use `confirmedQuery` to compare several replicas,
-   * or `state` for proven values. If the replicas are busy, it backs off and retries for up to the client's
-   * `timeoutMs`. With `fresh`, it behaves like `confirmedQuery`.
+   * Runs a contract query, and returns the result that f + 1 voters agree on. A client with a token believes the
+   * token's replica instead. A client with fewer addresses believes them, unless they contradict each other. If the
+   * replicas are busy, it backs off and retries for up to the client's `timeoutMs`. With `fresh`, it behaves like
+   * `confirmedQuery`.
+   * @throws EtalonError `client/no-quorum` if too few agree, `read/behind` if all are behind or cut off
    * @example
    * const member = await client.query('identity', 'member', { organization: 'nmi', name: 'alice' }, { fresh: true })
    */
@@ -411,16 +433,14 @@ export class EtalonClient {
     options: ReadOptions = {},
   ): Promise<QueryResult<C, Q>> {
     if (options.fresh) return (await this.confirmedQuery(contract, query, args, options)).value
-    const path = `/v1/query/${contract}/${query}`
-    const value = await this.#read(options, (least, signal) =>
-      readQuery(this.#requests, path, { ...queryWith(args), signal }, least),
+    const { value } = await this.#read(options, (terms) =>
+      this.#queries.query({ contract, query, args }, 'usual', terms),
     )
     return value as QueryResult<C, Q>
   }
 
   /**
-   * Runs a query and returns a result that f + 1 replicas agree on. The result is correct if at most f replicas are
-   * faulty.
+   * Like `query`, but always requires f + 1 voters to agree, so the result is correct if at most f are faulty.
    * @throws EtalonError `client/no-quorum` if too few replicas answer, or the result changes with every block
    * @example
    * const { value, height } = await client.confirmedQuery('fuel', 'verdict', { dispenser: 'pump-7' })
@@ -431,26 +451,26 @@ export class EtalonClient {
     args: QueryArgs<C, Q>,
     options: ReadOptions = {},
   ): Promise<ConfirmedQuery<QueryResult<C, Q>>> {
-    const confirm = options.fresh ? confirmFresh : confirmQuery
-    const path = `/v1/query/${contract}/${query}`
-    const confirmed = await this.#read(options, (least, signal) =>
-      confirm(this.#requests, path, { ...queryWith(args), signal }, least),
+    const trust = options.fresh ? 'fresh' : 'confirmed'
+    const { value, height, urls } = await this.#read(options, (terms) =>
+      this.#queries.query({ contract, query, args }, trust, terms),
     )
-    return confirmed as ConfirmedQuery<QueryResult<C, Q>>
+    return { value: value as QueryResult<C, Q>, height, urls }
   }
 
   /**
    * Reads a state key and verifies its proof.
    * @param key `<contract>/<key>`
    * @returns the verified state. Its `value` is the parsed value, or `undefined` if the key is proven absent
+   * @throws EtalonError `read/behind` if only replicas that are behind or cut off answer
    */
   async state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
-    return this.#read(options, (least) => readState(this.#requests, this.light, this.#suite.sha256, key, least))
+    return this.#read(options, (terms) => readState(this.#requests, this.light, this.#suite.sha256, key, terms))
   }
 
   /**
-   * Lists up to 100 state keys with the given prefix, in ascending order. The answer comes from one replica and is not
-   * proven.
+   * Lists up to 100 state keys with the given prefix, in ascending order. The answer has no proof, and is confirmed like
+   * that of `query`.
    * @param after the last key of the previous page
    */
   async keys(prefix: string, after?: string, options: ReadOptions = {}): Promise<readonly string[]> {
@@ -463,21 +483,14 @@ export class EtalonClient {
     after?: string,
     options: ReadOptions = {},
   ): Promise<readonly { readonly key: string; readonly value: unknown }[]> {
-    const query = new URLSearchParams({ prefix, ...(after === undefined ? {} : { after }) })
-    const entriesIn = (text: string) =>
-      (readJson(text) as { entries: { key: string; value: unknown }[] }).entries.map(({ key, value }) => ({
-        key: `${key}`,
-        value,
-      }))
-    return this.#read(options, (least, signal) => {
-      if (least > 0) query.set('minHeight', `${least}`)
-      return this.#requests.ask(`/v1/entries?${query}`, { signal }, entriesIn)
-    })
+    return this.#read(options, (terms) =>
+      this.#queries.entries(prefix, after, options.fresh ? 'fresh' : 'usual', terms),
+    )
   }
 
   /** Returns a state key and its proof as a file, which `readStateFile` can verify offline at any later time. */
   async stateFile(key: string, options: ReadOptions = {}): Promise<string> {
-    return this.#read(options, (least) => fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, least))
+    return this.#read(options, (terms) => fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, terms))
   }
 
   /**

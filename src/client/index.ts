@@ -113,7 +113,6 @@ export {
 } from './privacy/confidential.js'
 export { encryptReading, openProduct, paillierPublicPart } from './privacy/paillier.js'
 export type { BlocksOptions } from './reads/block-stream.js'
-export type { ConfirmedQuery } from './reads/confirmed-query.js'
 export {
   type ChainEnd,
   type ChainedEvent,
@@ -123,6 +122,7 @@ export {
   endOfChain,
   eventsOfChain,
 } from './reads/event-chain.js'
+export type { ConfirmedQuery } from './reads/queries.js'
 export type { QuorumState } from './reads/quorum-read.js'
 export type { ReadOptions } from './reads/reads.js'
 export type { VerifiedState } from './reads/state-answer.js'

@@ -29,6 +29,7 @@ let first: string
 let ownState: 'serving' | 'down' | 'refusing'
 let finalized: number
 const receivers = new Set<string>()
+const served: string[] = []
 
 function standIn(index: number): Server {
   return createServer(({ url = '', headers, socket }, response) => {
@@ -39,8 +40,10 @@ function standIn(index: number): Server {
     if (isOwn && ownState === 'down') socket.destroy()
     else if (url === '/v1/status') answer(200, { organization: 'maker', finalized, oldest: 1, timeMs: Date.now() })
     else if (url.startsWith('/v1/views')) answer(200, { view: 0, links: [] })
-    else if (isOwn && hasToken && ownState === 'serving') answer(200, { height: 0, value: [], entries: [] })
-    else answer(401, { code: 'api/unauthorized', detail: 'members only' })
+    else if (isOwn && hasToken && ownState === 'serving') {
+      served.push(url.replace(/\?.*/, ''))
+      answer(200, { height: 0, value: url.includes('directory') ? { instruments: [], next: null } : [], entries: [] })
+    } else answer(401, { code: 'api/unauthorized', detail: 'members only' })
   })
 }
 
@@ -92,7 +95,6 @@ describe.each([
   it.each<[string, () => string[]]>([
     ['an up folder', () => ['--up', up]],
     ['--token-url', () => ['--genesis', genesis, '--url', urls.join(), '--token-url', own]],
-    ['the first address', () => ['--genesis', genesis, '--url', ownFirst().join()]],
   ])('sends the token only to the replica of %s, even while that is down', async (_, network) => {
     ownState = 'refusing'
     await run(...network())
@@ -102,6 +104,15 @@ describe.each([
     expect([...receivers]).toEqual([own])
     expect(exit).not.toBe(0)
     expect(stderr).toMatch(/the token is (not sent|sent to no other replica)/)
+  })
+
+  it('refuses to choose among several addresses, and needs no option for one', async () => {
+    const { exit, stderr } = await run('--genesis', genesis, '--url', ownFirst().join())
+    expect([exit, ...receivers]).toEqual([2])
+    expect(stderr).toMatch(/--token-url is required.*\n.*Name your organization's replica.*replace it/)
+    if (line.includes('--confirm')) return
+    await run('--genesis', genesis, '--url', `${own},${own}/`)
+    expect([...receivers]).toEqual([own])
   })
 })
 
@@ -136,13 +147,19 @@ describe('the addresses of a token', () => {
       expect(it.tokenUrls).toEqual([own])
   })
 
-  it("are the first address of an earlier release's context, even with ETALON_URL", () => {
+  it("are a context's only address, even with ETALON_URL, and must be named if it has several", () => {
     const folder = `${process.env.XDG_CONFIG_HOME}/etalon`
-    const contexts = { a: { url: ownFirst(), genesis, ...CLIENT } }
+    const contexts = { a: { url: [own], genesis, ...CLIENT }, b: { url: ownFirst(), genesis, ...CLIENT } }
+    const use = (current: string) =>
+      writeFileSync(`${folder}/contexts.json`, JSON.stringify({ format: 'etalon-contexts-1', current, contexts }))
     mkdirSync(folder, { recursive: true })
-    writeFileSync(`${folder}/contexts.json`, JSON.stringify({ format: 'etalon-contexts-1', current: 'a', contexts }))
+    use('a')
     vi.stubEnv('ETALON_URL', first)
     expect([submitterOf({}).tokenUrls, optionalReader({}).tokenUrls]).toEqual([[own], [own]])
+    use('b')
+    for (const read of [submitterOf, optionalReader])
+      expect(() => read({})).toThrow(expect.objectContaining({ remedy: expect.stringContaining('add it again') }))
+    expect(optionalReader({ tokenUrl: [own] }).tokenUrls).toEqual([own])
   })
 })
 
@@ -170,7 +187,7 @@ describe('a service with a token', () => {
     expect([...receivers]).toEqual([own])
   })
 
-  it('the gateway says in its log and health that it needs --key', async () => {
+  it('the gateway takes the instruments from the replica that issued the token', async () => {
     finalized = 0
     const { logger, problems } = recordingLogger()
     const { client } = submittingClient(options())
@@ -179,9 +196,8 @@ describe('a service with a token', () => {
     const settings = { ...anchoring, data: at('gateway'), workers: 0, http }
     const gateway = await startGateway(settings, { client, organization: 'maker', urls }, logger)
     onTestFinished(() => gateway.stop())
-    await vi.waitUntil(() => problems.some((it) => it.includes('the gateway needs --key')), 30_000)
-    const health = await fetch(`${gateway.url}/v1/health`)
-    expect([health.status, await health.text()]).toEqual([503, expect.stringContaining('the gateway needs --key')])
+    await vi.waitUntil(() => served.includes('/v1/query/pki/directory'), 30_000)
+    expect(problems.filter((it) => /members|unauthorized|no-quorum/.test(it))).toEqual([])
     expect([...receivers]).toEqual([own])
   })
 })

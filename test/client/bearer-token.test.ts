@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { type ClientOptions, EtalonClient } from '../../src/client/index.js'
 import { RETRY_MS } from '../../src/client/reads/block-stream.js'
@@ -45,8 +45,6 @@ function networkOf(own: Replica, options: Partial<ClientOptions> = { tokenUrls: 
   })
   return { client, receivers }
 }
-
-afterEach(() => vi.restoreAllMocks())
 
 describe("while the token's replica is down", () => {
   const NOT_SENT = /replica\.invalid:3 does not answer; only members may read at .*:1, .*:2, .*:4, where the token/
@@ -107,25 +105,14 @@ it('follows no redirect with a token, even within the same origin', async () => 
 })
 
 describe('without tokenUrls', () => {
-  it('a submission takes the token to any address, and a read only to the first', async () => {
-    vi.spyOn(console, 'warn').mockReturnValue()
-    const { client, receivers } = networkOf(down, {}, down)
-    await expect(client.content(ID)).rejects.toThrow()
-    expect([...receivers]).toEqual([URLS[0]])
-    await expect(client.submitEncoded(TRANSACTION)).rejects.toThrow()
-    expect([...receivers]).toEqual(URLS)
+  it('a client with several addresses is refused, and told what to do', () => {
+    const error = { code: 'client/bad-arguments', remedy: expect.stringMatching(/Set `tokenUrls`.*replace it/) }
+    expect(() => networkOf(down, {})).toThrow(expect.objectContaining(error))
   })
 
-  it('the SDK warns once, and only if a token has several addresses', () => {
-    const warn = vi.spyOn(console, 'warn').mockReturnValue()
-    const urls = ['http://warned.invalid:1', 'http://warned.invalid:2']
-    const create = (options: Partial<ClientOptions>) => new EtalonClient({ genesis: GENESIS, urls, ...options })
-    create({})
-    create({ token: 'secret', tokenUrls: urls })
-    create({ token: 'secret', urls: [OWN, `${OWN}/`] })
-    expect(warn).not.toHaveBeenCalled()
-    create({ token: 'secret' })
-    create({ token: 'secret' })
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('`tokenUrls`')]])
+  it('a client with one address sends the token there', async () => {
+    const { client, receivers } = networkOf(down, { urls: [OWN, `${OWN}/`] })
+    await expect(client.submitEncoded(TRANSACTION)).rejects.toThrow()
+    expect([...receivers]).toEqual([OWN])
   })
 })

@@ -35,7 +35,7 @@ it.each<[string, Partial<ClientOptions>]>([
 ])(
   'a channel executes %s calls in submission order, even if they span several messages and one call is refused',
   async (_, options) => {
-    const client = clientOf(options)
+    const client = clientOf({ tokenUrls: urls.slice(0, 1), ...options })
     const REFUSED = 70
     const calls = Array.from({ length: 200 }, (_, i) =>
       client.encode('logbook', 'append', entry(`${i}`), i === REFUSED ? -60_000 : 300_000),

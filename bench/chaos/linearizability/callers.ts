@@ -21,7 +21,10 @@ type Write = (args: object) => Promise<{ readonly status: string }>
 
 /** The contract of examples/key-value, as a node or a client offers it. */
 export interface Store {
-  get(args: object, options: { fresh: boolean }): Promise<{ readonly entry: { readonly value: string } | null }>
+  get(
+    args: object,
+    options: { fresh: boolean; rejectStale: boolean },
+  ): Promise<{ readonly entry: { readonly value: string } | null }>
   readonly put: Write
   readonly swap: Write
 }
@@ -73,7 +76,7 @@ export class Callers {
     return this.#recorder.record(invocation, async () => {
       try {
         if (kind === 'get') {
-          const { entry } = await store.get({ key }, { fresh: this.#fresh })
+          const { entry } = await store.get({ key }, { fresh: this.#fresh, rejectStale: false })
           return { outcome: 'done', value: entry?.value ?? '' }
         }
         const receipt = await store[kind]({ key, value, ...(expected ? { expected } : {}) })

@@ -25,6 +25,16 @@ export const COMMON = {
     'Diese Replik antwortet nicht. Die Seite versucht es selbst wieder.',
     'Esta réplica não responde. A página tenta de novo.',
   ],
+  behind: [
+    'This replica may be behind the network.',
+    'Diese Replik liegt möglicherweise hinter dem Netz zurück.',
+    'Esta réplica pode estar atrasada em relação à rede.',
+  ],
+  behindNote: [
+    'Everything below is as of block {height}. A later change, such as a revocation, would be missing.',
+    'Alles Folgende ist der Stand von Block {height}. Eine spätere Änderung, etwa ein Widerruf, würde fehlen.',
+    'Tudo abaixo é o estado no bloco {height}. Uma alteração posterior, como uma revogação, estaria ausente.',
+  ],
   outdated: [
     'It last responded on {time}. The data below may be out of date.',
     'Ihre letzte Antwort kam am {time}. Alles Folgende kann veraltet sein.',

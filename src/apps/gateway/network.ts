@@ -16,7 +16,7 @@ export interface Network {
 }
 
 /** Returns f + 1, the smallest number of replicas that must include a correct one. */
-export const witnessesOf = ({ client }: Network): number => quorumOf(client.light.view.replicas.length).join
+const witnessesOf = ({ client }: Network): number => quorumOf(client.light.view.replicas.length).join
 
 /** Returns how many replicas must respond to a request: f + 1, or all configured ones if there are fewer. */
 export const answersNeeded = (network: Network): number => Math.min(witnessesOf(network), network.urls.length)

@@ -13,6 +13,7 @@ import type { Genesis, Height, HeightRanges, ViewId } from '../../protocol/types
 
 /** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */
 export class BlockReader {
+  readonly #options: Omit<RequestOptions, 'urls'>
   readonly #requests: Requests
   readonly #blocks: Blocks
   readonly #light: LightClient
@@ -23,11 +24,20 @@ export class BlockReader {
     this.#requests = new Requests({ urls, ...reader }, light, nativeSuite.sha256)
     this.#blocks = new Blocks(this.#requests, light, nativeSuite.sha256)
     this.#light = light
+    this.#options = reader
   }
 
-  /** Returns the newest block, and whether the network may have newer ones. @throws EtalonError `client/unreachable` */
-  tip(): Promise<Tip> {
-    return this.#patiently(() => this.#blocks.tip())
+  /**
+   * Returns the newest block, and whether the network may have newer ones. Without `rejectStale`, only `onStale` learns
+   * that.
+   * @throws EtalonError `client/unreachable`
+   */
+  async tip(): Promise<Tip> {
+    const { rejectStale = true, onStale } = this.#options
+    const tip = await this.#patiently(() => this.#blocks.tip(rejectStale ? this.#requests.timeoutMs : 0))
+    if (rejectStale || tip.stale === undefined) return tip
+    onStale?.(tip.stale)
+    return { block: tip.block }
   }
 
   /** Returns the range of heights available from all replicas combined. @throws EtalonError `client/unreachable` */

@@ -1,5 +1,4 @@
 import { assert } from '../../base/assert.js'
-import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/client.js'
 import {
   type Change,
@@ -40,13 +39,7 @@ export class ProvenProposals {
   }
 
   static async open(client: Client): Promise<ProvenProposals> {
-    try {
-      return new ProvenProposals(client, await client.height())
-    } catch (error) {
-      if (!(error instanceof EtalonError && error.code === 'read/behind')) throw error
-      // Every replica is behind or has halted. Its proposals can still be read, and the client warns that it is stale.
-      return new ProvenProposals(client, (await client.state(governanceKeys.register)).height)
-    }
+    return new ProvenProposals(client, await client.height())
   }
 
   proposal(id: number): Promise<ProposalRecord | undefined> {

@@ -1,11 +1,10 @@
-import { BlockReader } from '../../apps/operations/block-reader.js'
 import type { EtalonError } from '../../base/errors.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { reading } from '../command.js'
-import { genesisOf, urlsOf } from '../network.js'
+import { blockReaderOf } from '../connect/read-policy.js'
+import { genesisOf } from '../network.js'
 import { printJson, printResult, say, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
-import { optionalReader } from '../submit/submitter.js'
 import { fieldsText } from '../text/value-text.js'
 
 /** Prints the events of final blocks, one line each. */
@@ -18,14 +17,17 @@ export const events = reading('events')
     `
 Each line has the height, the time, the name of the event and its data. With --json, each event is one JSON object,
 and the last line has the range of blocks and the number of events. Every block is verified against the genesis with
-all its receipts, so no replica can invent, change or omit an event.`,
+all its receipts, so no replica can invent, change or omit an event.
+
+Without --follow, it fails with read/behind after the last event if every replica is behind or cut off, unless you pass
+--allow-stale.`,
   )
   .action(async (options) => {
-    const reader = new BlockReader(genesisOf(options), urlsOf(options), optionalReader(options))
+    const reader = blockReaderOf(genesisOf(options), options)
     const { oldest, finalized, doubt, stale } = await reader.range()
     const follow = options.follow === true
     if (doubt !== undefined && !follow && options.from === undefined) say(doubt.message)
-    if (stale !== undefined) say(`warning: ${stale.message}`)
+    if (stale !== undefined && follow) say(`warning: ${stale.message}`)
     const from = wholeNumber('--from', options.from, 1) ?? (follow ? finalized + 1 : oldest)
     const stop = new AbortController()
     const unlisten = onceStopped(() => stop.abort())
@@ -39,6 +41,7 @@ all its receipts, so no replica can invent, change or omit an event.`,
       to = block.height
     }
     unlisten()
+    if (stale !== undefined && !follow) throw stale
     if (options.json === true) printJson({ from, to, events: printed })
     else say(to < from ? 'no block was read' : `blocks ${from} to ${to}: ${printed} events`)
   })

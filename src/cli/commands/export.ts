@@ -8,10 +8,10 @@ import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import type { Genesis, Height } from '../../protocol/types/index.js'
 import { lightOf } from '../check.js'
 import { checking, type OptionsOf, reading } from '../command.js'
+import { blockReaderOf } from '../connect/read-policy.js'
 import { reportStaleExport } from '../files/stale-export.js'
-import { genesisOf, urlsOf } from '../network.js'
+import { genesisOf } from '../network.js'
 import { printResult, say, usage, wholeNumber } from '../output.js'
-import { optionalReader } from '../submit/submitter.js'
 import { card } from '../table.js'
 import { printExport } from './verify/block-export.js'
 
@@ -43,7 +43,7 @@ With --format, the blocks become tables for SQL (docs/how-to/query-with-sql.md).
 blocks, or to continue after an interruption.
 
 If every replica that answers is behind or cut off, the command writes the blocks that they have, and then fails with
-read/behind. It only warns if you passed --to, or if a voter merely runs alone, as after a restore for an audit.
+read/behind. It only warns if you passed --to, or --allow-stale, as for a replica that was restored for an audit.
 
 A data folder is only read. The export of a ledger of release 138621a also contains its transactions and its state.`,
   )
@@ -66,7 +66,7 @@ export const exportBlocks = declared
       const genesis = genesisOf(options)
       // Replicas of the format-2 release do not serve blocks with proofs.
       refuseFormat2(genesis)
-      return await write(new BlockReader(genesis, urlsOf(options), optionalReader(options)), genesis)
+      return await write(blockReaderOf(genesis, options), genesis)
     }
     if (url !== undefined) throw usage('cannot export from both a replica and a data folder', 'Use only one of them.')
     // Imported lazily, because exporting from a network does not need LevelDB.

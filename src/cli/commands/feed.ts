@@ -1,19 +1,18 @@
 import { Feed } from '../../apps/export/feed/feed.js'
 import { FEED_METRICS, healthOf } from '../../apps/export/feed/metrics.js'
-import { BlockReader } from '../../apps/operations/block-reader.js'
 import { networkOf } from '../../node/config/network-id.js'
 import { createLogger } from '../../node/monitoring/logger.js'
 import { registryOfFamilies } from '../../node/monitoring/metric-families.js'
 import { guardStandardStreams } from '../../node/monitoring/standard-streams.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { reading } from '../command.js'
+import { blockReaderOf } from '../connect/read-policy.js'
 import { serveMetrics } from '../metrics-server.js'
-import { genesisOf, urlsOf } from '../network.js'
+import { genesisOf } from '../network.js'
 import { checkDatabase } from '../options/database-options.js'
 import { EXIT, printJson, say, sayError, wholeNumber } from '../output.js'
 import { handleSignals } from '../signals.js'
 import { signerFailed } from '../submit/external-signer.js'
-import { optionalReader } from '../submit/submitter.js'
 
 /** Interval between progress lines during a backfill, in milliseconds. */
 const REPORT_MS = 10_000
@@ -36,7 +35,7 @@ export const feed = reading('feed')
     const genesis = genesisOf(options)
     refuseFormat2(genesis)
     const network = networkOf(genesis)
-    const chain = new BlockReader(genesis, urlsOf(options), optionalReader(options))
+    const chain = blockReaderOf(genesis, options)
     const running = new Feed(chain, { url, schema, network, from }, createLogger('info'))
     const { progress } = running
     const whenStopped = handleSignals()

@@ -1,43 +1,51 @@
-import { withMinHeight } from '../../client/reads/reads.js'
-import { askFirst, queryWith } from '../../client/transport/ask.js'
-import type { QueryResult } from '../../node/api/responses.js'
-import { reading } from '../command.js'
-import { askingAs } from '../connect/read-access.js'
-import { urlsOf } from '../network.js'
+import type { Trust } from '../../client/reads/agreement.js'
+import { type OptionsOf, reading } from '../command.js'
+import { queriesOf } from '../connect/queries.js'
+import { readPolicy } from '../connect/read-policy.js'
+import { genesisOf } from '../network.js'
 import { readArguments, readHeight } from '../options/arguments.js'
-import { printResult, say } from '../output.js'
-import { readerOf } from '../submit/submit-call.js'
+import { printResult, say, usage } from '../output.js'
 
-/** Sends a query to the first replica that responds, or to all of them for confirmation. */
-export const query = reading('query')
+const declared = reading('query')
   .argument('<contract>', 'name of the contract')
   .argument('<query>', 'name of the query')
   .argument('[args]', 'arguments as JSON; @FILE reads a file, - standard input', '{}')
-  .option('--confirm', 'ask all replicas, and require f + 1 matching answers')
+  .option('--confirm', 'require f + 1 matching answers, even with a token or with fewer addresses')
+  .option('--no-confirm', 'believe the first replica that answers')
   .option('--fresh', 'like --confirm, and include every write acknowledged so far')
   .option('--min-height <h>', 'wait until the replica has reached this height')
-  .action(async (contract, name, argsText, options) => {
-    const args = readArguments(argsText)
-    const minHeight = readHeight(options.minHeight)
-    const fresh = options.fresh === true
-    if (fresh || options.confirm === true) {
-      const client = readerOf(options)
-      const { urls, height, value } = await client.confirmedQuery(
-        encodeURIComponent(contract),
-        encodeURIComponent(name),
-        args as object,
-        { minHeight, fresh },
-      )
-      printResult(options.json, { url: urls[0], urls, height, value }, JSON.stringify(value, undefined, 2))
-      say(`height ${height}, ${fresh ? 'fresh and ' : ''}confirmed by ${urls.join(' and ')}`)
-      return
-    }
-    const ask = askingAs(options)
-    const path = withMinHeight(`/v1/query/${encodeURIComponent(contract)}/${encodeURIComponent(name)}`, minHeight)
-    const { url, answer } = await askFirst(urlsOf(options), (base) => ask(base, path, queryWith(args)))
-    const { height, value } = answer as QueryResult
-    printResult(options.json, { url, height, value }, JSON.stringify(value, undefined, 2))
-    say(
-      `height ${height}, answer from ${url} without proof; use --confirm to ask more replicas, or \`etalon state\` for a proof`,
-    )
-  })
+  .addHelpText(
+    'after',
+    `
+The answer is the one that f + 1 voters agree on. With a token, the replica that issued it is believed. With fewer
+addresses, they must not contradict each other, and the answer is marked as unconfirmed.`,
+  )
+
+/** Runs a query, and says who stands behind the answer. */
+export const query = declared.action(async (contract, name, argsText, options) => {
+  const call = {
+    contract: encodeURIComponent(contract),
+    query: encodeURIComponent(name),
+    args: readArguments(argsText),
+  }
+  const minHeight = readHeight(options.minHeight)
+  const trust = trustOf(options)
+  // Only the user's own genesis file can say how many replicas it takes.
+  if (trust === 'confirmed' || trust === 'fresh') genesisOf(options)
+  // The last line marks an unconfirmed answer.
+  const { ask } = await queriesOf(options, { ...readPolicy(options), onUnconfirmed: () => undefined })
+  const { urls, height, value, isConfirmed: confirmed } = await ask(call, trust, minHeight)
+  printResult(options.json, { url: urls[0], urls, height, confirmed, value }, JSON.stringify(value, undefined, 2))
+  // Which voters answer first is chance, so they are named only on request.
+  const who =
+    confirmed && trust === 'usual' ? `${urls.length} ${urls.length === 1 ? 'voter' : 'voters'}` : urls.join(' and ')
+  if (confirmed) say(`height ${height}, ${trust === 'fresh' ? 'fresh and ' : ''}confirmed by ${who}`)
+  else say(`height ${height}, unconfirmed answer from ${who} without proof; \`etalon state\` gives a proof`)
+})
+
+function trustOf({ fresh, confirm }: OptionsOf<typeof declared>): Trust {
+  if (fresh === true && confirm === false) throw usage('--fresh cannot be used with --no-confirm', 'Use one of them.')
+  if (fresh === true) return 'fresh'
+  if (confirm === undefined) return 'usual'
+  return confirm ? 'confirmed' : 'first'
+}

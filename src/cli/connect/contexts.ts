@@ -15,7 +15,7 @@ export interface Context {
   readonly organization?: string
   readonly client?: string
   readonly tokenFile?: string
-  /** The addresses that may receive the token. Without it, only the first of `url` does. */
+  /** The addresses that may receive the token. Required for a token if `url` has several. */
   readonly tokenUrl?: readonly string[]
 }
 

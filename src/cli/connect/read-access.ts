@@ -6,19 +6,20 @@ import { Requests } from '../../client/transport/requests.js'
 import { lightOf } from '../check.js'
 import type { NetworkOptions } from '../command.js'
 import { urlsOf } from '../network.js'
-import { staleWarner } from '../output.js'
+import { sayingOnce } from '../output.js'
 import { optionalReader } from '../submit/submitter.js'
 
 /**
  * Returns a version of `askReplica` that authenticates as the reader given in the options. Credentials are sent only to
- * a replica that demands them, and the genesis is needed only to sign a request.
+ * a replica that demands them, and the genesis is needed only to sign a request. It is for troubleshooting, so a stale
+ * replica's answer only gets a warning.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
 export function askingAs(options: NetworkOptions, reader = optionalReader(options)): Ask {
   const { identity } = reader
   const urls = urlsOf(options)
   const token = BearerToken.of({ urls, ...reader })
-  const onStale = staleWarner()
+  const onStale = sayingOnce('warning')
   let signing: Requests | undefined
   return async (url, path, init = {}) => {
     try {
@@ -35,8 +36,8 @@ export function askingAs(options: NetworkOptions, reader = optionalReader(option
         throw answer.error
       }
       if (token === undefined) throw error
-      if (!token.urlsFor('read').includes(url)) throw new TokenWithheld(url)
-      return await askReplica(url, path, token.attach(url, 'read', init), onStale)
+      if (!token.urls.includes(url)) throw new TokenWithheld(url)
+      return await askReplica(url, path, token.attach(url, init), onStale)
     }
   }
 }

@@ -1,3 +1,5 @@
+import { EtalonError } from '../../base/errors.js'
+import { distinctUrls, REPLACE_SHARED_TOKEN } from '../../client/transport/bearer-token.js'
 import { tokenHash } from '../../node/config/network-files.js'
 import type { SubmitOptions } from '../command.js'
 import { endpointsOfFolder, readUrls, sourceOf, urlsOf } from '../network.js'
@@ -6,7 +8,7 @@ import type { Context } from './contexts.js'
 
 /**
  * Returns the only addresses to which a command or service may send a token. They come from the first of these that
- * applies: `--token-url`, an `etalon up` folder, the context, or the first address. No replica is asked, because any
+ * applies: `--token-url`, an `etalon up` folder, the context, or the only address. No replica is asked, because any
  * could claim to be the token's owner.
  * @param owner the context, if the token comes from it. Such a token stays with the context's replica, even if
  *   ETALON_URL names others.
@@ -20,8 +22,22 @@ export function tokenUrlsOf(token: string, options: SubmitOptions, owner?: Conte
   if (folder !== undefined) return urlsInFolder(folder, token, options.organization, named)
   if (named.length > 0) return named
   const context = owner ?? source.context
-  if (context === undefined) return urlsOf(options).slice(0, 1)
-  return context.tokenUrl?.flatMap(readUrls) ?? context.url.flatMap(readUrls).slice(0, 1)
+  if (context === undefined)
+    return soleAddress(urlsOf(options), "Name your organization's replica with --token-url URL.")
+  if (context.tokenUrl !== undefined) return context.tokenUrl.flatMap(readUrls)
+  const step = "Remove the context, and add it again with --token-url URL for your organization's replica."
+  return soleAddress(context.url.flatMap(readUrls), step)
+}
+
+/** A token with several addresses, of which the user has named none for it. */
+export class TokenUrlMissing extends EtalonError {}
+
+/** The order of addresses decides nothing, because organizations often share one list. */
+function soleAddress(urls: readonly string[], step: string): readonly string[] {
+  const addresses = distinctUrls(urls)
+  if (addresses.length <= 1) return addresses
+  const message = `--token-url is required with a token and ${addresses.length} addresses`
+  throw new TokenUrlMissing('cli/usage', message, { remedy: `${step} ${REPLACE_SHARED_TOKEN}` })
 }
 
 /**

@@ -1,6 +1,5 @@
 import { summarize } from '../../apps/verify/receipt-summary.js'
 import { toHex } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
 import { refusalText } from '../../base/time-text.js'
 import { type EncodedTransaction, EtalonClient, type VerifiedReceipt } from '../../client/index.js'
 import type { Ask } from '../../client/transport/ask.js'
@@ -9,11 +8,11 @@ import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
 import { genesisHashOption } from '../../node/storage/genesis-block.js'
 import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.js'
 import type { NetworkOptions, SubmitOptions } from '../command.js'
-import { ConfirmingClient } from '../connect/confirming-client.js'
 import { askingAs } from '../connect/read-access.js'
+import { readPolicy } from '../connect/read-policy.js'
 import { causeOfFault } from '../contract-faults.js'
 import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from '../network.js'
-import { CheckFailed, printResult, say, staleWarner } from '../output.js'
+import { CheckFailed, printResult, say } from '../output.js'
 import { anchoredRows, receiptText } from '../text/receipt-text.js'
 import { submitOnce } from './pending-transactions.js'
 import { optionalReader, type Submitter, submitterOf } from './submitter.js'
@@ -21,12 +20,10 @@ import { optionalReader, type Submitter, submitterOf } from './submitter.js'
 /** Creates a client that only reads. @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid` */
 export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = optionalReader(options)): EtalonClient {
   const genesis = genesisOf(options)
-  const urls = urlsOf(options)
-  return new ConfirmingClient({
+  return new EtalonClient({
     genesis,
-    urls,
-    suite: nativeSuite,
-    onStale: staleWarner(),
+    urls: urlsOf(options),
+    ...readPolicy(options),
     ...genesisHashOption(genesis),
     ...reader,
   })
@@ -41,7 +38,7 @@ export function submittingClient(options: SubmitOptions) {
   const genesis = genesisOf(options)
   const endpoints = endpointsOf(options)
   const urls = urlsFor(submitter, endpoints)
-  const client = new EtalonClient({ genesis, urls, suite: nativeSuite, onStale: staleWarner(), ...submitter })
+  const client = new EtalonClient({ genesis, urls, ...readPolicy({}), ...submitter })
   return { client, endpoints, genesis, submitter, urls }
 }
 

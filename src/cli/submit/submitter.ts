@@ -10,7 +10,7 @@ import { createSigner } from '../../node/keys/signer.js'
 import type { KeyType } from '../../protocol/types/index.js'
 import type { SubmitOptions } from '../command.js'
 import { type Context, currentContext } from '../connect/contexts.js'
-import { tokenUrlsOf } from '../connect/token-urls.js'
+import { TokenUrlMissing, tokenUrlsOf } from '../connect/token-urls.js'
 import { usage } from '../output.js'
 import { externalSigner } from './external-signer.js'
 
@@ -47,7 +47,7 @@ export function submitterOf(options: SubmitOptions): Submitter {
   return { identity: { organization, client }, ...bearer }
 }
 
-/** Reads a token for replicas. It always comes with its addresses, because the SDK's default is every address. */
+/** Reads a token for replicas. It always comes with its addresses. */
 function bearerOf(path: string, options: SubmitOptions, owner?: Context) {
   const token = readToken(path)
   return { token, tokenUrls: tokenUrlsOf(token, options, owner) }
@@ -68,8 +68,8 @@ export function optionalReader(options: SubmitOptions): Partial<Submitter> {
 }
 
 /**
- * Returns the current context's credentials. Most replicas allow anonymous reads, so loading them must not fail the
- * read or prompt for a passphrase.
+ * Returns the current context's credentials. A replica may allow anonymous reads, so an unreadable file must not fail
+ * the read, and nothing may prompt for a passphrase.
  */
 function contextReader(options: SubmitOptions): Partial<Submitter> {
   try {
@@ -78,7 +78,7 @@ function contextReader(options: SubmitOptions): Partial<Submitter> {
     if (key !== undefined) return { identity: lazyMember(key) }
     return tokenFile === undefined ? {} : bearerOf(tokenFile, options, context)
   } catch (error) {
-    if (error instanceof EtalonError) return {}
+    if (error instanceof EtalonError && !(error instanceof TokenUrlMissing)) return {}
     throw error
   }
 }

@@ -54,6 +54,12 @@ export interface QueryOptions extends WaitOptions {
   readonly fresh?: boolean | undefined
   /** Reads at this height or later. Throws `read/behind` if it is not reached in time (10 s by default on a node). */
   readonly minHeight?: Height | undefined
+  /**
+   * Whether to throw `read/behind` if only replicas that are behind or cut off answer. One that is catching up is
+   * retried until the timeout. Pass `false` to read their old state, as in an audit. Default: `true`, or the client's
+   * `rejectStale`.
+   */
+  readonly rejectStale?: boolean | undefined
 }
 
 export function badOption(name: string, value: unknown, expected: string): EtalonError {

@@ -10,7 +10,7 @@ import type { FailedAttempt, Round } from '../transport/attempts.js'
 import { pause } from '../transport/environment.js'
 import { gather } from '../transport/gather.js'
 import { type Requests, readJson } from '../transport/requests.js'
-import { isLoneVoter, staleError, staleIn } from '../transport/stale.js'
+import { STALE_RETRY_MS, type StaleMark, staleError, staleIn, staleWaitMs } from '../transport/stale.js'
 import { readBlockAnswer } from './block-document.js'
 import { unproven } from './state-answer.js'
 
@@ -23,21 +23,10 @@ export interface Tip {
   readonly block: ProvenBlockDocument | undefined
   /** Set if every replica that answered is behind or cut off, so that the network may have newer blocks. */
   readonly stale?: EtalonError | undefined
-  /**
-   * Whether one of the stale replicas is a voter whose only problem is too few peers, such as one restored for an
-   * audit.
-   */
-  readonly isAlone?: boolean | undefined
 }
 
-/**
- * Maximum time that a client waits for an up-to-date replica when it needs the newest block.
- *
- * A replica that has just started counts as stale until it has received its peers' status.
- * @limit ms. Beyond the limit: `read/behind`
- */
-export const STALE_WAIT_MS_MAX = 3_000
-const STALE_RETRY_MS = 500
+/** A tip with what the replicas said about being stale, if all of them are. */
+type MarkedTip = Tip & { readonly marks: readonly StaleMark[] }
 
 const pathOf = (height: Height): string => `/v1/blocks/${height}/receipts?minHeight=${height}`
 
@@ -106,27 +95,29 @@ export class Blocks {
   }
 
   /**
-   * Like `newest`, but retries briefly while all replicas are stale, and reports if they still are. Use it when the
-   * result must be the network's latest block.
+   * Like `newest`, but retries while all replicas are stale, and reports if they still are. Use it when the result must
+   * be the network's latest block.
+   * @param catchUpMs how long to wait for a replica that is catching up
    */
-  async tip(): Promise<Tip> {
+  async tip(catchUpMs = this.#requests.timeoutMs): Promise<Tip> {
     const { clock } = this.#requests
-    const endMs = clock.monotonicMs() + STALE_WAIT_MS_MAX
+    const startMs = clock.monotonicMs()
     for (;;) {
       const answer = await this.askNewest()
       if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
-      if (answer.value.stale === undefined || clock.monotonicMs() >= endMs) return answer.value
+      const { marks, ...tip } = answer.value
+      if (clock.monotonicMs() - startMs >= staleWaitMs(marks, catchUpMs)) return tip
       await pause(clock, STALE_RETRY_MS)
     }
   }
 
   /** Like `newest`, but returns the failures instead of throwing. */
-  async askNewest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<BlockAnswer<Tip>> {
+  async askNewest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<BlockAnswer<MarkedTip>> {
     const { urls, views } = this.#requests
     const failed: FailedAttempt[] = []
     let refreshed: Promise<void> | undefined
     const votes = (): number => quorumOf(this.#light.view.replicas.length).votes
-    const ask = async (url: string, signal: AbortSignal): Promise<Tip & { readonly counts: boolean }> => {
+    const ask = async (url: string, signal: AbortSignal): Promise<MarkedTip & { readonly counts: boolean }> => {
       let status: Readonly<Record<string, unknown>> = {}
       const block = await this.edgeOf(url, 'finalized', signal, (it) => {
         status = it
@@ -135,14 +126,16 @@ export class Blocks {
         throw error
       })
       const reason = staleIn(status)
-      if (reason !== undefined)
-        return { block, stale: staleError(url, reason), isAlone: isLoneVoter(status), counts: false }
-      if (status.observer || (block !== undefined && suffices(block))) return { block, counts: false }
+      if (reason !== undefined) {
+        const marks = [{ stale: reason, staleCode: status.staleCode as string | undefined }]
+        return { block, stale: staleError(url, reason), marks, counts: false }
+      }
+      if (status.observer || (block !== undefined && suffices(block))) return { block, marks: [], counts: false }
       // Refresh the view to learn the current quorum size. Skip this if the client has no more URLs than a quorum,
       // because it then waits for all of them anyway.
       if (urls.length > votes()) refreshed ??= views.refresh()
       await refreshed
-      return { block, counts: true }
+      return { block, marks: [], counts: true }
     }
     const tips = await gather(
       urls,
@@ -157,7 +150,7 @@ export class Blocks {
     const best = tips.reduce((best, tip) => ((tip.block?.height ?? 0) > (best.block?.height ?? 0) ? tip : best))
     // Treat the result as current if any replica is not stale. Otherwise one faulty replica could stop every reader by
     // reporting itself as stale.
-    if (tips.some(({ stale }) => stale === undefined)) return { value: { block: best.block } }
-    return { value: { block: best.block, stale: best.stale, isAlone: tips.some(({ isAlone }) => isAlone) } }
+    if (tips.some(({ stale }) => stale === undefined)) return { value: { block: best.block, marks: [] } }
+    return { value: { block: best.block, stale: best.stale, marks: tips.flatMap(({ marks }) => marks) } }
   }
 }

@@ -6,7 +6,8 @@ import type { Height } from '../../protocol/types/index.js'
 import type { QueryOptions } from '../calls/call-options.js'
 import { type Abandonment, cancelled } from '../calls/time-limit.js'
 import type { LightClient } from '../light-client.js'
-import { type Question, type Requests, readJson } from '../transport/requests.js'
+import type { FailedAttempt } from '../transport/attempts.js'
+import { type Patience, type Requests, readJson } from '../transport/requests.js'
 import { atLeast, fileAnswer, readStateAnswer, type VerifiedState } from './state-answer.js'
 import type { StateFile } from './state-file.js'
 
@@ -14,6 +15,14 @@ import type { StateFile } from './state-file.js'
 
 /** Options for a read. They are the same as for a query. */
 export interface ReadOptions extends QueryOptions {}
+
+/** What a read demands of an answer, once the options of the client and of the read are combined. */
+export interface ReadTerms extends Patience {
+  /** The minimum height of the state. */
+  readonly least: Height
+  readonly rejectStale: boolean
+  readonly signal: AbortSignal
+}
 
 /**
  * Returns the error for a cancelled read. A timeout is reported as `client/no-quorum` with `fresh`, and as
@@ -29,22 +38,28 @@ export const withMinHeight = (path: string, least: Height): string =>
 
 const statePath = (key: string, least: Height): string => withMinHeight(`/v1/state/${encodeURIComponent(key)}`, least)
 
-export async function readQuery(requests: Requests, path: string, question: Question, least: Height): Promise<unknown> {
-  const read = (text: string): unknown => readJson(text).value
-  const round = await requests.whileBusy(() => requests.askAll(withMinHeight(path, least), question, read))
-  if ('attempts' in round) throw requests.errorOf(round.attempts)
-  return round.value
+/** Reads the newest state from the first replica that proves it. @throws EtalonError `read/behind` */
+async function readNewest<T>(requests: Requests, key: string, terms: ReadTerms, read: (text: string) => T): Promise<T> {
+  const { least, rejectStale, signal } = terms
+  const path = statePath(key, least)
+  const round = await requests.whileBusy(() => requests.askAll(path, { rejectStale, signal }, read), terms)
+  if ('value' in round) return round.value
+  throw (rejectStale && behindError(round.attempts)) || requests.errorOf(round.attempts)
 }
+
+/** Returns the error of a stale replica, which says more than the failures of the others. */
+export const behindError = (attempts: readonly FailedAttempt[]): EtalonError | undefined =>
+  attempts.find(({ error, stale }) => stale !== undefined && error.code === 'read/behind')?.error
 
 export function readState(
   requests: Requests,
   light: LightClient,
   sha256: Sha256,
   key: string,
-  least: Height,
+  terms: ReadTerms,
 ): Promise<VerifiedState> {
-  return requests.ask(statePath(key, least), {}, (text) => {
-    const { height, value } = atLeast(least, readStateAnswer(light, sha256, key, readJson(text)))
+  return readNewest(requests, key, terms, (text) => {
+    const { height, value } = atLeast(terms.least, readStateAnswer(light, sha256, key, readJson(text)))
     return { height, value }
   })
 }
@@ -54,10 +69,10 @@ export async function fetchStateFile(
   light: LightClient,
   sha256: Sha256,
   key: string,
-  least: Height,
+  terms: ReadTerms,
 ): Promise<string> {
-  const read = (text: string) => atLeast(least, fileAnswer(light, sha256, key, readJson(text))).document
-  const answer = await requests.ask(statePath(key, least), {}, read)
+  const read = (text: string) => atLeast(terms.least, fileAnswer(light, sha256, key, readJson(text))).document
+  const answer = await readNewest(requests, key, terms, read)
   const { view = 0 } = (answer.certificate ?? {}) as { view?: number }
   const views = light.links.slice(0, view).map(viewLinkDocument)
   const file: StateFile = { format: 'etalon-state-1', network: toHex(light.networkId), key, answer, views }

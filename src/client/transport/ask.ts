@@ -2,8 +2,7 @@ import { EtalonError } from '../../base/errors.js'
 import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
 import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import { errorOf, type FailedAttempt, lackedToken } from './attempts.js'
-import { TokenWithheld } from './bearer-token.js'
+import type { FailedAttempt } from './attempts.js'
 import { fetchReplica, resolvedFirst, shownAddress } from './connections.js'
 import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from './response-text.js'
 import { staleError } from './stale.js'
@@ -42,19 +41,18 @@ export async function askReplica(
   throw EtalonError.reported(code, detail, typeof remedy === 'string' ? remedy : 'See docs/reference/errors.md.')
 }
 
-/** Tries the addresses in turn until a replica can be reached, and does not refuse for lack of the token. */
+/** Tries the addresses in turn until a replica can be reached. */
 export async function askFirst<T>(urls: readonly string[], ask: (url: string) => Promise<T>) {
   const attempts: FailedAttempt[] = []
   for (const url of await resolvedFirst(urls)) {
     try {
       return { url, answer: await ask(url) }
     } catch (error) {
-      const isUnreachable = error instanceof EtalonError && error.code === 'client/unreachable'
-      if (!(isUnreachable || error instanceof TokenWithheld)) throw error
+      if (!(error instanceof EtalonError && error.code === 'client/unreachable')) throw error
       attempts.push({ url, error, elsewhere: true })
     }
   }
-  throw attempts.some(lackedToken) ? errorOf(attempts) : attempts.at(-1)?.error
+  throw attempts.at(-1)?.error
 }
 
 async function answerOf(url: string, path: string, init: RequestInit) {

@@ -11,14 +11,13 @@ export interface TokenOptions {
   readonly tokenUrls?: readonly string[] | undefined
 }
 
-/** What a token is sent for. The two differ only without `tokenUrls`. */
-export type TokenUse = 'submit' | 'read'
-
 export const distinctUrls = (urls: readonly string[]): readonly string[] => [
   ...new Set(urls.map((url) => url.replace(/\/+$/, ''))),
 ]
 
 export const NO_OTHER_REPLICA = 'the token is sent to no other replica'
+export const REPLACE_SHARED_TOKEN =
+  'If you have used this token with several addresses before, replace it: another organization may have received it.'
 const HOW_TO_NAME = 'name it with --token-url (`tokenUrls` in the SDK)'
 
 /**
@@ -34,36 +33,41 @@ export class TokenWithheld extends EtalonError {
 }
 
 export class BearerToken {
+  /** The addresses that may receive the token, in order of preference. */
+  readonly urls: readonly string[]
   readonly #secret: string
-  readonly #urls: Readonly<Record<TokenUse, readonly string[]>>
 
+  /** @throws EtalonError `client/bad-arguments` if there are several addresses, and none is named for the token */
   static of({ token, urls, tokenUrls }: TokenOptions): BearerToken | undefined {
     if (token === undefined) return undefined
-    return new BearerToken(token, distinctUrls(tokenUrls ?? urls), distinctUrls(tokenUrls ?? urls.slice(0, 1)))
+    const receivers = distinctUrls(tokenUrls ?? urls)
+    if (tokenUrls !== undefined || receivers.length <= 1) return new BearerToken(token, receivers)
+    throw new EtalonError(
+      'client/bad-arguments',
+      `\`tokenUrls\` is required with a token and ${receivers.length} addresses`,
+      {
+        remedy: `Set \`tokenUrls\` to your organization's replica. ${REPLACE_SHARED_TOKEN}`,
+      },
+    )
   }
 
-  private constructor(secret: string, submit: readonly string[], read: readonly string[]) {
+  private constructor(secret: string, urls: readonly string[]) {
     this.#secret = secret
-    this.#urls = { submit, read }
-  }
-
-  /** The addresses that may receive the token, in order of preference. */
-  urlsFor(use: TokenUse): readonly string[] {
-    return this.#urls[use]
+    this.urls = urls
   }
 
   /** Returns the `authorization` header, or no header if this address may not receive the token. */
-  headersFor(url: string, use: TokenUse): Record<string, string> {
-    return this.#urls[use].includes(url) ? { authorization: `Bearer ${this.#secret}` } : {}
+  headersFor(url: string): Record<string, string> {
+    return this.urls.includes(url) ? { authorization: `Bearer ${this.#secret}` } : {}
   }
 
   /**
    * Adds the token to a request, if this address may receive it. Such a request follows no redirect, because `fetch`
    * would take the token to any path of the same origin, which may lead to another organization's replica.
    */
-  attach<Init extends RequestInit>(url: string, use: TokenUse, init: Init): Init {
-    if (!this.#urls[use].includes(url)) return init
-    return { ...init, headers: { ...init.headers, ...this.headersFor(url, use) }, redirect: 'manual' }
+  attach<Init extends RequestInit>(url: string, init: Init): Init {
+    if (!this.urls.includes(url)) return init
+    return { ...init, headers: { ...init.headers, ...this.headersFor(url) }, redirect: 'manual' }
   }
 }
 
@@ -73,20 +77,4 @@ export function stoppedByToken({ message, cause }: EtalonError): EtalonError {
     cause,
     remedy: `Try again when your organization's replica is running. If it has another address, ${HOW_TO_NAME}.`,
   })
-}
-
-/** Number of address lists that are remembered as having had their warning. Further lists get none. */
-const WARNED_LISTS_MAX = 64
-const warnedLists = new Set<string>()
-
-/** Warns if a token may go to several addresses by default. Clients with the same addresses share one warning. */
-export function warnOfDefaultTokenUrls({ token, urls, tokenUrls }: TokenOptions): void {
-  if (token === undefined || tokenUrls !== undefined) return
-  const addresses = distinctUrls(urls)
-  const list = addresses.toSorted().join(' ')
-  if (addresses.length < 2 || warnedLists.has(list) || warnedLists.size >= WARNED_LISTS_MAX) return
-  warnedLists.add(list)
-  console.warn(
-    `etalon: this client may send its token to any of its ${addresses.length} addresses, and whoever receives it can act in your name. Set \`tokenUrls\` to your organization's replica.`,
-  )
 }

@@ -1,7 +1,8 @@
-import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
+import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import { fetchReplica } from './connections.js'
 import { RESPONSE_BYTES_MAX, responseText } from './response-text.js'
+import type { StaleMark } from './stale.js'
 
 /** The clocks and timers of a client. */
 export interface ClientClock {
@@ -49,7 +50,7 @@ export async function fetchText(
   init: RequestInit,
   timeoutMs: number,
   bytesMax = RESPONSE_BYTES_MAX,
-): Promise<{ readonly status: number; readonly text: string; readonly stale: string | undefined }> {
+): Promise<{ readonly status: number; readonly text: string } & StaleMark> {
   const request = new AbortController()
   const abort = (): void => request.abort()
   init.signal?.throwIfAborted()
@@ -59,7 +60,8 @@ export async function fetchText(
     const response = await send(url, { ...init, signal: request.signal })
     // A replacement for `fetch` may return no headers.
     const stale = response.headers?.get(STALE_HEADER) ?? undefined
-    return { status: response.status, text: await responseText(response, bytesMax), stale }
+    const staleCode = response.headers?.get(STALE_CODE_HEADER) ?? undefined
+    return { status: response.status, text: await responseText(response, bytesMax), stale, staleCode }
   } finally {
     cancel()
     init.signal?.removeEventListener('abort', abort)

@@ -27,14 +27,14 @@ export function dialersOf(
   const { sha256 } = options.suite ?? nobleSuite
   const requests = known ?? new Requests(options, light, sha256)
   const { clock, timeoutMs, urls, token } = requests
-  const bases = token?.urlsFor('submit') ?? urls
+  const bases = token?.urls ?? urls
   const keepsOrder = token !== undefined || options.webSocket !== undefined
   let ordered: Promise<readonly string[]> | undefined
   return bases.map((preferred, i) => async () => {
     if (!keepsOrder) ordered ??= requests.ordered()
     const base = (await ordered)?.[i] ?? preferred
     const url = `${base.replace(/^http/, 'ws')}/v1/channel`
-    const socket = await socketOf(options, url, token?.headersFor(base, 'submit') ?? {})
+    const socket = await socketOf(options, url, token?.headersFor(base) ?? {})
     return await Channel.connect(socket, url, light, sha256, { clock, timeoutMs }).catch((error: EtalonError) => {
       if (token !== undefined && options.tokenUrls !== undefined) error.message += `, and ${NO_OTHER_REPLICA}`
       throw error

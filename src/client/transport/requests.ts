@@ -8,15 +8,16 @@ import type { ClientSigner } from '../keys.js'
 import type { LightClient } from '../light-client.js'
 import { UnknownView, unproven } from '../reads/state-answer.js'
 import { ViewDiscovery } from '../views/view-discovery.js'
-import { confirmedRefusal, errorOf, type FailedAttempt, plausiblyLong, type Round, wasAnswered } from './attempts.js'
 import {
-  BearerToken,
-  distinctUrls,
-  stoppedByToken,
-  type TokenOptions,
-  type TokenUse,
-  TokenWithheld,
-} from './bearer-token.js'
+  confirmedRefusal,
+  errorOf,
+  type FailedAttempt,
+  plausiblyLong,
+  type Round,
+  staleAttempt,
+  wasAnswered,
+} from './attempts.js'
+import { BearerToken, distinctUrls, stoppedByToken, type TokenOptions, TokenWithheld } from './bearer-token.js'
 import { busyMs, retry } from './busy-retry.js'
 import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
@@ -24,7 +25,7 @@ import { NetworkClock } from './network-clock.js'
 import { problemError } from './problem-error.js'
 import { ReadSigner } from './read-signer.js'
 import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong } from './response-text.js'
-import { staleAttempt, staleError } from './stale.js'
+import { STALE_RETRY_MS, type StaleMark, staleError, staleWaitMs } from './stale.js'
 
 /** How long a URL that failed is tried only after the others, in ms. */
 const AVOIDED_MS = 60_000
@@ -36,6 +37,7 @@ export interface RequestOptions extends Environment, TokenOptions {
   readonly identity?: Identity | undefined
   /** The timeout per replica, in ms. */
   readonly timeoutMs?: number
+  readonly rejectStale?: boolean | undefined
   readonly onStale?: ((warning: EtalonError) => void) | undefined
 }
 
@@ -54,12 +56,18 @@ export interface Question extends RequestInit {
    * address.
    */
   readonly mayBeLong?: boolean
+  /** Treats a stale replica's answer as a failure, instead of using it as a last resort. */
+  readonly rejectStale?: boolean
 }
 
-export type Answer<T> = { readonly value: T; readonly stale?: string | undefined } | FailedAttempt
+export type Answer<T> = ({ readonly value: T } & StaleMark) | FailedAttempt
 
-/** A token is sent unasked only to submit a transaction, which is a POST, or to read one's content. */
-const useOf = ({ method }: Question): TokenUse => (method === 'POST' ? 'submit' : 'read')
+/** How long a read is retried. */
+export interface Patience {
+  /** How long to wait for a replica that is catching up, in ms. By default, no stale replica is waited for. */
+  readonly catchUpMs?: number
+  readonly signal?: AbortSignal | undefined
+}
 
 /** Sends requests to replicas, and follows the view links that their answers need. */
 export class Requests {
@@ -146,7 +154,7 @@ export class Requests {
   #askedOnlyTokenUrls(attempts: readonly FailedAttempt[]): boolean {
     const { tokenUrls } = this.#options
     if (this.token === undefined || tokenUrls === undefined || attempts.length === 0) return false
-    const own = this.token.urlsFor('submit')
+    const own = this.token.urls
     return attempts.every(({ url }) => own.includes(url))
   }
 
@@ -154,7 +162,7 @@ export class Requests {
    * Like `ask`, but returns the failures instead of throwing. A stale replica's answer is only used as a last resort.
    */
   async askAll<T>(path: string, question: Question, read: (text: string) => T): Promise<Round<T>> {
-    const urls = question.as === 'token' ? (this.token?.urlsFor(useOf(question)) ?? []) : await this.ordered()
+    const urls = question.as === 'token' ? (this.token?.urls ?? []) : await this.ordered()
     const round = await this.#askInTurn(urls, path, question, read)
     const long = 'attempts' in round ? plausiblyLong(round.attempts) : []
     if ('value' in round || long.length === 0) return round
@@ -181,24 +189,29 @@ export class Requests {
         this.prefer(url, attempts)
         return answer
       } else {
-        const attempt = staleAttempt(url, answer.stale)
+        const attempt = staleAttempt(url, answer.stale, answer.staleCode)
         attempts.push(attempt)
         fallback ??= { value: answer.value, attempt }
       }
     }
+    if (question.rejectStale === true) return { attempts }
     this.reportStale(fallback === undefined ? attempts.filter(wasAnswered) : [fallback.attempt])
     return fallback ?? { attempts }
   }
 
   /**
-   * Retries a read until the timeout, as long as a replica is busy or the failure may be temporary. Returns the last
-   * round.
+   * Retries a read until the timeout, as long as a replica is busy or the failure may be temporary, and for as long as
+   * a stale replica may still become current. Returns the last round.
    */
-  whileBusy<R extends Round<unknown>>(ask: () => Promise<R>): Promise<R> {
+  whileBusy<R extends Round<unknown>>(ask: () => Promise<R>, { catchUpMs = 0, signal }: Patience = {}): Promise<R> {
     const { clock, timeoutMs } = this
-    return retry({ clock, endMs: clock.monotonicMs() + timeoutMs }, ask, (round) => {
+    const startMs = clock.monotonicMs()
+    return retry({ clock, signal, endMs: startMs + Math.max(timeoutMs, catchUpMs) }, ask, (round) => {
       if ('value' in round) return undefined
-      return round.mayPass ? 0 : busyMs(round.attempts, this.witnesses)
+      const waitedMs = clock.monotonicMs() - startMs
+      const pauseMs = round.mayPass ? 0 : busyMs(round.attempts, this.witnesses)
+      if (pauseMs !== undefined && waitedMs + pauseMs < timeoutMs) return pauseMs
+      return waitedMs < staleWaitMs(round.attempts, catchUpMs) ? STALE_RETRY_MS : undefined
     })
   }
 
@@ -215,8 +228,17 @@ export class Requests {
    */
   prefer(url: string, attempts: readonly FailedAttempt[]): void {
     const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
-    for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
+    for (const attempt of failed) this.avoid(attempt.url)
     this.#avoided.delete(url)
+  }
+
+  /** Tries an address last for a while. */
+  avoid(url: string): void {
+    this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
+  }
+
+  isAvoided(url: string): boolean {
+    return this.clock.monotonicMs() < (this.#avoided.get(url) ?? Number.NEGATIVE_INFINITY)
   }
 
   /** Asks one replica. @throws EtalonError */
@@ -230,12 +252,12 @@ export class Requests {
   async askOne<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
     const send = (request: Question): Promise<Answer<T>> => this.#send(base, path, request, read)
     if (question.as === 'member') return send(await this.#asReader(base, path, question))
-    if (question.as === 'token') return send(this.token?.attach(base, useOf(question), question) ?? question)
+    if (question.as === 'token') return send(this.token?.attach(base, question) ?? question)
     if (question.as === 'nobody') return send(question)
     const isKnown = this.#restricted.has(base)
     const answer = await (isKnown ? this.#sendAsReader(base, path, question, send) : send(question))
     if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
-    if (this.#signer === undefined && this.token?.urlsFor('read').includes(base) === false)
+    if (this.#signer === undefined && this.token?.urls.includes(base) === false)
       return { ...answer, error: new TokenWithheld(base), elsewhere: true }
     // This replica rejected the reader, or there are no credentials to send. Another replica may still serve the
     // request.
@@ -268,7 +290,7 @@ export class Requests {
   /** Identifies the reader by a signature of the path if it has a key, or else by its token. */
   async #asReader(base: string, path: string, question: Question): Promise<Question> {
     const signer = this.#signer
-    if (signer === undefined) return this.token?.attach(base, 'read', question) ?? question
+    if (signer === undefined) return this.token?.attach(base, question) ?? question
     const authorization = await this.readSigner.header(signer, path, await this.networkClock.nowMs())
     return { ...question, headers: { ...question.headers, authorization } }
   }
@@ -280,13 +302,13 @@ export class Requests {
       failedFetch(url, cause),
     )
     if ('error' in answer) return answer
-    const { status, text, stale } = answer
+    const { status, text, ...mark } = answer
     if (status < 200 || status > 299) {
       const problem = problemError(text, status)
-      return { url, ...problem, stale, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
+      return { url, ...problem, ...mark, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
     }
     try {
-      return { value: await this.#readFollowing(url, text, read, init), stale }
+      return { value: await this.#readFollowing(url, text, read, init), ...mark }
     } catch (thrown) {
       const error = thrown instanceof EtalonError ? thrown : unproven(`${url} returned a malformed response`)
       return { url, error, elsewhere: true }

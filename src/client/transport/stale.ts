@@ -1,10 +1,44 @@
 import { EtalonError } from '../../base/errors.js'
-import type { FailedAttempt } from './attempts.js'
+import type { StaleCode } from '../../protocol/codec/stale-header.js'
 
 /**
- * Replicas report when they are behind or cut off, and clients pass that warning on. A faulty replica can conceal that
- * it is stale.
+ * Replicas report when they are behind or cut off, and clients then refuse to take their state for the network's. A
+ * faulty replica can conceal that it is stale.
  */
+
+/** What a replica says about being stale. Both fields are absent if it is up to date. */
+export interface StaleMark {
+  /** Why the replica may be missing final blocks. */
+  readonly stale?: string | undefined
+  /** The same reason as a `StaleCode`, or as a code of a later release. */
+  readonly staleCode?: string | undefined
+}
+
+/**
+ * Maximum time that a read waits for a replica that is cut off or has halted. One that is catching up gets the whole
+ * timeout.
+ *
+ * A replica that has just started counts as cut off until it has received its peers' status.
+ * @limit ms. Beyond the limit: `read/behind`
+ */
+export const STALE_WAIT_MS_MAX = 3_000
+export const STALE_RETRY_MS = 250
+
+/** The reasons that do not pass by themselves. */
+const LASTING: ReadonlySet<string | undefined> = new Set<StaleCode | undefined>([
+  undefined,
+  'cut-off',
+  'cut-off-and-behind',
+  'disk-hung',
+  'halted',
+])
+
+/** Returns how long a read waits for one of these replicas to become current, in ms. It is 0 if none is stale. */
+export function staleWaitMs(marks: readonly StaleMark[], timeoutMs: number): number {
+  const stale = marks.filter((mark) => mark.stale !== undefined)
+  if (stale.length === 0) return 0
+  return stale.every(({ staleCode }) => LASTING.has(staleCode)) ? Math.min(STALE_WAIT_MS_MAX, timeoutMs) : timeoutMs
+}
 
 /** The lag at which an observer running release 0.6.0 counts as unhealthy, in ms. */
 const OLD_LAG_MS_MAX = 5_000
@@ -19,21 +53,12 @@ export function staleIn({ stale, observer }: Readonly<Record<string, unknown>>):
   return lagMs > OLD_LAG_MS_MAX ? 'it is catching up' : undefined
 }
 
-/** What a replica up to release 0.8.0, which sends no `staleCode`, reports in place of `cut-off`. */
-const OLD_CUT_OFF = /^it is cut off from \d+ of \d+ voters, or they are down$/
+const WAIT_OR_ADD =
+  'Add the address of another replica, or wait until this one has caught up. `etalon status` shows why.'
+const ALLOW =
+  'To read its old state anyway, as in an audit, pass --allow-stale to a reading command (`rejectStale: false` in the SDK).'
 
-/** Returns whether a status comes from a voter whose only problem is that it is in contact with too few peers. */
-export const isLoneVoter = ({ stale, staleCode, observer }: Readonly<Record<string, unknown>>): boolean =>
-  !observer && typeof stale === 'string' && (staleCode ? staleCode === 'cut-off' : OLD_CUT_OFF.test(stale))
-
-export function staleError(url: string, reason: string): EtalonError {
-  const remedy = 'Add the address of another replica, or wait until this one has caught up. `etalon status` shows why.'
-  return new EtalonError('read/behind', `${url} may be behind the network: ${reason}`, { remedy })
-}
-
-export const staleAttempt = (url: string, stale: string): FailedAttempt => ({
-  url,
-  error: staleError(url, stale),
-  elsewhere: true,
-  stale,
-})
+export const staleError = (replica: string, reason: string): EtalonError =>
+  new EtalonError('read/behind', `${replica} may be behind the network: ${reason}`, {
+    remedy: `${WAIT_OR_ADD} ${ALLOW}`,
+  })

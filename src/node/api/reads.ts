@@ -212,6 +212,7 @@ function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
       return {
         height,
         entries: entries.map(({ key, value }) => ({ key, value: JSON.parse(fromUtf8(value) ?? 'null') })),
+        ...observerMark(modules),
       }
     },
   )

@@ -175,7 +175,7 @@ export interface ProvenValue extends AtHeight, Omit<FinalityDocument, 'certifica
 }
 
 /** A page of state entries, without proofs. */
-export interface Entries<Value = unknown> extends AtHeight {
+export interface Entries<Value = unknown> extends AtHeight, ObserverMark {
   /** In ascending order of keys. */
   readonly entries: readonly {
     /** The key, including the contract name. */

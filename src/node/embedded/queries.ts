@@ -1,8 +1,10 @@
+import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
 import { badOption, checkWaitOptions, type QueryOptions } from '../../client/calls/call-options.js'
 import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../client/calls/time-limit.js'
 import { jsonOf } from '../../client/calls/transaction.js'
 import { backoffMs, isBusy, retry } from '../../client/transport/busy-retry.js'
+import { staleError, staleWaitMs } from '../../client/transport/stale.js'
 import type { Answer } from '../../contracts/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
 
@@ -12,16 +14,18 @@ import { type Call, type CallModules, refusalError } from './modules.js'
  */
 const QUERY_WAIT_MS_MAX = 45_000
 /**
- * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`, and of a service's `sync`.
+ * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`, and of a service's `sync`. Any
+ * query waits this long for a node that is catching up.
  *
  * It is long enough to outlast a leader change.
  * @limit ms. Beyond the limit: `client/no-quorum` or `read/behind`
  */
 export const CATCH_UP_MS_MAX = 10_000
+const STALE_POLL_MS = 25
 
 /**
  * Runs a query on a state that includes every call that is final on this node. Retries while the replica is busy.
- * @throws EtalonError with the code of the refusal
+ * @throws EtalonError with the code of the refusal, or `read/behind` if the node is behind or cut off
  */
 export async function runQuery(modules: CallModules, call: Call, options: QueryOptions): Promise<unknown> {
   const { fresh = false, minHeight = 0, signal } = options
@@ -31,8 +35,11 @@ export async function runQuery(modules: CallModules, call: Call, options: QueryO
   const early = alreadyAbandoned(options)
   if (early !== undefined) throw cancelled('query', early)
   const { timeoutMs = fresh || minHeight > 0 ? CATCH_UP_MS_MAX : undefined } = options
+  const catchUpMs = fresh || options.rejectStale === false ? undefined : (timeoutMs ?? CATCH_UP_MS_MAX)
   const query = new PendingQuery(modules, call)
-  return await untilAbandoned({ signal, timeoutMs }, query.answer(fresh, minHeight), (why) => query.abandon(why))
+  return await untilAbandoned({ signal, timeoutMs }, query.answer(fresh, minHeight, catchUpMs), (why) =>
+    query.abandon(why),
+  )
 }
 
 const stopped = (): EtalonError => new EtalonError('replica/stopping', 'the node has stopped')
@@ -53,9 +60,11 @@ class PendingQuery {
     this.#call = { ...call, args: JSON.parse(jsonOf(call.args)) as unknown }
   }
 
-  async answer(fresh: boolean, minHeight: number): Promise<unknown> {
+  /** @param catchUpMs how long to wait for a replica that is catching up, or `undefined` if a stale state will do */
+  async answer(fresh: boolean, minHeight: number, catchUpMs: number | undefined): Promise<unknown> {
     if (fresh) await this.#awaitQuorum()
     if (minHeight > this.#modules.tip.height) await this.#awaitHeight(minHeight)
+    if (catchUpMs !== undefined) await this.#awaitCurrent(catchUpMs)
     this.#wait = undefined
     const limits = { endMs: performance.now() + QUERY_WAIT_MS_MAX }
     const pauseOf = (answer: Answer, retries: number): number | undefined =>
@@ -97,6 +106,19 @@ class PendingQuery {
     const unlisten = replica.onFinal(() => replica.flush())
     replica.flush()
     await tip.reached(height, abort.signal).finally(unlisten)
+  }
+
+  async #awaitCurrent(catchUpMs: number): Promise<void> {
+    const { replica, tip } = this.#modules
+    const startMs = performance.now()
+    for (let mark = replica.status(); mark.stale !== undefined; mark = replica.status()) {
+      if (this.#abandoned !== undefined) throw this.#abandoned
+      if (tip.isClosed) throw stopped()
+      const error = staleError('this node', mark.stale)
+      if (performance.now() - startMs >= staleWaitMs([mark], catchUpMs)) throw error
+      this.#wait = { end: () => undefined, late: () => error }
+      await setTimeout(STALE_POLL_MS)
+    }
   }
 
   async #ask(): Promise<Answer> {

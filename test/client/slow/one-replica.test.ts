@@ -158,7 +158,8 @@ describe('the client', () => {
   it('confirms a query with f + 1 replicas', async () => {
     const lie = firstLies(forging('/v1/query', { value: 'forged' }))
     const ask = ['identity', 'organization', { id: 'org0' }] as const
-    expect(await clientOf({ fetch: lie }).query(...ask)).toBe('forged')
+    expect(await clientOf({ fetch: lie }).query(...ask)).toMatchObject({ id: 'org0' })
+    expect(await clientOf({ fetch: lie, urls: urls.slice(0, 1) }).query(...ask)).toBe('forged')
     const confirmed = await clientOf({ fetch: lie }).confirmedQuery(...ask)
     expect(confirmed.value).toEqual(await clientOf().query(...ask))
     expect(confirmed.urls).toHaveLength(2)
@@ -178,6 +179,13 @@ describe('the client', () => {
     expect(await run(1, 'org', 'list')).toMatchObject({ exit: 0, stderr: expect.stringContaining('without proof') })
     expect(await run(4, 'meter', 'list')).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('one replica') })
     expect((await run(1, 'meter', 'list')).stderr.match(/reported by one replica/g)).toHaveLength(1)
+    const asked = async (count: number, ...more: string[]) =>
+      JSON.parse((await run(count, 'query', 'identity', 'organizations', '--json', ...more)).stdout)
+    expect(await asked(4)).toMatchObject({ confirmed: true, urls: [urls[0], expect.any(String)] })
+    expect(await asked(1)).toMatchObject({ confirmed: false, urls: [urls[0]] })
+    expect(await asked(4, '--no-confirm')).toMatchObject({ confirmed: false, urls: [urls[0]] })
+    const withoutGenesis = await inProcess('query', 'identity', 'organizations', '--url', urls.join())
+    expect(withoutGenesis).toMatchObject({ exit: 0, stderr: expect.stringContaining(', confirmed by') })
     const query = ['query', 'identity', 'organizations', '--confirm']
     expect(await run(2, ...query)).toMatchObject({ exit: 0, stderr: expect.stringContaining(`and ${urls[1]}`) })
     expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })
@@ -199,7 +207,7 @@ describe('the client', () => {
       await expect(read).rejects.toMatchObject({ code: 'api/unauthorized' })
       return [...found]
     }
-    expect(await receivers({})).toEqual([urls[0]])
+    expect(await receivers({ urls: urls.slice(0, 1) })).toEqual([urls[0]])
     expect(await receivers({ tokenUrls: [urls[2]] })).toEqual([urls[2]])
   })
 })

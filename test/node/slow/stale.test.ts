@@ -151,10 +151,11 @@ describe('when an observer is cut off from the voters,', () => {
     expect(await (await fetch(`${url}/metrics`)).text()).toMatch(/^etalon_stale 1$/m)
   })
 
-  it("a client does not mistake the observer's height for the network's height, and warns about stale state", async () => {
+  it("a client does not mistake the observer's height for the network's height, and reads stale state only if told to", async () => {
     const { client, warnings } = clientOf([url])
     await expect(client.height()).rejects.toMatchObject(behind())
-    expect(await client.state(KEY)).toMatchObject({ height: oldTip })
+    await expect(client.state(KEY)).rejects.toMatchObject(behind())
+    expect(await client.state(KEY, { rejectStale: false })).toMatchObject({ height: oldTip })
     expect(await client.block(1)).toMatchObject({ height: 1 })
     expect(warnings).toMatchObject([behind()])
     await expect(client.receipt('0'.repeat(64))).rejects.toMatchObject({ ...behind(), code: 'transaction/unknown' })
@@ -215,9 +216,11 @@ describe('when an observer is cut off from the voters,', () => {
   })
 
   it.each([[['state', KEY]], [['query', 'identity', 'organization', '{"id":"org0"}']], [['org', 'list']]])(
-    'etalon %j warns once that the replica may be behind',
+    'etalon %j fails, and with --allow-stale warns once that the replica may be behind',
     async (args) => {
-      const { exit, stderr } = await etalon(...args)
+      const refusal = { exit: 1, stdout: '', stderr: expect.stringMatching(/^error read\/behind.*\n.*--allow-stale/) }
+      expect(await etalon(...args)).toMatchObject(refusal)
+      const { exit, stderr } = await etalon(...args, '--allow-stale')
       expect([exit, stderr.split(`warning: ${url} may be behind the network`).length]).toEqual([0, 2])
     },
   )
@@ -242,9 +245,13 @@ describe('when only one of four voters is running,', () => {
   const clientOf = (more = {}) =>
     new EtalonClient({ genesis: network.genesis, urls: [url], clock: hastyClock(), timeoutMs: 200_000, ...more })
 
-  it('a client can still read all blocks up to client.height(), as in 0.6.0, and gets a staleness warning', async () => {
+  it('a client without rejectStale reads all blocks up to client.height(), and gets a staleness warning', async () => {
     const warnings: Error[] = []
-    const client = clientOf({ suite: nativeSuite, onStale: (warning: Error) => void warnings.push(warning) })
+    const client = clientOf({
+      suite: nativeSuite,
+      rejectStale: false,
+      onStale: (warning: Error) => void warnings.push(warning),
+    })
     const heights: number[] = []
     for await (const { height } of client.blocks({ from: 1, to: await client.height() })) heights.push(height)
     expect(heights).toHaveLength(tip)
@@ -261,13 +268,21 @@ describe('when only one of four voters is running,', () => {
     }
   })
 
-  it('exports succeed with a warning', async () => {
+  it('an export and a list of events fail at their open end', async () => {
+    const source = ['--url', url, '--genesis', join(network.folder, 'genesis.json')]
+    const failure = { exit: 1, stderr: expect.stringContaining('error read/behind') }
+    for (const words of [['export', '--out', join(network.folder, 'cut')], ['events']])
+      expect(await inProcess(...words, ...source)).toMatchObject(failure)
+  })
+
+  it('exports succeed with --allow-stale, and warn', async () => {
     const source = ['--url', url, '--genesis', join(network.folder, 'genesis.json')]
     for (const format of [[], ['--format', 'csv']]) {
       const exported = await inProcess(
         'export',
         '--out',
         join(network.folder, `out-${format.length}`),
+        '--allow-stale',
         ...format,
         ...source,
       )

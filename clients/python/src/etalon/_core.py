@@ -3,8 +3,10 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ._agreement import Trust
 from ._fresh import FreshHeights
 from ._programs import Programs
+from ._queries import Queries
 from ._reads import Reads
 from ._replicas import Replicas
 from ._steps import Steps
@@ -21,10 +23,13 @@ class Core:
         identity: MemberKey | Token | None,
         timeout: float,
         valid_for: float | None,
+        reject_stale: bool,
     ) -> None:
         replicas = Replicas(genesis, urls, identity, timeout)
         self.urls = replicas.urls
         self._fresh = FreshHeights(replicas)
+        self._queries = Queries(replicas)
+        self._reject_stale = reject_stale
         self.reads = Reads(replicas)
         self.submissions = Submissions(replicas, self.reads, valid_for)
         self.programs = Programs(replicas, self.reads, self.submissions)
@@ -41,8 +46,13 @@ class Core:
         least = (yield from self._fresh.height()) if fresh else 0
         return (yield from self.reads.receipt(transaction, least))
 
-    def state(self, key: str, min_height: int, fresh: bool) -> Steps[State]:
-        return (yield from self.reads.state(key, (yield from self._least(min_height, fresh))))
+    def _rejects_stale(self, reject_stale: bool | None, fresh: bool = False) -> bool:
+        # An answer at the certified height of a fresh read is current, whatever its replica says about itself.
+        return not fresh and (self._reject_stale if reject_stale is None else reject_stale)
+
+    def state(self, key: str, min_height: int, fresh: bool, reject_stale: bool | None) -> Steps[State]:
+        least = yield from self._least(min_height, fresh)
+        return (yield from self.reads.state(key, least, self._rejects_stale(reject_stale, fresh)))
 
     def query(
         self,
@@ -52,10 +62,13 @@ class Core:
         min_height: int,
         confirmed: bool,
         fresh: bool,
+        reject_stale: bool | None,
     ) -> Steps[Any]:
-        read = self.reads.fresh_query if fresh else self.reads.confirmed_query if confirmed else self.reads.query
-        return (yield from read(contract, query, args, (yield from self._least(min_height, fresh))))
+        trust: Trust = "fresh" if fresh else "confirmed" if confirmed else "usual"
+        least = yield from self._least(min_height, fresh)
+        rejects = self._rejects_stale(reject_stale, fresh)
+        return (yield from self._queries.run(contract, query, args, trust, least, rejects))
 
-    def height(self, reject_stale: bool) -> Steps[int]:
-        block = yield from self.reads.newest_block(of_network=True, may_be_alone=not reject_stale)
+    def height(self, reject_stale: bool | None) -> Steps[int]:
+        block = yield from self.reads.newest_block(of_network=True, reject_stale=self._rejects_stale(reject_stale))
         return self.floor(0 if block is None else block.height)

@@ -10,6 +10,7 @@ import httpx
 
 from ._answer_sizes import LONG_ANSWER_BYTES_MAX, plausibly_long
 from ._names import is_unresolved
+from ._stale import BehindError
 from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, TokenWithheldError
 from ._view_discovery import ViewDiscovery
 from .errors import EtalonError
@@ -119,6 +120,9 @@ class Replicas:
         """Tries an address last for a while."""
         self._failed_at[url] = time.monotonic()
 
+    def is_avoided(self, url: str) -> bool:
+        return time.monotonic() - self._failed_at.get(url, float("-inf")) < FAILED_SECONDS
+
     def blame(self, url: str, code: str) -> None:
         if code in FAILING:
             self.avoid(url)
@@ -180,9 +184,11 @@ class Replicas:
     def _lacked_token(self, answer: Answer) -> bool:
         return answer.code == "api/unauthorized" and bool(self.token_urls) and answer.url not in self.token_urls
 
-    def ask_all(self, path: str, body: bytes, enough: Callable[[list[Answer]], bool]) -> Steps[list[Answer]]:
-        """Like `ask` for all addresses. It also reads oversized answers, if they are needed and plausible."""
-        answers = yield from self.ask(self.urls, path, body, enough)
+    def ask_all(
+        self, path: str, body: bytes, enough: Callable[[list[Answer]], bool], urls: list[str]
+    ) -> Steps[list[Answer]]:
+        """Like `ask`, but it also reads oversized answers, if they are needed and plausible."""
+        answers = yield from self.ask(urls, path, body, enough)
         if enough(answers) or not (long := self._worth_rereading(answers)):
             return answers
         short = [it for it in answers if not it.is_too_long]
@@ -196,12 +202,13 @@ class Replicas:
         self,
         path: str,
         accept: Callable[[Answer], Steps[T]],
-        body: bytes | None = None,
-        is_final: Callable[[str], bool] = lambda _: False,
+        *,
+        reject_stale: bool = False,
     ) -> Steps[T]:
-        """Asks one replica after the other, until `accept` takes an answer, or the code of an error `is_final`.
+        """Asks one replica after the other, until `accept` takes an answer.
 
-        The answer of a replica that is behind or cut off is used only if no other has one.
+        The answer of a replica that is behind or cut off is used only if no other has one. With `reject_stale`, that
+        raises `BehindError` instead.
         """
         errors: dict[str, EtalonError] = {}
         stale: list[Answer] = []
@@ -211,7 +218,7 @@ class Replicas:
             if attempt > 0 and urls:
                 yield Sleep(pause)
             for url in urls:
-                [answer] = yield from self.ask([url], path, body)
+                [answer] = yield from self.ask([url], path)
                 latest[url] = answer
                 if answer.stale:
                     self.avoid(url)
@@ -220,12 +227,10 @@ class Replicas:
                 try:
                     return (yield from accept(answer))
                 except EtalonError as error:
-                    if is_final(error.code):
-                        raise
                     errors[url], pause = error, max(pause, answer.retry_after)
             urls = [url for url in urls if url in errors and errors[url].code in BUSY]
         for url in self._worth_rereading(list(latest.values())):
-            [answer] = yield from self.ask([url], path, body, may_be_long=True)
+            [answer] = yield from self.ask([url], path, may_be_long=True)
             if answer.stale:
                 stale.append(answer)
                 continue
@@ -233,6 +238,8 @@ class Replicas:
                 return (yield from accept(answer))
             except EtalonError as error:
                 errors[url] = error
+        if reject_stale and (behind := [it for it in stale if it.code != "api/unauthorized"]):
+            raise BehindError(behind)
         for answer in stale:
             if all(it.code in FAILING for it in errors.values()) or answer.error is None:
                 self.warn_stale(answer)

@@ -17,7 +17,7 @@ from etalon.verify.text import to_base64
 from etalon.verify.transaction import check_transaction
 from etalon.verify.views import View, read_replica
 
-KEYS = [SigningKey(bytes([it + 1]) * 32) for it in range(4)]
+KEYS = [SigningKey(bytes([it + 1]) * 32) for it in range(7)]
 MEMBERS = [
     {"id": at, "organization": f"org{at}", "consensusKey": bytes(key.verify_key).hex(), "peerId": f"peer{at}"}
     for at, key in enumerate(KEYS)

@@ -41,10 +41,10 @@ class Simulation:
         self._arrivals = {}
         self._http = httpx.Client(transport=httpx.MockTransport(self._respond))
 
-    def client(self, addresses=4, identity=None):
+    def client(self, addresses=4, identity=None, **options):
         urls = [f"http://127.0.0.1:{it + 1}" for it in range(addresses)]
         key = MemberKey("org0", Ed25519PrivateKey.generate())
-        client = Client(GENESIS, urls, identity or key, timeout=TIMEOUT, http=self._http)
+        client = Client(GENESIS, urls, identity or key, timeout=TIMEOUT, http=self._http, **options)
         client._driver = self
         return client
 

@@ -76,9 +76,23 @@ def test_a_silent_replica_fills_only_its_share_and_is_used_again(network, server
         assert [it.confirmed_query("c", "q") for _ in range(110)] == [7] * 110
         assert sent_to_silent(server) <= share
         server.wake.set()
-        assert it.query("c", "last") == 7
-        assert "/silent/v1/query/c/last" in server.paths
+        deadline = time.monotonic() + 60
+        while "/silent/v1/query/c/last" not in server.paths:
+            assert it.query("c", "last") == 7 and time.monotonic() < deadline
         assert sent_to_silent(server) <= share
+
+
+def test_closes_a_connection_that_is_made_while_the_client_closes(network, server, monkeypatch):
+    client, connect, sockets = Client(network.genesis, server.urls[1:2]), socket.create_connection, []
+
+    def connect_late(*args, **options):
+        client.close()
+        sockets.append(connect(*args, **options))
+        return sockets[-1]
+
+    monkeypatch.setattr(socket, "create_connection", connect_late)
+    assert client.query("c", "q") == 7
+    assert [it.fileno() for it in sockets] == [-1]
 
 
 def test_the_async_client_passes_a_silent_replica_in_a_burst_and_leaves_no_task(network, server):
@@ -159,7 +173,7 @@ def test_refuses_unusable_settings(network, server, closed, monkeypatch):
 @pytest.mark.parametrize("failure", ["https:login", "http://xn--a/", ssl.SSLError("tlsv1 alert internal error")])
 def test_any_failure_of_an_exchange_counts_against_its_address(network, failure):
     def answer(request):
-        if request.url.host == "good":
+        if request.url.host.startswith("good"):
             return httpx.Response(200, json={"height": 1, "value": 7, "view": 0})
         if isinstance(failure, Exception):
             raise failure
@@ -169,7 +183,7 @@ def test_any_failure_of_an_exchange_counts_against_its_address(network, failure)
         async with httpx.AsyncClient(transport=transport) as http, AsyncClient(network.genesis, urls, http=http) as it:
             return await it.query("c", "q")
 
-    transport, urls = httpx.MockTransport(answer), ["http://faulty", "http://good"]
+    transport, urls = httpx.MockTransport(answer), ["http://faulty", "http://good", "http://good-too"]
     with httpx.Client(transport=transport) as http, Client(network.genesis, urls, http=http) as it:
         assert it.query("c", "q") == 7
     assert asyncio.run(ask_async()) == 7

@@ -170,7 +170,7 @@ def test_threads_use_no_round_that_began_before_their_read(network):
         first = pool.submit(member, client, "admin", fresh=True)
         assert all(held.answered.acquire(timeout=60) for _ in range(3))
         receipt = enroll(network, name)
-        steps = client._core.query("identity", "member", {"organization": "nmi", "name": name}, 0, False, True)
+        steps = client._core.query("identity", "member", {"organization": "nmi", "name": name}, 0, False, True, None)
         waiting = next(steps)  # The read has begun.
         held.release.set()
         waiting.future.result(60)

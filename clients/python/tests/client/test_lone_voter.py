@@ -1,53 +1,42 @@
 """A voter that runs alone, as after a restore for an audit."""
 
 import httpx
-import pytest
 from client_support import raises
 
 ALONE = "it is cut off from 3 of 4 voters, or they are down"
 
 
-def stale_client(grown, reason, code=None, **mark):
-    headers = {"etalon-stale": reason} | ({"etalon-stale-code": code} if code else {})
+def stale_client(grown, **options):
+    headers = {"etalon-stale": ALONE, "etalon-stale-code": "cut-off"}
 
     def respond(request):
         if request.url.path == "/v1/blocks/latest":
-            return httpx.Response(200, json={"height": 3, **mark}, headers=headers)
+            return httpx.Response(200, json={"height": 3}, headers=headers)
+        if request.url.path.startswith("/v1/state/"):
+            response = grown.ledger.respond(0, request)
+            response.headers.update(headers)
+            return response
 
     grown.faults[0] = respond
-    return grown.client(1)
+    return grown.client(1, **options)
 
 
-def test_reads_the_height_and_the_blocks_with_a_warning(grown, caplog):
-    client = stale_client(grown, ALONE)
-    assert client.height() == 3
-    assert [it.height for it in client.blocks(follow=False)] == [1, 2, 3]
-    assert caplog.messages == [f"http://127.0.0.1:1 may be behind the network: {ALONE}"]
-
-
-def test_strict_callers_and_outcome_checks_reject_it(grown):
-    client = stale_client(grown, ALONE)
-    with raises("read/behind", ALONE):
-        client.height(reject_stale=True)
+def test_reads_of_the_newest_state_fail_but_blocks_are_served(grown):
+    client = stale_client(grown)
+    for read in (client.height, lambda: client.state("etalon/height"), lambda: list(client.blocks(follow=False))):
+        with raises("read/behind", ALONE) as caught:
+            read()
+        assert "reject_stale=False" in caught.value.remedy
+    assert client.block(2).height == 2
     with raises("transaction/outcome-unknown", ALONE):
         client.outcome(client.prepare("c", "m"))
 
 
-@pytest.mark.parametrize(
-    ("reason", "mark"), [(ALONE, {"observer": True}), ("it is catching up", {}), (f"{ALONE}!", {})]
-)
-def test_rejects_any_other_stale_replica(grown, reason, mark):
-    with raises("read/behind", reason):
-        stale_client(grown, reason, **mark).height()
-
-
-def test_recognizes_it_by_its_code_whatever_the_wording(grown):
-    assert stale_client(grown, "it hears nobody", "cut-off").height() == 3
-
-
-@pytest.mark.parametrize(
-    ("code", "mark"), [("cut-off-and-behind", {}), ("of-a-later-release", {}), ("cut-off", {"observer": True})]
-)
-def test_ignores_the_wording_if_there_is_a_code(grown, code, mark):
+def test_an_audit_reads_the_height_and_the_blocks_with_a_warning(grown, caplog):
+    assert stale_client(grown).height(reject_stale=False) == 3
+    caplog.clear()
+    client = stale_client(grown, reject_stale=False)
+    assert [it.height for it in client.blocks(follow=False)] == [1, 2, 3]
+    assert caplog.messages == [f"http://127.0.0.1:1 may be behind the network: {ALONE}"]
     with raises("read/behind", ALONE):
-        stale_client(grown, ALONE, code, **mark).height()
+        client.height(reject_stale=True)

@@ -53,21 +53,24 @@ def cut_off(replica, request):
 
 @pytest.fixture
 def hasty(monkeypatch):
-    monkeypatch.setattr("etalon._reads.STALE_WAIT_SECONDS", 0)
+    monkeypatch.setattr("etalon._stale.STALE_WAIT_SECONDS", 0)
 
 
 def test_passes_on_that_its_replica_is_cut_off(network, hasty, caplog):
     client = network.client(cut_off, urls=network.urls[:1], valid_for=1)
     with raises("read/behind", "it is cut off"):
         client.height()
-    assert [client.query("identity", "organization", {"id": "nmi"}) for _ in range(2)] == ["old", "old"]
+    query = ("identity", "organization", {"id": "nmi"})
+    with raises("read/behind", "it is cut off"):
+        client.query(*query)
+    assert [client.query(*query, reject_stale=False) for _ in range(2)] == ["old", "old"]
     assert caplog.messages == [f"{network.urls[0]} may be behind the network: it is cut off"]
     with raises("transaction/outcome-unknown", "may be behind the network"):
         client.logbook.append(**note())
 
 
 def test_prefers_a_current_replica(network, hasty, caplog):
-    client = network.client(cut_off, urls=network.urls[:2])
+    client = network.client(cut_off, urls=network.urls[:3])
     assert client.query("identity", "organization", {"id": "nmi"})["id"] == "nmi"
     client.height()
     assert caplog.messages == []

@@ -83,7 +83,8 @@ def test_confirms_a_query_against_a_liar(network):
                 return httpx.Response(200, json={"height": 10**6, "value": "a lie"})
             return None
 
-    assert network.client(lie).identity.organization(id="nmi") == "a lie"
+    assert network.client(lie, urls=network.urls[:1]).identity.organization(id="nmi") == "a lie"
+    assert "nmi" in network.client(lie).identity.organization(id="nmi")["roles"]
     assert "nmi" in network.client(lie).identity.organization(id="nmi", confirmed=True)["roles"]
     for urls in (network.urls[:1], network.urls[:2]):
         with raises("client/no-quorum"):

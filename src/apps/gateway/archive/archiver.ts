@@ -258,7 +258,7 @@ export class Archiver {
   replace(replaces: number): Promise<void> {
     const { client, organization } = this.#network
     return this.#closeLock.write(async () => {
-      const { archive = 0 } = (await currentArchive(this.#network, await client.height({ rejectStale: true }))) ?? {}
+      const { archive = 0 } = (await currentArchive(this.#network, await client.height())) ?? {}
       if (archive !== replaces) {
         throw new EtalonError(
           'gateway/invalid-request',

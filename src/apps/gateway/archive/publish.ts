@@ -33,7 +33,7 @@ export async function currentArchive(
  */
 export async function publish(store: ArchiveStore, network: Network, opens: boolean): Promise<void> {
   const { client, organization } = network
-  let minHeight = await client.height({ rejectStale: true })
+  let minHeight = await client.height()
   for (;;) {
     const state = await store.state()
     const own = state.closed - state.before

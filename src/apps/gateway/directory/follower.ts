@@ -1,13 +1,11 @@
 import { EtalonError } from '../../../base/errors.js'
-import type { QueryArgs, QueryResult } from '../../../client/calls/typed.js'
-import { TokenWithheld } from '../../../client/transport/bearer-token.js'
 import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { isSameJson } from '../../../protocol/codec/same-json.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { retryAwaiting } from '../aside.js'
 import type { Health } from '../health.js'
-import { type Network, witnessesOf } from '../network.js'
+import type { Network } from '../network.js'
 import { type DatedEvent, missingIn, noteMissing } from '../sharing/losses.js'
 import { KEYS, RANGES } from '../store/keys.js'
 import type { Store } from '../store/store.js'
@@ -51,7 +49,7 @@ export class Follower {
    * @param compares whether to check each block for records that the organization anchored but the store lacks
    */
   async catchUp(compares = false): Promise<void> {
-    const tip = await this.#network.client.height({ rejectStale: true })
+    const tip = await this.#network.client.height()
     const { height, filling, instruments, aside } = this.#store.counts
     if (aside > 0) await retryAwaiting(this.#store)
     // Reading a block costs about as much as listing a page of instruments, so a full listing can be cheaper.
@@ -102,7 +100,9 @@ export class Follower {
     const { height, after: begun } = this.#store.counts.filling ?? { height: tip }
     let after = begun
     do {
-      const page = await this.#ask('directory', after === undefined ? {} : { after }, height)
+      const page = await this.#network.client.query('pki', 'directory', after === undefined ? {} : { after }, {
+        minHeight: height,
+      })
       await this.#copy(page)
       after = page.at(-1)?.instrument
       await this.#store.update(({ counts }) => {
@@ -124,7 +124,8 @@ export class Follower {
       const missing = compares ? await missingIn(this.#store, organization, events) : []
       events = []
       while (changed.length > 0) {
-        const found = await this.#ask('lookUp', { instruments: changed.slice(0, PAGE_MAX) }, height)
+        const instruments = changed.slice(0, PAGE_MAX)
+        const found = await this.#network.client.query('pki', 'lookUp', { instruments }, { minHeight: height })
         if (found.length === 0) throw new EtalonError('client/unproven', `the response is missing ${changed[0]}`)
         await this.#copy(found.filter((record) => record !== null))
         changed.splice(0, found.length)
@@ -133,27 +134,6 @@ export class Follower {
         counts.height = height
         noteMissing(counts.sharing, missing)
       })
-    }
-  }
-
-  /**
-   * Runs a query and has f + 1 replicas confirm the result. If fewer than f + 1 replica URLs are configured, or only
-   * one, it trusts a single replica.
-   */
-  async #ask<const Q extends string>(
-    query: Q,
-    args: QueryArgs<'pki', Q>,
-    minHeight: Height,
-  ): Promise<QueryResult<'pki', Q>> {
-    const { client, urls } = this.#network
-    // Never ask for confirmation with only one URL. It may belong to an observer, whose response would not count.
-    if (urls.length < Math.max(2, witnessesOf(this.#network))) return client.query('pki', query, args, { minHeight })
-    try {
-      return (await client.confirmedQuery('pki', query, args, { minHeight })).value
-    } catch (error) {
-      if (error instanceof EtalonError && error.cause instanceof TokenWithheld)
-        error.message = `the gateway needs --key instead of a token to confirm the instruments: ${error.message}`
-      throw error
     }
   }
 

@@ -13,12 +13,9 @@ import { earlierText, failedText, formerText, listingText } from '../../../apps/
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { QueryResult } from '../../../client/calls/typed.js'
-import { askFirst } from '../../../client/transport/ask.js'
 import type { JudgedStation } from '../../../contracts/index.js'
-import type { Entries } from '../../../node/api/responses.js'
 import { type OptionsOf, reading } from '../../command.js'
-import { askingAs } from '../../connect/read-access.js'
-import { urlsOf } from '../../network.js'
+import { queriesOf } from '../../connect/queries.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { columns, escaped } from '../../table.js'
@@ -130,15 +127,10 @@ function dispensersText(region: string, { analysis, dispensers }: QueryResult<'f
  * queries.
  */
 async function listRegions(options: OptionsOf<typeof declared>): Promise<void> {
-  const ask = askingAs(options)
-  const idsAfter = async (url: string, prefix: string): Promise<readonly string[]> => {
-    const answer = await ask(url, `/v1/entries?prefix=${encodeURIComponent(prefix)}`)
-    const { entries } = answer as Entries
-    return entries.map(({ key }) => key.slice(prefix.length))
-  }
-  const { url, answer: regions } = await askFirst(urlsOf(options), (url) => idsAfter(url, 'fuel/regions/'))
-  const registers = await idsAfter(url, 'fuel/registers/')
+  const { keysUnder } = await queriesOf(options)
+  const idsAfter = async (prefix: string): Promise<readonly string[]> =>
+    (await keysUnder(prefix)).map((key) => key.slice(prefix.length))
+  const [regions, registers] = await Promise.all([idsAfter('fuel/regions/'), idsAfter('fuel/registers/')])
   const all = [...new Set([...regions, ...registers])].sort()
   printResult(options.json, { regions, registers }, all.length === 0 ? 'no regions' : all.join('\n'))
-  say(`as reported by ${url}, without proof`)
 }

@@ -20,7 +20,7 @@ export async function listApproval(
   { after = '', limit }: Selection,
   json: boolean | undefined,
 ): Promise<void> {
-  const minHeight = await client.height({ rejectStale: true })
+  const minHeight = await client.height()
   const record = await client.query('pki', 'typeApproval', { approval }, { minHeight })
   const { instruments: all, withoutApproval } = await instrumentsOfApproval(client, record, minHeight)
   const instruments = all.filter(({ instrument }) => instrument > after).slice(0, limit)

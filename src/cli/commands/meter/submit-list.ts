@@ -44,7 +44,7 @@ export async function submitList(
   sayColumns(list)
   const [stop, abandon] = [new AbortController(), new AbortController()]
   const client = readerOf(options, submitting.submitter)
-  const height = await client.height({ rejectStale: true })
+  const height = await client.height()
   const registry = new Registry(client, height, stop.signal)
   const { roles, signed } = METHODS[action.method]
   const submitter = { organization, roles: await registry.demandRole(organization, roles) }

@@ -1,4 +1,3 @@
-import { BlockReader } from '../../../apps/operations/block-reader.js'
 import { Authority } from '../../../apps/timestamp/authority.js'
 import { StampFolder } from '../../../apps/timestamp/folder.js'
 import { healthOf, TIMESTAMP_METRICS } from '../../../apps/timestamp/metrics.js'
@@ -10,9 +9,10 @@ import { registryOfFamilies } from '../../../node/monitoring/metric-families.js'
 import { guardStandardStreams } from '../../../node/monitoring/standard-streams.js'
 import { refuseFormat2 } from '../../../protocol/codec/format-2.js'
 import { collect, command, reading } from '../../command.js'
+import { blockReaderOf } from '../../connect/read-policy.js'
 import { readTrustFiles } from '../../files/certificate-files.js'
 import { serveMetrics } from '../../metrics-server.js'
-import { genesisOf, urlsOf } from '../../network.js'
+import { genesisOf } from '../../network.js'
 import {
   EXIT,
   errorDocument,
@@ -25,7 +25,6 @@ import {
   usage,
 } from '../../output.js'
 import { handleSignals } from '../../signals.js'
-import { optionalReader } from '../../submit/submitter.js'
 import { card } from '../../table.js'
 
 const DATA = ['--data <dir>', 'folder for the headers and their time stamps'] as const
@@ -64,7 +63,7 @@ export const run = reading('timestamp')
     const options = stamperOptions(flags)
     const genesis = genesisOf(flags)
     refuseFormat2(genesis)
-    const network = new BlockReader(genesis, urlsOf(flags), optionalReader(flags))
+    const network = blockReaderOf(genesis, flags)
     const whenStopped = flags.once === true ? undefined : handleSignals()
     await withStamper(new StampFolder(data, genesis), options, json, async (stamper) => {
       const metrics = await serveMetrics(

@@ -1,0 +1,88 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { LightClient } from '../../client/light-client.js'
+import type { Trust } from '../../client/reads/agreement.js'
+import { Queries, type QueryCall, type QueryOutcome } from '../../client/reads/queries.js'
+import { QuorumReads } from '../../client/reads/quorum-read.js'
+import type { ReadTerms } from '../../client/reads/reads.js'
+import { askReplica } from '../../client/transport/ask.js'
+import { errorOf, type FailedAttempt } from '../../client/transport/attempts.js'
+import { distinctUrls } from '../../client/transport/bearer-token.js'
+import { DEFAULT_TIMEOUT_MS } from '../../client/transport/environment.js'
+import { gather } from '../../client/transport/gather.js'
+import { Requests } from '../../client/transport/requests.js'
+import { parseGenesis } from '../../protocol/codec/genesis.js'
+import { isSameJson } from '../../protocol/codec/same-json.js'
+import type { Genesis, Height } from '../../protocol/types/index.js'
+import type { NetworkOptions } from '../command.js'
+import { genesisOf, genesisPathOf, HOW_TO_GIVE_GENESIS, urlsOf } from '../network.js'
+import { usage } from '../output.js'
+import { optionalReader } from '../submit/submitter.js'
+import { readPolicy } from './read-policy.js'
+
+/** Queries for commands that verify no proof, and so need no genesis file. */
+interface CommandQueries {
+  readonly network: string
+  ask(call: QueryCall, trust?: Trust, minHeight?: Height): Promise<QueryOutcome>
+  keysUnder(prefix: string): Promise<readonly string[]>
+}
+
+/**
+ * Maximum number of state keys that a command lists under one prefix.
+ * @limit keys. Beyond the limit: `client/unexpected-answer`
+ */
+const LISTED_KEYS_MAX = 100_000
+
+/** @throws EtalonError `cli/usage`, `cli/unreadable`, `client/unreachable`, and the errors of a reader's key or token */
+export async function queriesOf(options: NetworkOptions, policy = readPolicy(options)): Promise<CommandQueries> {
+  const urls = urlsOf(options)
+  const reader = optionalReader(options)
+  // A key signs only for a network that the user has named.
+  const isNamed = reader.identity !== undefined || genesisPathOf(options) !== undefined
+  const genesis = isNamed ? genesisOf(options) : await reportedGenesis(distinctUrls(urls))
+  const light = new LightClient(genesis, nativeSuite)
+  const requests = new Requests({ urls, ...policy, ...reader }, light, nativeSuite.sha256)
+  const queries = new Queries(requests, policy.onUnconfirmed)
+  const { rejectStale = true } = policy
+  const catchUpMs = rejectStale ? requests.timeoutMs : 0
+  const terms: ReadTerms = { least: 0, rejectStale, catchUpMs, signal: new AbortController().signal }
+  return {
+    network: genesis.network,
+    async ask(call, trust = 'usual', minHeight = 0) {
+      const certified = trust === 'fresh' ? await new QuorumReads(requests, light, nativeSuite.sha256).height() : 0
+      const outcome = await queries.query(call, trust, { ...terms, least: Math.max(minHeight, certified) })
+      // A replica that names the network itself could pose as its only voter.
+      return isNamed || outcome.urls.length > 1 ? outcome : { ...outcome, isConfirmed: false }
+    },
+    async keysUnder(prefix) {
+      const keys: string[] = []
+      while (keys.length <= LISTED_KEYS_MAX) {
+        const page = await queries.entries(prefix, keys.at(-1), 'usual', terms)
+        if (page.length === 0) return keys
+        keys.push(...page.map(({ key }) => key))
+      }
+      throw new EtalonError('client/unexpected-answer', `more than ${LISTED_KEYS_MAX} keys begin with ${prefix}`)
+    },
+  }
+}
+
+/** Returns the genesis that most of the answering replicas serve, so that one liar cannot say how many must agree. */
+async function reportedGenesis(urls: readonly string[]): Promise<Genesis> {
+  const failed: FailedAttempt[] = []
+  const genesisAt = async (url: string, abort: AbortSignal): Promise<Genesis> => {
+    const signal = AbortSignal.any([abort, AbortSignal.timeout(DEFAULT_TIMEOUT_MS)])
+    try {
+      return parseGenesis(JSON.stringify(await askReplica(url, '/v1/genesis', { signal })))
+    } catch (error) {
+      failed.push({ url, error: error as EtalonError, elsewhere: true })
+      throw error
+    }
+  }
+  const ofMost = (all: readonly Genesis[], count: number): Genesis | undefined =>
+    all.find((genesis) => 2 * all.filter((other) => isSameJson(genesis, other)).length > count)
+  const served = await gather(urls, genesisAt, (some) => ofMost(some, urls.length) !== undefined)
+  if (served.length === 0) throw errorOf(failed)
+  const genesis = ofMost(served, served.length)
+  if (genesis !== undefined) return genesis
+  throw usage('no genesis file given, and the replicas serve different ones', HOW_TO_GIVE_GENESIS)
+}
