@@ -1,5 +1,7 @@
+import { base32 } from '@scure/base'
 import { describe, expect, it } from 'vitest'
 import { personalDataIn } from '../../src/client/calls/personal-data.js'
+import { mayNameUser } from '../../src/metrology/formats/user.js'
 import { testKey } from '../contracts/pki-support.js'
 import * as samples from '../support/meter-records.js'
 
@@ -24,10 +26,27 @@ describe('personal data in a call', () => {
     ['signed-meter-value', samples.signedMeterValue(weak)],
   ])('is found in %s record %#, whichever format the call states', (format, message) => {
     for (const record of [format, 'etalon-2'].map((it) => ({ format: it, message }))) {
+      expect(mayNameUser(record)).toBe(true)
       expect(personalDataIn('pki', record)).toContain('user')
       expect(personalDataIn('pki', { record })).toContain('user')
     }
     expect(personalDataIn('logbook', { payload: message })).toContain('user')
+  })
+
+  it('is found in an Alfen record exactly if a bit of its user is set', () => {
+    const bits = Array.from({ length: 82 * 8 }, (_, bit) => bit)
+    const found = bits.filter((bit) => {
+      const data = new Uint8Array(82)
+      data[bit >> 3] = 0x80 >> (bit & 7)
+      return mayNameUser({ format: 'alfen', message: `AP;0;3;KEY;${base32.encode(data)};SEAL;` })
+    })
+    expect(found).toEqual(bits.slice(54 * 8, 74 * 8))
+  })
+
+  it('is absent from an EDL40 record without a customer, which only the parsers can tell', () => {
+    const record = { format: 'mennekes', message: samples.mennekesXml(weak).replace('>CAFE<', '><') }
+    expect(personalDataIn('pki', record)).toContain('user')
+    expect(personalDataIn('pki', record, mayNameUser)).toBeUndefined()
   })
 
   it.each([{ energy }, JSON.stringify({ energy }), energy])('is found in the raw data %j', (inputs) => {

@@ -6,14 +6,12 @@ import type { Reading } from './frozen/reading.js'
 import { CUSTOMER_LENGTH } from './frozen/records/edl40.js'
 import { meterFormatOf } from './frozen/records/formats.js'
 import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
+import { EDL40_FORMATS, type Message, mayBeEdl40, showsUser } from './user-fields.js'
 
 /**
  * Extracts details of a charging session that the frozen parsers do not expose: the user, which is personal data, and
  * the charge point.
  */
-
-/** The members of a `BareRecord` that matter here. */
-type Message = { readonly format: string; readonly message: string }
 
 /**
  * Returns the user id in a record, as text or, if it is binary, in hexadecimal. The formats `etalon-1`, `etalon-2`,
@@ -40,24 +38,13 @@ export function userOf({ format, message }: Message): string | undefined {
 /** Returns whether a record contains a user id. */
 export const namesUser = (record: Message): boolean => userOf(record) !== undefined
 
-/** Matches a user that is not blank in OCMF, also if the record is quoted in JSON or XML. */
-const OCMF_USER = /(?:"|&quot;)ID\\*(?:"|&quot;)\s*:\s*(?:[-\d]|\\*(?:"|&quot;)\s*(?!\s|\\*(?:"|&quot;)))/
-/** Matches the user in PCDF, in a Mennekes bill, and in the OCPP message around a record. */
-const OTHER_USER = /\(SI:[^()*]|CustomerIdent>[^<\s]|"id(?:Tag|Token)\\*"\s*:/
-/** The formats whose user is visible only once the record is decoded. */
-const ENCODED_FORMATS: readonly MeterFormatName[] = ['alfen', 'sml', 'mennekes', 'signed-meter-value']
-
-/**
- * Returns whether publishing a message may reveal a user. Unlike `namesUser`, it relies neither on the stated format nor
- * on a readable record, because a call that the contract refuses is published too.
- */
-export function mayNameUser({ format, message }: Message): boolean {
-  if (OTHER_USER.test(message)) return true
-  if (message.includes('OCMF|') && OCMF_USER.test(message)) return true
-  const actual = meterFormatOf(message) ?? format
-  const encoded = ENCODED_FORMATS.find((name) => name === actual)
-  if (encoded !== undefined && signedBytes(encoded, message).length === 0) return true
-  return namesUser({ format: actual, message })
+/** Returns whether publishing a message may reveal a user. Unlike `namesUser`, it also suspects a damaged record. */
+export function mayNameUser(record: Message): boolean {
+  if (showsUser(record)) return true
+  if (!mayBeEdl40(record)) return false
+  const { message } = record
+  const format = EDL40_FORMATS.find((it) => it === meterFormatOf(message))
+  return format === undefined || signedBytes(format, message).length === 0 || namesUser({ format, message })
 }
 
 /** Returns the charge point that a record names. Only OCMF has a field for it. */

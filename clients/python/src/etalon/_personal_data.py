@@ -11,7 +11,7 @@ _NAMES_USER = "a record that may name a user"
 # A user that is not blank in OCMF, also if the record is quoted in JSON or XML.
 _OCMF_USER = re.compile(r'(?:"|&quot;)ID\\*(?:"|&quot;)\s*:\s*(?:[-\d]|\\*(?:"|&quot;)\s*(?!\s|\\*(?:"|&quot;)))')
 # The user in PCDF, in a Mennekes bill, and in the OCPP message around a record.
-_OTHER_USER = re.compile(r'\(SI:[^()*]|CustomerIdent>[^<\s]|"id(?:Tag|Token)\\*"\s*:')
+_OTHER_USER = re.compile(r'\(SI:[^()*]|[<:]CustomerIdent>[^<\s]|"id(?:Tag|Token)\\*"\s*:')
 # This package cannot read these formats, and each has a field for the user.
 _UNREAD_FORMATS = ("sml", "mennekes", "signed-meter-value")
 _UNREAD_CONTENT = re.compile(r"^\s*(?:1[bB]){4}|^\s*GxsbGw|<(?:\w+:)?(?:ChargingProcess|signedMeterValue)[\s>]")
