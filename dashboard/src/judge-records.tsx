@@ -1,3 +1,4 @@
+import { type ChargeDetailVerdict, compareChargeDetails } from '../../src/apps/verify/bill/charge-details.js'
 import { energiesIn, withoutMatch } from '../../src/apps/verify/bill/records-bill.js'
 import { billRows, findingRows, overall, partyRows, registerText } from '../../src/apps/verify/bill/report.js'
 import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
@@ -5,12 +6,14 @@ import { type Checked, checkAll, fileKeysOf } from '../../src/apps/verify/signat
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { compareBill, parseBilled, total } from '../../src/client/series/bill.js'
 import { exactText } from '../../src/client/series/values.js'
+import type { ChargeDetail } from '../../src/metrology/formats/containers/charge-detail.js'
 import { isProblem } from '../../src/metrology/formats/frozen/problem.js'
 import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'
 import { type BillQuestion, choicesOf, selects } from './parts/bill-form.js'
 import { Card } from './parts/card.js'
 import { Fields } from './parts/fields.js'
 import { Sentences } from './parts/series.js'
+import type { Sentence } from './parts/verdict.js'
 import { currentLanguage } from './texts.js'
 import { typedKeys } from './typed-keys.js'
 import { t } from './verify-texts.js'
@@ -22,9 +25,10 @@ export const hasRecords = (text: string): boolean => checkAll(nobleSuite, text, 
 export function recordsJudge(text: string): SeriesJudge {
   const wording = new Wording(currentLanguage(), ownZone())
   return async (question) => {
+    const details = new Set<ChargeDetail>()
     let checked: readonly Checked[]
     try {
-      checked = checkAll(nobleSuite, text, typedKeys(question.publicKey))
+      checked = checkAll(nobleSuite, text, typedKeys(question.publicKey), details)
     } catch {
       return { sentence: { text: t('needsMeterKey') } }
     }
@@ -36,9 +40,22 @@ export function recordsJudge(text: string): SeriesJudge {
       return { sentence: { isGood: false, text: wording.text('badSignatures') } }
     }
     const fileKeys = fileKeysOf(checked.map(({ verdict }) => verdict))
-    const isConfirmed = fileKeys.every((key) => question.confirmedKeys?.includes(key))
-    return { ...judgeEnergy(checked, question, isConfirmed, wording), fileKeys }
+    const unconfirmed = new Set(fileKeys.filter((key) => !question.confirmedKeys?.includes(key)))
+    const judged = judgeEnergy(checked, question, unconfirmed.size === 0, wording)
+    const sentence = withChargeDetails(judged.sentence, compareChargeDetails(details, checked, unconfirmed))
+    return { ...judged, sentence, fileKeys }
   }
+}
+
+/** A file is not shown as good unless its charge detail records match, because each of them is a bill. */
+function withChargeDetails(sentence: Sentence, verdicts: readonly ChargeDetailVerdict[]): Sentence {
+  const countOf = (wanted: string): number => verdicts.filter((it) => it.verdict === wanted && !it.cancelled).length
+  const counts = { differing: countOf('differs'), open: countOf('undecided'), all: verdicts.length }
+  if (sentence.isGood !== false && counts.differing > 0)
+    return { isGood: false, text: t('chargeRecordsDiffer', counts), note: sentence.text }
+  return sentence.isGood === true && counts.open > 0
+    ? { text: t('chargeRecordsOpen', counts), note: sentence.text }
+    : sentence
 }
 
 function judgeEnergy(

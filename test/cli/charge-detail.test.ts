@@ -207,7 +207,12 @@ describe('a charge detail record', () => {
     ['parking cannot outlast the session', periods({ PARKING_TIME: 9 }), 'undecided'],
     ['total parking cannot outlast the session', { total_parking_time: 9 }, 'undecided'],
     ['an hour is either charging or parking', periods({ TIME: 1, PARKING_TIME: 1 }), 'undecided'],
-    ['a reservation needs an early start', periods({ RESERVATION_TIME: 0.5 }), 'undecided'],
+    ['a reservation may precede the stated start', periods({ RESERVATION_TIME: 0.5, TIME: 1 }), 'matches'],
+    [
+      'reserved hours are not parking too',
+      { ...early, ...periods({ RESERVATION_TIME: 2, PARKING_TIME: 2 }) },
+      'undecided',
+    ],
     ['total_time must fit between start and end', { total_time: 2, total_parking_time: 1 }, 'undecided'],
   ])('is excused by an unsigned field only as OCPI defines it: %s', async (_, fields, verdict) => {
     expect((await verdictOf(cdr('11.75', undefined, fields))).chargeDetails).toMatchObject([{ verdict }])

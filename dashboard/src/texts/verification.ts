@@ -224,6 +224,16 @@ export const VERIFICATION = {
     'Der Schlüssel stammt aus der Datei, und jeder kann mit einem eigenen Schlüssel signieren. Bestätigen Sie ihn unten.',
     'A chave vem do arquivo, e qualquer pessoa pode assinar com uma chave própria. Confirme-a abaixo.',
   ],
+  chargeRecordsDiffer: [
+    'Charge detail records in this file differ from their signed values: {differing} of {all}.',
+    'Abrechnungsdatensätze in dieser Datei weichen von ihren signierten Werten ab: {differing} von {all}.',
+    'Registros de cobrança neste arquivo divergem dos seus valores assinados: {differing} de {all}.',
+  ],
+  chargeRecordsOpen: [
+    'Not decided: the signed values do not confirm {open} of the {all} charge detail records in this file.',
+    'Nicht entschieden: Die signierten Werte bestätigen {open} der {all} Abrechnungsdatensätze in dieser Datei nicht.',
+    'Não decidido: os valores assinados não confirmam {open} dos {all} registros de cobrança neste arquivo.',
+  ],
   confirmKey: ['Confirm the key', 'Schlüssel bestätigen', 'Confirmar a chave'],
   confirmKeyNote: [
     'Compare this key with the public key on the meter or charging station, or with one that you got separately from this file. A label may show more digits before it.',

@@ -8,6 +8,7 @@ import { EtalonClient, readMemberKey } from '../../../src/client/index.js'
 import { attestationStatement } from '../../../src/metrology/rules/attestation.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
+import { freePorts } from '../../../src/node/local-ports.js'
 import { NET } from '../../contracts/measuring-bench.js'
 import { eventually } from '../../support/eventually.js'
 import { RealNetwork } from '../../support/real-network.js'
@@ -236,6 +237,9 @@ describe('a measuring result', () => {
     await done('nmi', 'meter', 'proof', 's-1', '--out', at('s-1.json'))
     const proof = ['--proof', at('s-1.json'), '--json']
     const genesis = ['--genesis', join(up, 'genesis.json')]
+    const silent = ['--url', `http://127.0.0.1:${(await freePorts(1))[0]}`]
+    const unasked = await inProcess('measure', 'reevaluate', at('net-10.json'), ...genesis, ...silent)
+    expect([unasked.exit === 0, unasked.stderr]).toEqual([false, expect.stringContaining('omit --url')])
     for (const [receipt, exit, verdict] of [
       ['net-9.json', 0, 'entitled'],
       ['net-10.json', 1, 'not-entitled'],
@@ -376,8 +380,9 @@ describe('the withdrawal of a program version', () => {
 })
 
 async function voteFor(version: string, newer: string): Promise<void> {
-  const { result } = lastJson(await done('nmi', 'org', 'propose', 'contract', 'measuring', version, '--json'))
-  for (const voter of ['nmi', 'notified', 'maker']) await as(voter, 'org', 'vote', `${result.proposal}`, '--approve')
+  const { result } = lastJson(await done('nmi', 'org', 'propose', 'contract', 'measuring', version, '--json', '--yes'))
+  for (const voter of ['nmi', 'notified', 'maker'])
+    await as(voter, 'org', 'vote', `${result.proposal}`, '--approve', '--yes')
   const client = clientOf()
   await eventually(async () => !(await runsVersion(client, 'measuring', newer)), 'the vote back')
 }

@@ -238,6 +238,22 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await page.getByLabel('I compared it').check()
     await says(/^The bill matches/)
     expect([await page.locator('.headline.good').count(), await violations(page)]).toEqual([1, []])
+
+    const values = [{ signed_data: oneCharge().records[1]?.record.message }]
+    const signed = {
+      id: 'C-1',
+      total_energy: 18.432,
+      signed_data: { public_key: meterKey(1).key, signed_values: values },
+    }
+    for (const [records, verdict] of [
+      [[{ ...signed, total_energy: 30 }], /^Charge detail records in this file differ/],
+      [[signed, { id: 'C-2', total_energy: 80 }], /^Not decided: the signed values do not confirm 1 of the 2/],
+    ] as const) {
+      writeFileSync(at(`cdr-${records.length}.json`), JSON.stringify(records))
+      await choose(`cdr-${records.length}.json`)
+      await page.getByLabel('I compared it').check()
+      await says(verdict)
+    }
   })
 
   it('adds up several series and compares the total with the billed energy', async () => {

@@ -70,7 +70,7 @@ interface Room {
   readonly isReliable: boolean
   /** The session's duration according to the record. */
   readonly statedMs: number
-  /** How much of the stated session can have been a reservation. */
+  /** How much of the stated duration lies before the signed session, and so can have been a reservation. */
   readonly reservableMs: number
   readonly toleranceMs: number
 }
@@ -87,15 +87,12 @@ export function compareHours(
     return isReliable && charging.netMs > chargingMsMax ? { verdict: 'differs', problem } : undecided(problem)
   }
   if (!isReadable) return undecided('One of its charging, parking or reservation times is not a number.')
-  if (reservation.billedMs > reservableMs + toleranceMs + reservation.roundingMs)
+  // OCPI 2.2.1 starts a record with its reservation, but 2.2 may leave the reservation out.
+  const roomMs = statedMs - Math.min(reservation.netMs, reservableMs)
+  const billedMs = charging.billedMs + parking.billedMs
+  if (billedMs > roomMs + toleranceMs + sum([charging, parking, reservation].map((it) => it.roundingMs)))
     return undecided(
-      `It states a reservation of ${hoursText(reservation.billedMs)} h, but does not start that long before the signed session.`,
-    )
-  const all = [charging, parking, reservation]
-  const billedMs = sum(all.map((it) => it.billedMs))
-  if (billedMs > statedMs + toleranceMs + sum(all.map((it) => it.roundingMs)))
-    return undecided(
-      `Its charging, parking and reservation add up to ${hoursText(billedMs)} h, but its session lasts ${hoursText(statedMs)} h.`,
+      `Its charging and parking add up to ${hoursText(billedMs)} h, but its session lasts ${hoursText(roomMs)} h.`,
     )
   return undefined
 }

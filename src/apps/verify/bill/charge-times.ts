@@ -113,7 +113,7 @@ function hoursFinding(comparison: Comparison, hasClock: boolean, isLocal: boolea
   const excessMs = [longer.start + longer.end, longer.hours].find((it) => !Number.isNaN(it)) ?? 0
   const statedMs = Number.isNaN(spanMs) ? signed.hours + excessMs : spanMs
   const isStartKnown = hasClock && !isRelative && !Number.isNaN(longer.start)
-  const reservableMs = isStartKnown ? Math.max(0, longer.start) : statedMs
+  const reservableMs = isStartKnown ? Math.max(0, longer.start) : Math.max(0, excessMs)
   const room = { signedMs, isReliable: hasClock, statedMs, reservableMs, toleranceMs: CHARGE_TIME_APART_MS_MAX }
   return compareHours(durations, room)
 }

@@ -15,6 +15,8 @@ interface Sources {
   readonly proof: string | undefined
   /** A client for reading the instrument's state, or `undefined` if no replica is known. */
   readonly client: EtalonClient | undefined
+  /** Whether the user named the replica. Then it must answer, or else a later revocation would go unnoticed. */
+  readonly isReplicaNamed: boolean
 }
 
 /**
@@ -24,7 +26,7 @@ interface Sources {
  */
 export async function disputedVerdicts(
   receipt: AnchoringReceipt,
-  { light, proof, client }: Sources,
+  { light, proof, client, isReplicaNamed }: Sources,
 ): Promise<(ResultVerdicts & { readonly typeApproval?: ApprovalStatus | undefined }) | undefined> {
   const signer = resultSigner(receipt)
   if (signer === undefined && proof !== undefined)
@@ -34,7 +36,7 @@ export async function disputedVerdicts(
     proof === undefined
       ? undefined
       : readInstrumentState(light, { name: proof, text: readTextFile(proof) }, receipt.height)
-  const online = client && (await currentState(client, signer.instrument, receipt))
+  const online = client && (await currentState(client, signer.instrument, receipt, isReplicaNamed))
   const state = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
   const record = state?.value as InstrumentRecord | undefined
   const verdicts = judgeResult(receipt, state)
@@ -49,12 +51,17 @@ async function currentState(
   client: EtalonClient,
   instrument: string,
   { height: minHeight }: AnchoringReceipt,
+  isRequired: boolean,
 ): Promise<ProvenState | undefined> {
   const key = instrumentStateKey(instrument)
   try {
     return { key, ...(await client.state(key, { minHeight })) }
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
+    if (isRequired) {
+      const message = `cannot read the current state of ${instrument}: ${error.message}; to work offline, omit --url`
+      throw EtalonError.reported(error.code, message, error.remedy)
+    }
     say(`warning: cannot read the current state of ${instrument}: ${error.message}`)
     return undefined
   }

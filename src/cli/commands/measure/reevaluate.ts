@@ -30,8 +30,8 @@ import { type Recomputed, recomputeProgram } from './recompute-program.js'
 import { measuredText } from './systems.js'
 
 /**
- * How long each replica gets to report a withdrawn version or a revoked key, in ms. The command also works without a
- * response.
+ * How long each replica gets to report a withdrawn version or a revoked key, in ms. Unless `--url` names the
+ * replica, the command also works without a response.
  */
 const REPLICA_TIMEOUT_MS = 10_000
 
@@ -58,7 +58,12 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     const saved = existsSync(path) ? readApproval(light, path, finding) : undefined
     const client = replicaIfAny(options)
     const online = client && (await onlineApproval(client, finding))
-    const verdicts = await disputedVerdicts(proven, { light, proof: options.proof, client })
+    const verdicts = await disputedVerdicts(proven, {
+      light,
+      proof: options.proof,
+      client,
+      isReplicaNamed: options.url !== undefined,
+    })
     const approval = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
     const evaluated: Recomputed = await (kind === undefined
       ? recomputeAlgorithm(measured, rawData, options)
