@@ -49,7 +49,7 @@ org audit: identity
 org propose admit: lab/public.json as:maker
 status --wait: 1m
 why:
-org vote: 0 --approve as:nmi
+org vote: 0 --approve --yes as:nmi
 org proposals:
 log append: note meter-17 sealed as:maker
 log list: --subject meter-17
@@ -150,17 +150,17 @@ const CODE_COMMANDS = `
 code build contract.js: --out tally.js
 org propose code: tally.js as:maker
 code show --proposal: 1 --out proposed.js
-org vote 1: --approve as:nmi
+org vote 1: --approve --yes as:nmi
 tx submit tally: add {"by":2} as:maker
 code show tally: --out shown.js
 org propose retire: tally as:maker
 org propose contract: logbook 2.0.0 --from 5000 as:maker
-org vote 3: --approve as:nmi
+org vote 3: --approve --yes as:nmi
 org propose cancel-switch: logbook as:maker
 org advance: 1 as:nmi
 keys admin: --organization utility --out new-admin.key.json --public new-admin.json
 org propose replace-admin: utility new-admin.json as:maker
-org vote 5: --approve as:nmi
+org vote 5: --approve --yes as:nmi
 org propose keep-admins: utility as:maker
 org show utility:
 org proposals --open:
@@ -192,7 +192,7 @@ fuel survey pool.csv:
 verify divergence.json: --genesis observed.json exit:1
 init observer: --organization utility --out observer
 org propose add-observer: observer/public.json as:maker
-org vote 7: --approve as:nmi
+org vote 7: --approve --yes as:nmi
 org list --json:
 `
 

@@ -57,7 +57,7 @@ describe('the package etalon-verify', () => {
     ['block-export', `${RELEASE}/files/blocks.jsonl`, GENESIS, SIGNATURE],
     ['series', at('series'), ['--genesis', at('genesis')], SIGNATURE],
     ['records', at('record'), ['--public-key', at('key')], /(?<="T)1/],
-    ['certificate', CERTIFICATE, [], /(?<=SN-)4/],
+    ['certificate', CERTIFICATE, ['--trust-file-key'], /(?<=SN-)4/],
   ])(
     'gives the same verdicts as `etalon verify` on a valid and a modified file: %s',
     async (_, path, options, character) => {
