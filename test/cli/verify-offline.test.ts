@@ -44,7 +44,8 @@ describe('verification with only a public key', () => {
     const changed = await verify(record.replace('112.50', '12.50'))
     expect([changed.exit, changed.stdout]).toEqual([1, expect.stringMatching(/^signature bad/)])
     writeFileSync(at('other'), testKey('p256', 922).key)
-    expect((await verify(record, '--public-key', at('other'))).exit).toBe(1)
+    const other = ['--public-key', at('other'), '--curve', 'p256']
+    expect((await inProcess('meter', 'verify', record, ...other)).stdout).toMatch(/^signature bad/)
     const nonsense = await verify('nonsense', '--json')
     expect([nonsense.exit, lastJson(nonsense)]).toMatchObject([1, { cryptographic: { verdict: 'malformed' } }])
   })
