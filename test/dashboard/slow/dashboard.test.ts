@@ -169,6 +169,20 @@ test.skipIf(!isInstalled)("the network page shows the replica's build hash in fu
   await page.close()
 })
 
+test.skipIf(!isInstalled)("a stale replica's proven state is shown under a notice", async () => {
+  const page = await open('network')
+  await page.route(/\/v1\/(status|state\/.*)$/, async (route) => {
+    const response = await route.fetch()
+    const stale = route.request().url().endsWith('status') ? { stale: 'it is cut off' } : {}
+    const headers = { 'etalon-stale': 'it is cut off', 'etalon-stale-code': 'cut-off' }
+    await route.fulfill({ headers, json: { ...(await response.json()), ...stale } })
+  })
+  await page.goto(`${processes.node(0).url}/#/state/identity%2Forganizations%2Fnmi`)
+  await page.getByText('This replica may be behind the network.').waitFor()
+  await page.getByText('enroller').first().waitFor()
+  await close(page)
+})
+
 test.skipIf(!isInstalled)('a reader can page through the list of blocks back to the first block', async () => {
   await expect.poll(async () => (await processes.node(0).status()).finalized, { timeout: WAIT_MS }).toBeGreaterThan(2)
   const page = await open('blocks/103')

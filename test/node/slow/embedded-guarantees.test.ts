@@ -111,6 +111,16 @@ describe('in a network of four with an observer', () => {
     const answer = network.nodes[0].contract(register).get({}, options)
     await expect(answer).rejects.toMatchObject({ code: 'client/bad-arguments', message })
   })
+
+  it('a node that is cut off answers a query only if told to', async () => {
+    const [node, ...others] = network.nodes
+    await Promise.all(others.map((other) => other.stop()))
+    await expect.poll(() => node.replica.status().stale, { timeout: timeoutMs }).toBeDefined()
+    const handle = node.contract(register)
+    const behind = { code: 'read/behind', remedy: expect.stringContaining('rejectStale: false') }
+    await expect(handle.get({}, { timeoutMs: 100 })).rejects.toMatchObject(behind)
+    expect(await handle.get({}, { rejectStale: false })).toEqual(expect.any(Number))
+  })
 })
 
 describe('in an embedded network without a quorum', () => {
