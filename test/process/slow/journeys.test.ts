@@ -84,7 +84,7 @@ it('the only replica of a network can rotate its consensus key', async () => {
   await run('etalon org vote 0 --approve --key solo/admin.key.json', /1 for, 0 against; 1 needed/)
   await expectOutput('etalon status', /^0 +solo +running +\d+ +\d+ +1 +1 /m)
   const { consensusKey } = JSON.parse(readFileSync(join(folder, 'solo/new-key.json'), 'utf8'))
-  await run('etalon query governance view', new RegExp(consensusKey))
+  await run('etalon query governance view --key solo/admin.key.json', new RegExp(consensusKey))
   const note = `'{"category":"note","subject":"solo","payload":"signed with the new key"}'`
   await run(`etalon tx submit logbook append ${note} --key solo/admin.key.json`, /outcome +done/)
 })
