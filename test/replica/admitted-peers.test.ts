@@ -12,5 +12,6 @@ it("a candidate is not admitted as a peer if its transport key already belongs t
   const candidate = (id: number, keysOf: number) => ({ proposal: id, replica: { ...testReplica(keysOf), id } })
   const candidates = [candidate(1, 1), candidate(5, 1), candidate(6, 4), candidate(4, 4)]
   context.views.note([{ key: governanceKeys.candidates, value: utf8(JSON.stringify(candidates)) }])
-  expect(admittedPeers(context, { get: () => undefined }).map(({ id }) => id)).toEqual([0, 1, 2, 3, 4])
+  const approved = candidates.map(({ replica }) => ({ ...replica, isApproved: true }))
+  expect(admittedPeers(context, { get: () => undefined }, approved).map(({ id }) => id)).toEqual([0, 1, 2, 3, 4])
 })
