@@ -71,7 +71,7 @@ it("the CLI shows voters the hash of proposed code and each method's cost and pe
   expect((await inProcess('code', 'show', 'notes')).stderr).toContain('notes is not a deployed contract')
   await inProcess('code', 'show', '--proposal', '0', '--out', at('proposed.js'))
   expect(readBuiltFile(at('proposed.js'), 'contract').hash).toBe(hash)
-  const vote = await by('nmi', 'org', 'vote', '0', '--approve')
+  const vote = await by('nmi', 'org', 'vote', '0', '--approve', '--yes')
   expect([vote.exit, vote.stderr]).toEqual([0, expect.stringMatching(new RegExp(`${hash}.*${sweep}`, 's'))])
   for (const wanted of ['notes', hash])
     expect(lastJson(await inProcess('code', 'show', wanted, '--json'))).toMatchObject({ hash, version: '1.0.0' })
