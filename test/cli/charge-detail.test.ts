@@ -184,7 +184,11 @@ describe('a charge detail record', () => {
       'matches',
     ],
     ['parking lies within the signed session', periods({ TIME: 0.75, PARKING_TIME: 0.25 }), 'matches'],
-    ['a reservation explains no late end', { ...late, ...periods({ RESERVATION_TIME: 2 }) }, 'differs'],
+    [
+      'a reservation explains no late end',
+      { ...late, total_time: undefined, ...periods({ RESERVATION_TIME: 2 }) },
+      'differs',
+    ],
     ['a reservation cost explains no late end', { ...late, ...reservationCost(2) }, 'differs'],
     ['a free reservation explains nothing', { ...early, ...reservationCost(0) }, 'differs'],
     ['a reservation cost states no duration', { ...early, ...reservationCost(2) }, 'undecided'],
