@@ -20,6 +20,7 @@ const VARYING: readonly RegExp[] = [
   /^height (\d+)[,;]/,
   /(?:final height is |newest block +|"height":|"from": )(\d+)/,
   /^ {2}blocks +1 to (\d+)$/,
+  /^ {2}block {2}(\d+), header/,
   /^(\d+) +\S+ +\w+\/\w+ +(?:identity|governance)\//,
   /is (\d+) blocks away|on, in (\d+) blocks$/,
   // Durations, sizes, and the fuel of bundled code

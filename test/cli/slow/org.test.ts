@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RELEASE } from '../../../src/base/release.js'
-import { ConfirmingClient } from '../../../src/cli/connect/confirming-client.js'
+import { EtalonClient } from '../../../src/client/index.js'
 import { CODE_HASHES } from '../../../src/contracts/code-hashes.js'
 import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.js'
@@ -283,8 +283,8 @@ describe('etalon org', () => {
         await proposed('maker', 'roles', 'maker', 'manufacturer'),
         await proposed('maker', 'bounds', '--bytes-max', '2097152'),
       ]
-      const { state } = ConfirmingClient.prototype
-      const spy = vi.spyOn(ConfirmingClient.prototype, 'state').mockImplementation(async function (...args) {
+      const { state } = EtalonClient.prototype
+      const spy = vi.spyOn(EtalonClient.prototype, 'state').mockImplementation(async function (...args) {
         const { height, value } = await state.apply(this, args)
         if (!args[0].startsWith('governance/proposals/')) return { height, value }
         return { height, value: { ...value, changes: [...value.changes, change] } }
