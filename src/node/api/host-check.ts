@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { isLoopback } from '../../net/loopback.js'
+import { isLoopback } from '../../platform/loopback.js'
 import type { ApiOptions } from './modules.js'
 import { ProblemError } from './problems.js'
 import type { TlsCertificate } from './tls-certificate.js'

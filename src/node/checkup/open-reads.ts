@@ -1,4 +1,4 @@
-import { isLoopback } from '../../net/loopback.js'
+import { isLoopback } from '../../platform/loopback.js'
 import type { NodeConfig } from '../config/config.js'
 import type { Finding } from './finding.js'
 
