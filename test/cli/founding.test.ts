@@ -112,6 +112,12 @@ describe('the admin key in a genesis', () => {
     const stderr = async (id: string) => (await inProcess('genesis', at('two.json'), '--founder', at(id))).stderr
     expect(await stderr('host')).toContain('holds the admin key that host created')
     expect(await stderr('guest')).toContain('error genesis/wrong-admin-key')
+    await init('other')
+    rmSync(at('guest', 'public.json'))
+    edit<object>(at('other', 'admin.key.json'), (it) => ({ ...it, organization: 'guest' }))
+    copyFileSync(at('other', 'admin.key.json'), at('guest', 'admin.key.json'))
+    const doubt = await inProcess('genesis', at('two.json'), '--founder', at('guest'))
+    expect(doubt).toMatchObject({ exit: 1, stderr: expect.stringContaining('warning: the genesis gives guest') })
     expect(await stderr('empty')).toContain('does not belong to a founder')
   })
 })

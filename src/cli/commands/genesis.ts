@@ -5,7 +5,7 @@ import type { Genesis } from '../../protocol/types/index.js'
 import { command } from '../command.js'
 import { verificationPage } from '../files/verification-page.js'
 import { genesisOf } from '../network.js'
-import { printResult, say, usage } from '../output.js'
+import { failUnless, printResult, say, usage } from '../output.js'
 import { genesisSummary, genesisText } from '../text/genesis-text.js'
 
 /** Shows a genesis file's contents and network id. Also tells a founder whether the file contains their admin key. */
@@ -28,6 +28,8 @@ export const genesis = command('genesis')
     const summary = genesisSummary(genesis)
     printResult(options.json, { ...summary, ...(comparison && { adminKey: comparison }) }, genesisText(summary))
     if (comparison !== undefined) say(`${comparison.verdict === 'same' ? '' : 'warning: '}${comparison.text}`)
+    // With --founder, success must mean that the key was confirmed.
+    failUnless(options.founder === undefined || comparison?.verdict === 'same')
   })
 
 /** @throws EtalonError `cli/usage` if the `--founder` folder does not belong to a founder in this genesis */
