@@ -27,7 +27,14 @@ export async function benchDisk({ readings, meters: count, format }: DiskOptions
     let urls = (await cluster.start()).map(({ url }) => url)
     const clientOf = (organization: string): EtalonClient => {
       const identity = readMemberKey(readFileSync(join(folder, organization, 'admin.key.json'), 'utf8'))
-      return new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite, timeoutMs: 300_000 })
+      return new EtalonClient({
+        genesis: cluster.genesis,
+        urls,
+        identity,
+        suite: nativeSuite,
+        timeoutMs: 300_000,
+        publishPersonalData: true,
+      })
     }
     /** When LevelDB opens, it turns its uncompressed log into a table. */
     const measure = async () => {

@@ -25,20 +25,23 @@ const DEFINITION = new RegExp(
 const CONSTANT_CHECKS =
   /^((?:export )?function (?:validateField|validateObject|validatePointCons|validateTableBytes|validateW))\([^\n]*\) \{$.*?^\}/gms
 const EDWARDS_CHECKS = /^ *if \(FpLegendre\(Fp, CURVE\.[ad]\).*\n *throw .*\n/gm
-/** The DER parser and the arithmetic keep their checks, but share a message. Verification reports only `false`. */
-const INNER_MODULES = /\/abstract\/(?:der|curve|modular)\.js$/
-const MESSAGES = /(?<=throw new \w+\()'[^']*'(?=\))/g
+/**
+ * The libraries keep their checks, but share a message. Verification reports only `false`, so a user can meet only the
+ * two messages that stay.
+ */
+const MESSAGES = /(?<=throw new \w+Error\(|throw new Error\()(?!'invalid private key|'crypto\.getRandomValues)[^;]*?(?=\);$)/gm
 
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {
   name: 'lean-curves',
   /** @type {(code: string, id: string) => string | undefined} */
-  transform: (code, id) =>
-    id.includes('/@noble/curves/')
-      ? code
-          .replace(DEFINITION, "$1$2() { throw new Error('not in the browser build') }")
-          .replace(CONSTANT_CHECKS, '$1(checked) { return checked }')
-          .replace(EDWARDS_CHECKS, '')
-          .replace(MESSAGES, INNER_MODULES.test(id) ? "'invalid value'" : '$&')
-      : undefined,
+  transform(code, id) {
+    if (!id.includes('/@noble/')) return undefined
+    const terse = code.replace(MESSAGES, "'invalid value'")
+    if (!id.includes('/@noble/curves/')) return terse
+    return terse
+      .replace(DEFINITION, "$1$2() { throw new Error('not in the browser build') }")
+      .replace(CONSTANT_CHECKS, '$1(checked) { return checked }')
+      .replace(EDWARDS_CHECKS, '')
+  },
 }

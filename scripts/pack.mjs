@@ -40,7 +40,7 @@ async function bundle(entry, file, { minify = false, ...options } = {}) {
 }
 
 /** Places where the client only compares an error code, or where the codec returns one as data. */
-const COMPARED_CODES = /(?:[!=]== |\brefuse\()"[^"]*"|new Set\(\[[^\]]*\]/g
+const COMPARED_CODES = /(?:[!=]== |\b(?:refuse|count)\()"[^"]*"|(?:new Set\(|BY_TIME = )\[[^\]]*\]|"[^"]*":/g
 
 /** Reduces the catalogue to the errors that a bundle raises. A replica sends its errors with their remedies. */
 async function onlyErrorsOf(output) {
@@ -94,6 +94,16 @@ const withoutAttesting = {
   },
 }
 
+/** Browsers have neither `Buffer` nor native hashes, so the shortcuts for those never run. */
+const withoutNodeShortcuts = {
+  name: 'without-node-shortcuts',
+  /** @type {(code: string, id: string) => string | undefined} */
+  transform: (code, id) =>
+    /\/base\/(bytes|crypto\/hash-parts)\.js$/.test(id)
+      ? code.replace(/\bNodeBuffer(?= !==|\?\.)|\bsha256\.(?:asText|batchHasher)(?=\?\.)/g, '(void 0)')
+      : undefined,
+}
+
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
   const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
@@ -101,6 +111,7 @@ async function client() {
     leanCurves,
     leanProtobuf,
     withoutLookups,
+    withoutNodeShortcuts,
     withoutAttesting,
     await onlyErrorsOf(draft),
     onlyMessagesOf(draft),

@@ -57,8 +57,7 @@ export const ERROR_GROUPS = {
       },
       'cli/personal-data': {
         title: 'The command would publish personal data, which can never be erased',
-        remedy:
-          'Anchor only hashes, with `meter anchor-batch` or a gateway. To publish the data itself, pass `--publish-personal-data`.',
+        remedy: 'Anchor only its hash, or pass `--publish-personal-data`.',
       },
       'cli/no-ledger': {
         title: 'The folder contains no ledger',
@@ -871,7 +870,7 @@ export const ERROR_GROUPS = {
         status: 401,
         title: 'The request is not authorized for this gateway route',
         remedy:
-          'Send the header `Authorization: Bearer TOKEN`. If the gateway has no token, call it as localhost or by its loopback address.',
+          'Send the header `Authorization: Bearer TOKEN`. By default, the token is in operator.token in the data folder. To deliver records without one, call the gateway as localhost or by its loopback address.',
       },
       'gateway/invalid-request': {
         status: 400,

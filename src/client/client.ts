@@ -66,6 +66,8 @@ export interface ClientOptions extends Environment {
    * believed. Required with a token if `urls` has several addresses.
    */
   readonly tokenUrls?: readonly string[]
+  /** The default for the {@link CallOptions} member of this name, which also applies to `encode`. */
+  readonly publishPersonalData?: boolean | undefined
   /** The cryptographic primitives. Default: `nobleSuite`. */
   readonly suite?: CryptoSuite
   /** How long to wait for a replica before trying the next one, in ms. */
@@ -160,7 +162,8 @@ export class EtalonClient {
     const network = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
     const durationMs = validForMs ?? validityMs(genesis.parameters, VALIDITY_MS)
     const validUntilMs = validUntil ?? (await this.#requests.networkClock.nowMs()) + durationMs
-    return encodeCall(network, identity, { ...call, validUntilMs, idempotencyKey })
+    const publishPersonalData = options.publishPersonalData ?? this.#options.publishPersonalData
+    return encodeCall(network, identity, { ...call, validUntilMs, idempotencyKey, publishPersonalData })
   }
 
   /**

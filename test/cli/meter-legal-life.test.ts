@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { readerOf } from '../../src/cli/submit/submit-call.js'
-import { fleetBatchOf, fleetLeaf, fleetRecordFile, instrumentStateKey } from '../../src/client/index.js'
+import { EtalonClient, fleetBatchOf, fleetLeaf, fleetRecordFile, instrumentStateKey } from '../../src/client/index.js'
 import type { BareRecord } from '../../src/metrology/rules/pki/signed-record.js'
 import { START_MS, stationRecord } from '../contracts/pki-station.js'
 import { testKey } from '../contracts/pki-support.js'
@@ -102,7 +102,11 @@ it('no command sends a user id without --publish-personal-data, or prints it', a
     ])
     expect(stdout + stderr).not.toContain('1F2D3A4F')
   }
+  const client = new EtalonClient({ genesis: cluster.genesis, urls: cluster.urls(), identity: cluster.identity(3) })
+  const args = { instrument: 'absent', format: 'ocmf', message: record } as const
+  await expect(client.submit('pki', 'anchor', args)).rejects.toMatchObject({ code: 'cli/personal-data' })
   expect(await readerOf({}).height()).toBe(height)
+  expect(await client.submit('pki', 'anchor', args, { publishPersonalData: true })).toMatchObject({ status: 'refused' })
   expect(await by('utility', 'meter', 'anchor', 'm-1', record, '--publish-personal-data')).toMatchObject({ exit: 0 })
 })
 

@@ -47,7 +47,7 @@ export function transactionOf(senders: Senders, organization: string, client: nu
   const isSigned = senders.auth === 'signed' || home < 0
   const identity = isSigned ? signerOf(organization, client) : { organization, client: 'client' }
   const { contract, method, args } = call
-  const valid = { contract, method, args, validUntilMs: Date.now() + VALID_FOR_MS }
+  const valid = { contract, method, args, validUntilMs: Date.now() + VALID_FOR_MS, publishPersonalData: true }
   const transaction = encodeCall({ networkId: senders.networkId, sha256: nativeSuite.sha256 }, identity, valid)
   return { home: Math.max(0, home), isSigned, transaction: transaction as EncodedTransaction }
 }

@@ -38,7 +38,8 @@ export function submittingClient(options: SubmitOptions) {
   const genesis = genesisOf(options)
   const endpoints = endpointsOf(options)
   const urls = urlsFor(submitter, endpoints)
-  const client = new EtalonClient({ genesis, urls, ...readPolicy({}), ...submitter })
+  // The commands and the gateway check for personal data themselves, earlier and with the formats' parsers.
+  const client = new EtalonClient({ genesis, urls, publishPersonalData: true, ...readPolicy({}), ...submitter })
   return { client, endpoints, genesis, submitter, urls }
 }
 

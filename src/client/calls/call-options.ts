@@ -41,6 +41,11 @@ export interface CallOptions extends CallerOptions, WaitOptions {
    * `idempotencyKey`.
    */
   readonly validUntil?: TimeMs | undefined
+  /**
+   * Allows a call that puts a user id or a load profile on the ledger, where every organization keeps it for ever.
+   * Otherwise such a call throws `cli/personal-data`, and nothing is sent.
+   */
+  readonly publishPersonalData?: boolean | undefined
 }
 
 /** Options for a query on a node or a client. */

@@ -9,6 +9,7 @@ import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/t
 import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.js'
 import type { ClientSigner } from '../keys.js'
 import { signWith } from '../sign-with.js'
+import { refusePersonalData } from './personal-data.js'
 
 /** A client's identity: a member with its own key, or a client that its organization's replica vouches for. */
 export type Identity =
@@ -25,6 +26,8 @@ export interface Call {
   readonly validUntilMs: TimeMs
   /** Makes the encoding deterministic: equal calls get the same id, whatever the order of their arguments' keys. */
   readonly idempotencyKey?: string | undefined
+  /** Allows a user id or a load profile in the arguments, which every organization then keeps for ever. */
+  readonly publishPersonalData?: boolean | undefined
 }
 
 /** An encoded transaction and its id, which is used to look up its receipt. */
@@ -78,6 +81,7 @@ function isFiniteValue(args: unknown): boolean {
 /**
  * Encodes a call, and signs it if the identity has a key. The same bytes may be submitted any number of times: to any
  * replica if they are signed, and otherwise to the replica that vouches for the client.
+ * @throws EtalonError `client/bad-arguments`, `cli/personal-data`
  * @example
  * const call = { contract: 'logbook', method: 'append', args, validUntilMs: Date.now() + 45_000 }
  * const { id, bytes } = await encodeCall({ networkId, sha256 }, identity, call)
@@ -88,6 +92,7 @@ export function encodeCall(
   call: Call,
 ): EncodedTransaction | Promise<EncodedTransaction> {
   const json = call.idempotencyKey === undefined ? jsonOf(call.args) : withSortedKeys(jsonOf(call.args))
+  if (call.publishPersonalData !== true) refusePersonalData(call, 'publishPersonalData: true')
   return encodeBytes(network, identity, call, NodeBuffer?.from(json, 'utf8') ?? utf8(json))
 }
 

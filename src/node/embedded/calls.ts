@@ -77,11 +77,11 @@ export class PendingCall {
 
   constructor(modules: CallModules, call: Call, options: CallOptions, custom?: CustomCall) {
     const key = identityOf(modules, options)
-    const { idempotencyKey, validUntil } = options
+    const { idempotencyKey, validUntil, publishPersonalData } = options
     const { context, replica } = modules
     const validUntilMs = validUntil ?? replica.timeMs + validityMs(context.genesis.parameters, VALIDITY_MS)
     this.#modules = modules
-    const fields = { ...call, validUntilMs, idempotencyKey }
+    const fields = { ...call, validUntilMs, idempotencyKey, publishPersonalData }
     this.#transaction = custom?.encode(key, fields) ?? encodeCall(context, key, fields)
     this.#isKeyed = idempotencyKey !== undefined
     this.#isLate = validUntil !== undefined && validUntil < replica.timeMs

@@ -223,7 +223,10 @@ export class World {
     return new EtalonClient({ ...own, identity, ...options })
   }
 
-  async start(options: Partial<GatewayOptions> = {}, client = this.client()): Promise<Caller> {
+  async start(
+    options: Partial<GatewayOptions> = {},
+    client = this.client(UTILITY, { publishPersonalData: options.publishPersonalData }),
+  ): Promise<Caller> {
     const http = { host: '127.0.0.1', port: 0, tokens: {} }
     const defaults = { mode: 'batch', batchSize: 100, waitMs: 0, backlogMax: 1_000, passMs: 25, http } as const
     // A slow machine must not make one gateway take another for dead. One that has a schema to itself need not wait.

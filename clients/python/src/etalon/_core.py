@@ -24,6 +24,7 @@ class Core:
         timeout: float,
         valid_for: float | None,
         reject_stale: bool,
+        publish_personal_data: bool,
     ) -> None:
         replicas = Replicas(genesis, urls, identity, timeout)
         self.urls = replicas.urls
@@ -31,7 +32,7 @@ class Core:
         self._queries = Queries(replicas)
         self._reject_stale = reject_stale
         self.reads = Reads(replicas)
-        self.submissions = Submissions(replicas, self.reads, valid_for)
+        self.submissions = Submissions(replicas, self.reads, valid_for, publish_personal_data)
         self.programs = Programs(replicas, self.reads, self.submissions)
 
     def floor(self, min_height: int) -> int:

@@ -33,7 +33,7 @@ _OF_THE_CALL = ("runtime/", "identity/not-authorized")
 
 
 class Submissions:
-    def __init__(self, replicas: Replicas, reads: Reads, valid_for: float | None, *, publishes: bool = False) -> None:
+    def __init__(self, replicas: Replicas, reads: Reads, valid_for: float | None, publishes: bool) -> None:
         """`publishes` allows calls that put personal data on the ledger."""
         self._publishes = publishes
         self._replicas = replicas

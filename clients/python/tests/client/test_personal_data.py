@@ -49,3 +49,8 @@ def test_a_client_sends_neither_a_user_nor_a_load_profile(network):
         with raises("cli/personal-data", "load profile"):
             client.prepare("measuring", method, {"system": "flat", "version": "1.0.0", "inputs": inputs})
     assert requests == []
+
+
+def test_the_option_allows_personal_data(network):
+    client = network.client(publish_personal_data=True)
+    assert client.pki.anchor(instrument="absent", format="ocmf", message=CARD).code == "pki/unknown-instrument"
