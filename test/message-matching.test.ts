@@ -28,9 +28,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'src/ledger/open-ledger.ts': 2,
   },
   'replicas up to 0.8.0 send no code': {
-    'clients/python/src/etalon/_steps.py': 1,
     'src/cli/text/explanation.ts': 1,
-    'src/client/transport/stale.ts': 1,
   },
   'the text comes from frozen or deployed code, or from a receipt, so it cannot change': {
     'bench/code.ts': 1,

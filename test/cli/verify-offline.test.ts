@@ -124,6 +124,7 @@ describe('records in formats other than OCMF', () => {
     const { exit, stdout } = await offline(pcdfRecord(key))
     const first = `^NOT DECIDED: the signature is good.*\n  public key +${key.key}\n  what to do .* --public-key`
     expect([exit, stdout]).toEqual([1, expect.stringMatching(first)])
+    expect((await offline(pcdfRecord(key), '--trust-file-key')).exit).toBe(0)
     const json = lastJson(await offline(pcdfRecord(key), '--json'))
     expect(json).toMatchObject({ valid: false, cryptographic: { verdict: 'good' }, key: { source: 'stated' } })
     const changed = await offline(pcdfRecord(key).replace('0012.345', '0002.345'))

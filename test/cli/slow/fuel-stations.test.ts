@@ -4,7 +4,7 @@ import { dispenserReport, groupReport } from '../../../src/apps/verify/fuel/disp
 import { oddsText } from '../../../src/apps/verify/fuel/report.js'
 import { stationReport } from '../../../src/apps/verify/fuel/station-report.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
-import { ConfirmingClient } from '../../../src/cli/connect/confirming-client.js'
+import { EtalonClient } from '../../../src/client/index.js'
 import { fuelText } from '../../../src/cli/text/fuel-text.js'
 import { emptyFinding } from '../../../src/contracts/fuel/methods/analyse.js'
 import type { JudgedPump, JudgedStation, PumpResult } from '../../../src/contracts/index.js'
@@ -87,7 +87,7 @@ describe('etalon fuel ranking', () => {
 
   it('reports when the replica could not search all stations', async () => {
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
-    const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockResolvedValueOnce(value as never)
+    const spy = vi.spyOn(EtalonClient.prototype, 'query').mockResolvedValueOnce(value as never)
     const { stdout } = await fuel('ranking', 'sp').finally(() => spy.mockRestore())
     expect(stdout).toContain('NOT COMPLETE')
   })
@@ -192,7 +192,7 @@ describe('single pumps', () => {
     const [mixed] = answer.stations as [JudgedStation]
     const shown = async (count: number): Promise<string> => {
       const value = { ...answer, stations: [{ ...mixed, pumps: mixed.pumps?.slice(0, count), morePumps: 2 }] }
-      const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockResolvedValueOnce(value as never)
+      const spy = vi.spyOn(EtalonClient.prototype, 'query').mockResolvedValueOnce(value as never)
       return (await fuel('ranking', 'mg').finally(() => spy.mockRestore())).stdout
     }
     expect(await shown(1)).toContain('2 more pumps not shown: etalon fuel verdict mg/mixed')

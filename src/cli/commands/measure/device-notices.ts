@@ -58,8 +58,6 @@ export async function refuseIgnoredValues(
   throw new EtalonError('measure/ignores-value', `${text}; ${step}`)
 }
 
-export { refuseIgnoredValues as warnOfIgnoredValues }
-
 /** Warns if a calibration starts anywhere but at the counter after the instrument's last result. */
 export async function warnOfUnusualCounter(client: EtalonClient, system: string, fromCounter: number): Promise<void> {
   await tryTo('check --from-counter', async () => {

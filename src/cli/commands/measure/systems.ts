@@ -24,7 +24,7 @@ import { card } from '../../table.js'
 import { resultRows } from '../../text/code-text.js'
 import { provenanceRows } from '../../text/receipt-text.js'
 import { findingRows, verdictRows } from '../../text/verdict-text.js'
-import { warnOfIgnoredValues } from './device-notices.js'
+import { refuseIgnoredValues } from './device-notices.js'
 import { measureWithProgram } from './program-results.js'
 import { RAW_DATA, readRawBytes, readRawData, withTableOptions } from './raw-data.js'
 
@@ -63,7 +63,7 @@ export const run = withTableOptions(submitting('run'))
     // the raw data on the ledger.
     if (record === undefined && (await runsVersion(client, 'measuring', '1.2.0')))
       return submitCall('measuring', 'measureAttested', { system, version, inputHash: '0'.repeat(64) }, options)
-    if (record && used) await warnOfIgnoredValues(client, record, used, await client.height())
+    if (record && used) await refuseIgnoredValues(client, record, used, await client.height())
     if (used === undefined ? record !== undefined && (await hasProgram(client, system)) : isProgram(used)) {
       const sign = (inputHash: string) =>
         signedOf(options, (counter) => inputHashStatement({ ...about, counter, inputHash }))

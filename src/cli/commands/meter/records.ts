@@ -5,7 +5,7 @@ import { formatOf, isContainer } from '../../../apps/verify/signatures.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { FIRMWARE_FORMATS } from '../../../metrology/formats/firmware.js'
-import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
+import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../metrology/formats/frozen/reading.js'
 import { RECORD_FORMATS } from '../../../metrology/rules/pki/any-record.js'
 import {
@@ -16,7 +16,7 @@ import {
 } from '../../../metrology/rules/pki/signed-record.js'
 import { recordStatement, timedRecordStatement } from '../../../metrology/rules/pki/statements.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
-import { addingOptions, command, reading, submitting } from '../../command.js'
+import { addingOptions, collect, command, reading, submitting } from '../../command.js'
 import { recordText } from '../../files/record-file.js'
 import { PART } from '../../files/wrapped-file.js'
 import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
@@ -27,7 +27,7 @@ import { READABLE_MESSAGE } from '../../text/receipt-text.js'
 import { approvalOfInstrument, warnOfWithdrawal } from './approval-warnings.js'
 import { sayNewFirmware } from './firmware-notices.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
-import { printOffline } from './verify-offline.js'
+import { printOfflineVerdict } from './verify-offline.js'
 
 /** Commands that sign, anchor and verify single records. */
 
@@ -146,7 +146,7 @@ export const signRecord = withRecord(command('sign'))
  */
 async function offlineRecord(
   record: string,
-  options: RecordOptions & { readonly publicKey?: string | undefined },
+  options: RecordOptions & { readonly publicKey?: readonly string[] | undefined },
 ): Promise<Given> {
   const isSigned = hasSignature(options)
   const text = await recordText(record, options.part, isSigned)
@@ -169,20 +169,16 @@ export const verifyRecord = withRecordOptions(
     .description('verify a signed record: cryptographic, legal and quality verdicts; offline without an instrument')
     .argument('<instrument>', 'instrument id; or, to verify offline, a record, a container of records or a file')
     .argument('[message]', 'message or @FILE; for an embedded signature, the whole record')
-    .option('--public-key <file>', 'verify offline with this public key (default: the key in the record)')
+    .option('--public-key <file>', 'verify offline with this public key, or a list of keys; may be repeated', collect)
+    .option('--trust-file-key', 'accept a key that comes only from the record, although anyone can make one')
     .option('--curve <name>', `curve, if the public key is a raw point: ${KEY_CURVES.join(', ')}`),
 )
   .option(...NUMBER)
   .option('--known-at <height>', 'use only what was known at this height')
   .action(async (instrument, message, options) => {
-    const { publicKey, curve } = options
-    if (message === undefined) {
-      const record = await offlineRecord(instrument, options)
-      const file = publicKey === undefined ? undefined : { path: publicKey, curve: curve as KeyCurve | undefined }
-      printOffline(file, record, options.json)
-      return
-    }
-    if (publicKey !== undefined) throw usage('--public-key cannot be used with an instrument', 'Pass the record only.')
+    if (message === undefined) return printOfflineVerdict(await offlineRecord(instrument, options), options)
+    if (options.publicKey !== undefined || options.trustFileKey === true)
+      throw usage('--trust-file-key and --public-key cannot be used with an instrument', 'Pass the record only.')
     const client = readerOf(options)
     const known = defined({ knownAtHeight: wholeNumber('--known-at', options.knownAt) })
     const [record, ...others] = await recordsOf(instrument, message, options)

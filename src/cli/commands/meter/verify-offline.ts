@@ -18,12 +18,6 @@ import { verdictRows } from '../../text/verdict-text.js'
 
 /** Verifies records with just a public key. This needs neither a network nor a genesis file. */
 
-export const printOffline = (
-  file: { readonly path: string; readonly curve: KeyCurve | undefined } | undefined,
-  record: BareRecord,
-  json: boolean | undefined,
-): void => printOfflineVerdict(record, { publicKey: file && [file.path], curve: file?.curve, json })
-
 /** Verifies a record, or all records in a container, and prints the verdicts. */
 export function printOfflineVerdict(
   record: BareRecord,
