@@ -1,9 +1,11 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { heightKey } from '../../src/ledger/keyspaces.js'
 import { readConfig } from '../../src/node/config/config.js'
 import type { NodeParts } from '../../src/node/create-node.js'
 import { readReplicaKeys } from '../../src/node/keys/keystore.js'
 import { areVotesLost } from '../../src/node/startup/starts.js'
+import { rawDatabase } from '../ledger/support.js'
 import { eventually } from '../support/eventually.js'
 import { soleNode } from '../support/real-network.js'
 import type { RealNode } from '../support/real-node.js'
@@ -126,4 +128,22 @@ describe('etalon restore', () => {
     const other = await inProcess('restore', at('copy'), '--config', at('other', 'nmi', 'config.json'), '--json')
     expect(lastJson(other)).toMatchObject({ error: { code: 'backup/other-replica' } })
   })
+})
+
+it('a backup with damaged blocks is written, but the command fails', async () => {
+  const ofNode = await soleNode()
+  onTestFinished(() => ofNode.network.close())
+  const { ledger } = await ofNode.start()
+  for (const text of ['one', 'two', 'three']) await ofNode.append(text)
+  await eventually(() => ledger.tip().header.height >= 3, 'the written blocks')
+  await ofNode.stop()
+  const contents = rawDatabase(ofNode.path('data/ledger/contents'))
+  await contents.del(heightKey('content', 2))
+  await contents.close()
+  const [folder, own] = [ofNode.path('backup'), ['--config', ofNode.path('config.json'), '--json']]
+  await inProcess('ledger', 'verify', ...own)
+  const done = await inProcess('backup', ...own, '--out', folder)
+  const error = { code: 'backup/damaged', message: expect.stringMatching(/^blocks 2 are damaged.* was written/) }
+  expect([done.exit, lastJson(done)]).toMatchObject([1, { error }])
+  expect(readdirSync(folder)).toContain('manifest.json')
 })

@@ -1,7 +1,9 @@
 import { writeBackup } from '../../apps/operations/backup/folder.js'
 import { copyReplica, REPLICA_FILES } from '../../apps/operations/backup/replica.js'
 import { requireLedger } from '../../apps/operations/stopped-ledger.js'
+import { EtalonError } from '../../base/errors.js'
 import { readConfig } from '../../node/config/config.js'
+import { type HeightRange, rangesText } from '../../protocol/types/index.js'
 import { command } from '../command.js'
 import { printResult, say } from '../output.js'
 import { card } from '../table.js'
@@ -23,7 +25,15 @@ The replica may run meanwhile. The command only reads its files. If it is interr
   .action(async (options) => {
     const config = readConfig(options.config)
     requireLedger(config)
-    const result = await writeBackup(options.out, REPLICA_FILES, (to) => copyReplica(config, to, say))
+    const damaged: HeightRange[] = []
+    const copy = (to: string) => copyReplica(config, to, (blocks) => damaged.push(...blocks))
+    const result = await writeBackup(options.out, REPLICA_FILES, copy)
+    // The backup stays, because its keys and its other blocks are sound. A script must not delete older ones now.
+    if (damaged.length > 0) {
+      const message = `blocks ${rangesText(damaged)} are damaged. The backup in ${options.out} was written, with this damage`
+      const remedy = 'Keep your older backups, and back up again once `etalon status` lists no damaged blocks.'
+      throw new EtalonError('backup/damaged', message, { remedy })
+    }
     const rows = [
       ['newest block', `${result.height}, header ${result.hash}`],
       ['files', `${result.files}, ${result.bytes} bytes`],

@@ -172,7 +172,7 @@ const everyReplica = (cluster: LocalCluster): readonly ClusterReplica[] => [
 /** Saves the demo's latest receipt. The file is replaced atomically, because it may be read at any time. */
 function writeReceipt(path: string, demo: DemoWorld | undefined): void {
   if (demo?.lastReceipt === undefined) return
-  replaceFile(path, demo.lastReceipt.file, 0o666)
+  replaceFile(path, demo.lastReceipt.file)
 }
 
 function welcome(

@@ -12,8 +12,7 @@ import { backUpLedger } from '../../../node/storage/ledger-backup.js'
 import { addedVersions, noteContracts } from '../../../node/storage/missing-contracts.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
 import { replaceFile } from '../../../platform/replace-file.js'
-import { rangesText } from '../../../protocol/types/index.js'
-import type { Say } from '../../progress.js'
+import type { HeightRanges } from '../../../protocol/types/index.js'
 import { installLedger, refuseData, withLedger } from '../stopped-ledger.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
 
@@ -24,7 +23,11 @@ export const REPLICA_FILES = [BACKUP.ledger, BACKUP.keys, BACKUP.marker]
  * Backs up a replica, even while it is running.
  * @throws EtalonError `keys/unreadable`, and the errors of `backUpLedger`
  */
-export async function copyReplica(config: NodeConfig, out: string, say: Say): Promise<Omit<Manifest, 'files'>> {
+export async function copyReplica(
+  config: NodeConfig,
+  out: string,
+  onDamage: (blocks: HeightRanges) => void,
+): Promise<Omit<Manifest, 'files'>> {
   const keys = keyFileOf(config)
   const marker = markerOf({ keys })
   if (!existsSync(marker)) {
@@ -33,8 +36,7 @@ export async function copyReplica(config: NodeConfig, out: string, say: Say): Pr
     })
   }
   const tip = await backUpLedger(config, join(out, BACKUP.ledger))
-  if (tip.damaged.length > 0)
-    say(`warning: blocks ${rangesText(tip.damaged)} are damaged in this backup; keep an older one`)
+  if (tip.damaged.length > 0) onDamage(tip.damaged)
   // Copy the keys after the ledger, so that they include the key for every view in the copied ledger.
   copySecret(keys, join(out, BACKUP.keys))
   copySecret(marker, join(out, BACKUP.marker))
