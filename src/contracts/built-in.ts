@@ -31,7 +31,7 @@ import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
 import { pki23 } from './pki/v2-3/contract.js'
 import { privacy } from './privacy/contract.js'
-import { refuseForeignIdentity, takenNames } from './taken-names.js'
+import { refuseTakenNames, takenNames } from './taken-names.js'
 
 /**
  * The built-in contracts with all their versions, oldest first. The first seven entries are from release 0.1.0.
@@ -125,14 +125,14 @@ function initialVersions(contracts: readonly Contract[], genesis: Genesis): Gene
 
 /**
  * Returns the `contracts` field for a new genesis: the newest version of each contract, sorted by name.
- * @throws EtalonError `config/contract-module` if an unrelated contract is named `identity`
+ * @throws EtalonError `config/contract-module` if an unrelated contract has the name of a built-in one
  * @example
  * const genesis = { ...founders, contracts: foundingVersions([...BUILT_IN_CONTRACTS, weights]) }
  */
 export const foundingVersions = (
   contracts: readonly Contract[] = BUILT_IN_CONTRACTS,
 ): Readonly<Record<string, string>> => {
-  refuseForeignIdentity(contracts, BUILT_IN_CONTRACTS)
+  refuseTakenNames(contracts, BUILT_IN_CONTRACTS)
   return Object.fromEntries(
     newestVersions(contracts)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -53,7 +53,5 @@ export function refuseTakenNames(contracts: readonly Contract[], builtIn: readon
   throw new EtalonError('config/contract-module', message, { remedy })
 }
 
-export { refuseTakenNames as refuseForeignIdentity }
-
 export const warningText = ({ contract, method, problem }: Warning): string =>
   `${method === '' ? contract : `${contract} ${method}`}: ${problem}`

@@ -3,7 +3,6 @@ import { EtalonError } from '../base/errors.js'
 import { shield } from '../base/shield.js'
 import type {
   BlockHeader,
-  Digest,
   Evidence,
   FinalityCertificate,
   Height,
@@ -30,7 +29,7 @@ import { Diverged, EVIDENCE_SAVED, type FinalBlock, type StagedBlock } from './e
 import type { CallSlot, OnFresh, OrderedCall } from './intake/index.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
 import type { ReplicaOptions } from './options.js'
-import { concernsPeers, type NewestVotes, type RestoredLog, readLog } from './ordering/index.js'
+import { concernsPeers, type NewestVotes, type RestoredLog, readLog, type Staleness } from './ordering/index.js'
 import { stopSubsystems } from './orderly-stop.js'
 import { PeerFrames } from './peer-frames.js'
 import type { PeerTime } from './peering/index.js'
@@ -116,11 +115,6 @@ export class Replica implements ReplicaInterface {
       submitter,
       this.#shield('submit', (outcome) => onOutcome(outcome)),
     )
-  }
-
-  /** Stops admitting a transaction until the returned function is called, unless it is pending or executed. @internal */
-  exclude(id: Digest): (() => void) | undefined {
-    return this.#subsystems.intake.submissions.exclude(id)
   }
 
   /** Like `submit`, with one callback for many transactions. */
@@ -218,6 +212,11 @@ export class Replica implements ReplicaInterface {
   /** Returns whether this replica is an observer. Cheaper than `status().observer`. */
   isObserver(): boolean {
     return this.#subsystems.ordering.observing.isObserver
+  }
+
+  /** Returns why the network may have final blocks that this replica lacks. It is cheaper than `status`. @internal */
+  staleness(): Staleness | undefined {
+    return this.#subsystems.ordering.observing.staleness()
   }
 
   /** Returns whether the replica has started, and has neither halted nor begun to stop. */

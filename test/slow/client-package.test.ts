@@ -99,7 +99,9 @@ describe('the package etalon-client', () => {
     const used = new Set(Array.from(generated.matchAll(/(?:\breader|\bwriter|\))\.(\w+)\(/g), ([, method]) => method))
     expect(used).toContain('uint64')
     expect(generated).not.toMatch(/ProtocolError|base64|rawField|long(To|From)|boolFromKey/)
-    expect([...used].filter((method) => /^int64|sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? ''))).toEqual([])
+    expect(
+      [...used].filter((method) => /^int64|sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? '')),
+    ).toEqual([])
   })
 
   it('has a browser build that can sign, and can verify signatures against compressed keys on every ECDSA curve', async () => {

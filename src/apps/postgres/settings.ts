@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os'
 import { unescape as decode } from 'node:querystring'
-import { isLoopback } from '../../node/checkup/open-reads.js'
+import { isLoopback } from '../../platform/loopback.js'
 import { Refused } from './permanent-errors.js'
 
 /**

@@ -131,7 +131,6 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     hasLane: () => replica.hasLane(),
     laneTakeover: () => replica.laneTakeover(),
     requestBlock: () => replica.requestBlock(),
-    exclude: (id) => replica.exclude(id),
     flush: () => replica.flush(),
     readIndex: () => replica.readIndex(),
     status: () => replica.status(),

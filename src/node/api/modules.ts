@@ -17,7 +17,6 @@ export interface ApiModules {
   readonly replica: Pick<
     Replica,
     | 'submitAll'
-    | 'exclude'
     | 'flush'
     | 'status'
     | 'isObserver'

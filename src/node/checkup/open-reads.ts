@@ -2,8 +2,6 @@ import { isLoopback } from '../../platform/loopback.js'
 import type { NodeConfig } from '../config/config.js'
 import type { Finding } from './finding.js'
 
-export { isLoopback }
-
 /** Warns if the API is reachable from other machines and lets anyone read the ledger. */
 export function checkReads({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {
   const { host, reads, trustedProxies = [] } = api

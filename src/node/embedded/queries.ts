@@ -111,11 +111,12 @@ class PendingQuery {
   async #awaitCurrent(catchUpMs: number): Promise<void> {
     const { replica, tip } = this.#modules
     const startMs = performance.now()
-    for (let mark = replica.status(); mark.stale !== undefined; mark = replica.status()) {
+    for (let stale = replica.staleness(); stale !== undefined; stale = replica.staleness()) {
       if (this.#abandoned !== undefined) throw this.#abandoned
       if (tip.isClosed) throw stopped()
-      const error = staleError('this node', mark.stale)
-      if (performance.now() - startMs >= staleWaitMs([mark], catchUpMs)) throw error
+      const error = staleError('this node', stale.text)
+      const waitMs = staleWaitMs([{ stale: stale.text, staleCode: stale.code }], catchUpMs)
+      if (performance.now() - startMs >= waitMs) throw error
       this.#wait = { end: () => undefined, late: () => error }
       await setTimeout(STALE_POLL_MS)
     }

@@ -79,7 +79,6 @@ export class Submissions {
   /** Transactions submitted directly, without going through the backlog or `offer`. */
   readonly #direct = new Tally()
   readonly #forwarding: Forwarding
-  readonly #excluded = new Set<Digest>()
   #stopped: OwnRefusal | undefined
 
   constructor(modules: SubmissionModules) {
@@ -107,16 +106,6 @@ export class Submissions {
     const submissions = transactions.map((bytes, position) => ({ bytes, submitter, onOutcome, position, sinceMs }))
     if (submitter.address === undefined || this.#stopped !== undefined) this.#takeAll(submissions)
     else this.#backlog.add(submissions)
-  }
-
-  /**
-   * Stops admitting a transaction, because another encoding of the same call takes its place.
-   * @returns a function that admits it again, or `undefined` if the transaction is already pending or executed
-   */
-  exclude(id: Digest): (() => void) | undefined {
-    if (this.#waiting.has(id) || this.#modules.chain.locate(id) !== undefined) return undefined
-    this.#excluded.add(id)
-    return () => this.#excluded.delete(id)
   }
 
   /**
@@ -290,10 +279,6 @@ export class Submissions {
       const isForwarded = this.#forwarding.start(transaction, settles)
       if (isForwarded) this.#wait(transaction, listener)
       return isForwarded
-    }
-    if (this.#excluded.size > 0 && this.#excluded.has(transaction.id)) {
-      this.#refuse(listener, { code: 'transaction/outcome-unknown', detail: 'repeat this call through /v1/calls' })
-      return true
     }
     // Use the final state rather than the ledger. Receipts are sent before their block is written, and a client may
     // submit as soon as it has the receipt for its enrolment.

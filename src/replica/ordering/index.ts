@@ -21,6 +21,7 @@ import { enterNextView, pause, startOver } from './view-change.js'
 
 export { concernsPeers } from './admitted-peers.js'
 export type { NewestVotes } from './newest-votes.js'
+export type { Staleness } from './observing.js'
 export type { PeerRoles } from './peer-roles.js'
 export { recoveryChecks } from './recoveries.js'
 export { type RestoredLog, readLog } from './restored-log.js'

@@ -13,7 +13,7 @@ import { OBSERVER_LAG_MS_MAX } from './timing.js'
 
 const HOW_TO = '(docs/how-to/run-an-observer.md)'
 
-interface Staleness {
+export interface Staleness {
   readonly code: StaleCode
   readonly text: string
 }

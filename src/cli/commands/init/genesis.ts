@@ -11,7 +11,6 @@ import { collect, command, MODULE, type OptionsOf } from '../../command.js'
 import { checkName } from '../../options/names.js'
 import { printResult, say, usage, wholeNumber } from '../../output.js'
 import { genesisSummary, genesisText } from '../../text/genesis-text.js'
-import { warnOfReplicaIds } from './replica-ids.js'
 
 const declared = command('genesis')
   .description("found a network, step 2: create the genesis file from the founders' public files")
@@ -49,7 +48,6 @@ export const genesis = declared.action(async (paths, options) => {
   const summary = genesisSummary(genesis)
   printResult(options.json, { file: options.out, ...summary }, `wrote ${options.out}\n${genesisText(summary)}`)
   warnOfFewFounders(genesis)
-  warnOfReplicaIds(genesis.replicas)
   say('compare the network id with the other founders over a separate channel, for example by phone')
   say(`other founders on the same release can reproduce this file with: --created ${summary.created}`)
 })

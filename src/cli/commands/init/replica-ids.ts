@@ -1,1 +1,0 @@
-export { refuseReplicaIds as warnOfReplicaIds } from '../../../node/checkup/replica-ids.js'
