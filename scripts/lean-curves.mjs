@@ -29,7 +29,8 @@ const EDWARDS_CHECKS = /^ *if \(FpLegendre\(Fp, CURVE\.[ad]\).*\n *throw .*\n/gm
  * The libraries keep their checks, but share a message. Verification reports only `false`, so a user can meet only the
  * two messages that stay.
  */
-const MESSAGES = /(?<=throw new \w+Error\(|throw new Error\()(?!'invalid private key|'crypto\.getRandomValues)[^;]*?(?=\);$)/gm
+const MESSAGES =
+  /(?<=throw new \w+Error\(|throw new Error\()(?!'invalid private key|'crypto\.getRandomValues)[^;]*?(?=\);$)/gm
 
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {
