@@ -94,6 +94,15 @@ const withoutAttesting = {
   },
 }
 
+/** Without the parsers of records, every record of an EDL40 meter counts as one that may name a user. */
+const withoutRecordParsers = {
+  name: 'without-record-parsers',
+  load: (id) =>
+    id === join(compiled, 'metrology/formats/user.js')
+      ? "import { mayBeEdl40, showsUser } from './user-fields.js'\nexport const mayNameUser = (it) => showsUser(it) || mayBeEdl40(it)"
+      : undefined,
+}
+
 /** Browsers have neither `Buffer` nor native hashes, so the shortcuts for those never run. */
 const withoutNodeShortcuts = {
   name: 'without-node-shortcuts',
@@ -106,12 +115,13 @@ const withoutNodeShortcuts = {
 
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
-  const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
+  const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting, withoutRecordParsers] })
   const plugins = [
     leanCurves,
     leanProtobuf,
     withoutLookups,
     withoutNodeShortcuts,
+    withoutRecordParsers,
     withoutAttesting,
     await onlyErrorsOf(draft),
     onlyMessagesOf(draft),

@@ -2,6 +2,7 @@ import { base32 } from '@scure/base'
 import { describe, expect, it } from 'vitest'
 import { personalDataIn } from '../../src/client/calls/personal-data.js'
 import { mayNameUser } from '../../src/metrology/formats/user.js'
+import { mayBeEdl40 } from '../../src/metrology/formats/user-fields.js'
 import { testKey } from '../contracts/pki-support.js'
 import * as samples from '../support/meter-records.js'
 
@@ -45,8 +46,8 @@ describe('personal data in a call', () => {
 
   it('is absent from an EDL40 record without a customer, which only the parsers can tell', () => {
     const record = { format: 'mennekes', message: samples.mennekesXml(weak).replace('>CAFE<', '><') }
-    expect(personalDataIn('pki', record)).toContain('user')
-    expect(personalDataIn('pki', record, mayNameUser)).toBeUndefined()
+    expect(mayBeEdl40(record)).toBe(true)
+    expect(personalDataIn('pki', record)).toBeUndefined()
   })
 
   it.each([{ energy }, JSON.stringify({ energy }), energy])('is found in the raw data %j', (inputs) => {

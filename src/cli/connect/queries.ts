@@ -69,8 +69,7 @@ export async function queriesOf(options: NetworkOptions, policy = readPolicy(opt
 /** Returns the genesis that most of the answering replicas serve, so that one liar cannot say how many must agree. */
 async function reportedGenesis(urls: readonly string[]): Promise<Genesis> {
   const failed: FailedAttempt[] = []
-  const genesisAt = async (url: string, abort: AbortSignal): Promise<Genesis> => {
-    const signal = AbortSignal.any([abort, AbortSignal.timeout(DEFAULT_TIMEOUT_MS)])
+  const genesisAt = async (url: string, signal: AbortSignal): Promise<Genesis> => {
     try {
       return parseGenesis(JSON.stringify(await askReplica(url, '/v1/genesis', { signal })))
     } catch (error) {
@@ -80,7 +79,8 @@ async function reportedGenesis(urls: readonly string[]): Promise<Genesis> {
   }
   const ofMost = (all: readonly Genesis[], count: number): Genesis | undefined =>
     all.find((genesis) => 2 * all.filter((other) => isSameJson(genesis, other)).length > count)
-  const served = await gather(urls, genesisAt, (some) => ofMost(some, urls.length) !== undefined)
+  const suffice = (some: readonly Genesis[]): boolean => ofMost(some, urls.length) !== undefined
+  const served = await gather(urls, genesisAt, suffice, undefined, AbortSignal.timeout(DEFAULT_TIMEOUT_MS))
   if (served.length === 0) throw errorOf(failed)
   const genesis = ofMost(served, served.length)
   if (genesis !== undefined) return genesis

@@ -1,5 +1,4 @@
 import { refusePersonalData } from '../../client/calls/personal-data.js'
-import { mayNameUser } from '../../metrology/formats/user.js'
 
 /** The option of every command that could put personal data on the ledger. */
 
@@ -14,5 +13,5 @@ export interface PersonalDataOptions {
 
 /** Call it before the command sends anything. @throws EtalonError `cli/personal-data` */
 export function checkPersonalData(call: Parameters<typeof refusePersonalData>[0], options: PersonalDataOptions): void {
-  if (options.publishPersonalData !== true) refusePersonalData(call, PUBLISH_PERSONAL_DATA[0], mayNameUser)
+  if (options.publishPersonalData !== true) refusePersonalData(call, PUBLISH_PERSONAL_DATA[0])
 }

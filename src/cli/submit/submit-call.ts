@@ -38,7 +38,7 @@ export function submittingClient(options: SubmitOptions) {
   const genesis = genesisOf(options)
   const endpoints = endpointsOf(options)
   const urls = urlsFor(submitter, endpoints)
-  // The commands and the gateway check for personal data themselves, earlier and with the formats' parsers.
+  // The commands and the gateway check for personal data themselves, before they send the first of several calls.
   const client = new EtalonClient({ genesis, urls, publishPersonalData: true, ...readPolicy({}), ...submitter })
   return { client, endpoints, genesis, submitter, urls }
 }

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import { type Message, mayBeEdl40, showsUser } from '../../metrology/formats/user-fields.js'
+import { mayNameUser } from '../../metrology/formats/user.js'
 
 /** Keeps personal data off the ledger, which stores a call's arguments for ever, even if the contract refuses it. */
 
@@ -10,12 +10,7 @@ type Members = Readonly<Record<string, unknown>>
 
 const membersOf = (value: unknown): Members => (typeof value === 'object' && value !== null ? (value as Members) : {})
 
-/** Returns whether a record may name a user. */
-type UserCheck = (record: Message) => boolean
-
-const withoutParsers: UserCheck = (record) => showsUser(record) || mayBeEdl40(record)
-
-function hasUser(record: unknown, mayNameUser: UserCheck): boolean {
+function hasUser(record: unknown): boolean {
   const { format, message } = membersOf(record)
   return typeof message === 'string' && mayNameUser({ format: String(format), message })
 }
@@ -31,14 +26,14 @@ function hasIntervals(inputs: unknown): boolean {
  * Describes the personal data that a call would publish, without quoting it, or returns `undefined` if it has none.
  * It knows the built-in contracts' arguments. It cannot judge free text, or raw data of a custom shape.
  */
-export function personalDataIn(contract: string, args: unknown, check = withoutParsers): string | undefined {
+export function personalDataIn(contract: string, args: unknown): string | undefined {
   const { record, payload, inputs } = membersOf(args)
   switch (contract) {
     case 'pki':
       // `record` proves the possession of a new key.
-      return hasUser(args, check) || hasUser(record, check) ? NAMES_USER : undefined
+      return hasUser(args) || hasUser(record) ? NAMES_USER : undefined
     case 'logbook':
-      return hasUser({ message: payload }, check) ? NAMES_USER : undefined
+      return hasUser({ message: payload }) ? NAMES_USER : undefined
     case 'measuring':
       return hasIntervals(inputs) ? LOAD_PROFILE : undefined
     default:
@@ -55,15 +50,13 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
 
 /**
  * @param option the option that allows the call, as the caller would write it
- * @param check by default, every record of an EDL40 meter counts as one that may name a user
  * @throws EtalonError `cli/personal-data` if the call would publish personal data
  */
 export function refusePersonalData(
   { contract, method, args }: { readonly contract: string; readonly method: string; readonly args: unknown },
   option: string,
-  check?: UserCheck,
 ): void {
-  const what = personalDataIn(contract, args, check)
+  const what = personalDataIn(contract, args)
   if (what === undefined) return
   const alternative = ALTERNATIVES[method === 'anchor' ? method : contract]
   throw new EtalonError('cli/personal-data', `${contract}.${method} would put ${what} on the ledger, for ever`, {

@@ -49,7 +49,7 @@ beforeAll(async () => {
   const clients = new Map(ORGANIZATIONS.map((name, index) => [name, network.client(0, index)]))
   let [lastMs, markMs] = [0, 0]
   const submit = async (by: string, method: string, args: object) => {
-    const receipt = await clients.get(by)?.submit('pki' as string, method, args)
+    const receipt = await clients.get(by)?.submit('pki' as string, method, args, { publishPersonalData: true })
     if (receipt?.status !== 'done') throw new Error(`${method}: ${receipt?.code}: ${receipt?.detail}`)
     lastMs = receipt.timeMs
     return receipt

@@ -16,7 +16,8 @@ HISTORY = Path(__file__).parents[4] / "test/vectors/verdicts/history.jsonl"
 @pytest.fixture(scope="module")
 def readings(network):
     """Replays the history. Returns the event of each reading, with its line."""
-    clients = {name: network.client(identity=network.admin(name)) for name in ("nmi", "notified", "maker", "utility")}
+    names = ("nmi", "notified", "maker", "utility")
+    clients = {name: network.client(identity=network.admin(name), publish_personal_data=True) for name in names}
     lines, last_ms, mark_ms = {}, 0, 0
     start = clients["nmi"].height() + 1
     for line in map(json.loads, HISTORY.read_text().splitlines()):

@@ -88,7 +88,12 @@ describe('a request', () => {
 
   it('times out with 408 if its body arrives too slowly', async () => {
     const socket = connectTo(await network.serve(0, { requestMs: 200 }))
-    const head = ['POST /v1/transactions HTTP/1.1', 'host: a', 'content-type: application/json', 'content-length: 9']
+    const head = [
+      'POST /v1/transactions HTTP/1.1',
+      'host: localhost',
+      'content-type: application/json',
+      'content-length: 9',
+    ]
     socket.write(`${head.join('\r\n')}\r\n\r\n`)
     // One byte from time to time, as a slow sender does.
     const drip = setInterval(() => socket.write(' '), 100)
@@ -100,7 +105,8 @@ describe('a request', () => {
 
   it('may offer an HTTP/2 upgrade, with or without a body, and gets an HTTP/1.1 response', async () => {
     const socket = connectTo(await network.serve(0))
-    const offer = 'host: a\r\nconnection: Upgrade, HTTP2-Settings\r\nupgrade: h2c\r\nhttp2-settings: AAMAAABk\r\n'
+    const offer =
+      'host: localhost\r\nconnection: Upgrade, HTTP2-Settings\r\nupgrade: h2c\r\nhttp2-settings: AAMAAABk\r\n'
     const post = `POST /v1/query/pki/instruments HTTP/1.1\r\n${offer}content-type: application/json\r\ncontent-length: 2`
     let answers = ''
     socket.on('data', (chunk) => {
