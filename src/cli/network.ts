@@ -81,8 +81,17 @@ export function genesisOf(options: NetworkOptions): Genesis {
 export const HOW_TO_GIVE_GENESIS =
   'Use --genesis FILE, set ETALON_GENESIS, or use --up with a folder created by `etalon up`.'
 
+/**
+ * Returns whether the user has given a genesis for the addresses. That of a demo in the default folder, or of the
+ * current context, may belong to another network than `--url`.
+ */
+export function namesGenesis(options: NetworkOptions): boolean {
+  const isGiven = (options.genesis ?? options.up) !== undefined || Boolean(process.env.ETALON_GENESIS)
+  return isGiven || sourceOf(options).urls === undefined
+}
+
 /** Returns the file that `genesisOf` reads, or `undefined` if none is given. @throws EtalonError `cli/unreadable` */
-export function genesisPathOf({ genesis, up }: NetworkOptions): string | undefined {
+function genesisPathOf({ genesis, up }: NetworkOptions): string | undefined {
   if (genesis !== undefined) return genesis
   if (up !== undefined) return join(up, 'genesis.json')
   const path = join(UP_FOLDER, 'genesis.json')

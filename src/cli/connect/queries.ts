@@ -15,7 +15,7 @@ import { parseGenesis } from '../../protocol/codec/genesis.js'
 import { isSameJson } from '../../protocol/codec/same-json.js'
 import type { Genesis, Height } from '../../protocol/types/index.js'
 import type { NetworkOptions } from '../command.js'
-import { genesisOf, genesisPathOf, HOW_TO_GIVE_GENESIS, urlsOf } from '../network.js'
+import { genesisOf, HOW_TO_GIVE_GENESIS, namesGenesis, urlsOf } from '../network.js'
 import { usage } from '../output.js'
 import { optionalReader } from '../submit/submitter.js'
 import { readPolicy } from './read-policy.js'
@@ -38,7 +38,7 @@ export async function queriesOf(options: NetworkOptions, policy = readPolicy(opt
   const urls = urlsOf(options)
   const reader = optionalReader(options)
   // A key signs only for a network that the user has named.
-  const isNamed = reader.identity !== undefined || genesisPathOf(options) !== undefined
+  const isNamed = reader.identity !== undefined || namesGenesis(options)
   const genesis = isNamed ? genesisOf(options) : await reportedGenesis(distinctUrls(urls))
   const light = new LightClient(genesis, nativeSuite)
   const requests = new Requests({ urls, ...policy, ...reader }, light, nativeSuite.sha256)
