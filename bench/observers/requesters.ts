@@ -1,5 +1,6 @@
 // Connects with the keys of admitted observers, and requests as much as the voters read, or imitates an honest observer.
 import { setTimeout } from 'node:timers/promises'
+import { RELEASE } from '../../src/base/release.js'
 import { readConfig } from '../../src/node/config/config.js'
 import { networkOf } from '../../src/node/config/network-id.js'
 import { readReplicaKeys } from '../../src/node/keys/keystore.js'
@@ -36,7 +37,12 @@ const snapshots = (i: number): Frame => ({
 })
 const LEVEL = { view: 0, regency: 1, requested: 1, executed: 0, final: 0, abstainsUntil: 0, awaitsSync: false }
 const REST = { lanes: [], roundTripMs: 0, oldest: 1, snapshot: 0, instance: 0, twins: [], roundTrips: [] }
-const pings = (i: number): Frame => ({ kind: 'status', status: { ...LEVEL, ...REST, ping: i + 1 } })
+const CLAIMS = {
+  release: { version: RELEASE, contracts: [] },
+  history: { isFull: false, floor: 1, written: 0, gaps: [] },
+  links: { broken: [] },
+}
+const pings = (i: number): Frame => ({ kind: 'status', status: { ...LEVEL, ...REST, ...CLAIMS, ping: i + 1 } })
 
 const STREAMS: Readonly<Record<string, Partial<Record<TrafficClass, (i: number) => Frame>>>> = {
   blocks: { transfer: blocks },

@@ -51,8 +51,7 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string, status: Node
 export function App() {
   const live = useLive()
   const { page: asked, argument } = useAddress()
-  // Earlier releases linked to the network page as `overview`.
-  const page = asked === 'overview' ? 'network' : Object.hasOwn(PAGES, asked) ? asked : 'home'
+  const page = Object.hasOwn(PAGES, asked) ? asked : 'home'
   const hasNames = useNames(live.status)
   return (
     <>

@@ -9,14 +9,10 @@ import { type CoreState, others } from './state/index.js'
 
 /** Returns whether `peer` reports that it receives nothing from the member `from`. */
 export const isCutOff = (state: CoreState, peer: ReplicaId, from: ReplicaId): boolean =>
-  state.peers.statuses.get(peer)?.links?.broken.some(({ replica }) => replica === from) === true
+  state.peers.statuses.get(peer)?.links.broken.some(({ replica }) => replica === from) === true
 
-/**
- * Returns whether a peer's link state is known. It is not if the peer runs release 0.7.0 or older, or has not sent a
- * status yet.
- */
-export const reportsLinks = (state: CoreState, peer: ReplicaId): boolean =>
-  state.peers.statuses.get(peer)?.links !== undefined
+/** Returns whether a peer's link state is known, which it is once the peer has sent a status. */
+export const reportsLinks = (state: CoreState, peer: ReplicaId): boolean => state.peers.statuses.has(peer)
 
 /**
  * Chooses the relays to request in the next status. Each replica tries the ids after its own first, which spreads the
@@ -34,7 +30,7 @@ export function reviewLinks(state: CoreState): readonly BrokenLink[] {
  */
 export function noteLinks(state: CoreState, from: ReplicaId, status: PeerStatus): void {
   const { self, view } = state.options
-  const request = status.links?.broken.find(({ replica, via }) => via === self && replica !== self && replica !== from)
+  const request = status.links.broken.find(({ replica, via }) => via === self && replica !== self && replica !== from)
   state.links.hear(from)
   state.links.noteRequest(from, status.view === view.id ? request?.replica : undefined)
 }

@@ -17,14 +17,9 @@ import { CONTENTS_FOLDER } from './tables/table-list.js'
  * The base ledger format. Format 2 is read by src/apps/ledger-format-2/, and formats 1, 3 and 4 were never released.
  */
 export const LEDGER_FORMAT = 5
-/**
- * Format 5 plus a page journal. It applies only while the journal has rows, so a graceful shutdown reverts to format 5.
- */
+/** Format 5 plus a page journal. It applies only while the journal has rows. */
 const JOURNAL_FORMAT = 6
-/**
- * Format 5 or 6, plus blocks below a gap or backfilled blocks. Older releases must refuse such a ledger, because they
- * would delete the blocks below a gap, and could not find the transactions of backfilled ones.
- */
+/** Format 5 or 6, plus blocks below a gap or backfilled blocks. */
 const HISTORY_FORMAT = 7
 
 /**

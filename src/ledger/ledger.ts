@@ -495,9 +495,6 @@ export class LevelLedger implements Ledger {
 
   async close(): Promise<void> {
     await this.#access.write(async () => {
-      // Merging the journal into the pages is optional, since it can be replayed at the next startup. Ignore errors, so
-      // that a full disk does not prevent closing.
-      if (this.#broken === undefined) await this.#journal.fold(this.#sync).catch(() => undefined)
       await this.#scrubber.progress.save()
       await this.#databases.close()
     })

@@ -50,7 +50,7 @@ export class Replica implements ReplicaInterface {
   readonly #subsystems: Subsystems
   /** Cancels the next tick of each interval. */
   readonly #ticks = new Map<number, () => void>()
-  onHalt: (error: unknown) => void
+  readonly #onHalt: (error: unknown) => void
   readonly #observe: ReplicaOptions['observe']
   /** Why an earlier run halted on a divergence, if its evidence file is still present. */
   readonly #claim: string | undefined
@@ -65,7 +65,7 @@ export class Replica implements ReplicaInterface {
     const log = readLog(context, modules)
     this.context = context
     this.#log = log
-    this.onHalt = options.onHalt ?? (() => undefined)
+    this.#onHalt = options.onHalt ?? (() => undefined)
     this.#observe = options.observe
     this.#claim = options.divergence?.claim
     this.#environment = { ...modules, context, report: (event) => this.#dispatch(event) }
@@ -432,6 +432,6 @@ export class Replica implements ReplicaInterface {
     const refusal = halted(health.problem)
     intake.halt(refusal, isDiskFull(cause) ? diskFull() : refusal)
     if (error instanceof Diverged) status.comparison.diverged(error)
-    this.#shield('onHalt', () => this.onHalt(error))()
+    this.#shield('onHalt', () => this.#onHalt(error))()
   }
 }

@@ -1,11 +1,12 @@
-import type { ReplicaState, Row } from '../../src/apps/operations/replica-states.js'
+import type { Row } from '../../src/apps/operations/replica-states.js'
+import type { NodeStatus } from '../../src/node/api/responses.js'
 
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
 
 /** Returns the state of a replica in a network of four that works. */
-export function stateOf(replica: number, changes: Partial<ReplicaState> = {}): Extract<Row, { status: ReplicaState }> {
+export function stateOf(replica: number, changes: Partial<NodeStatus> = {}): Extract<Row, { status: NodeStatus }> {
   const members = ORGANIZATIONS.map((organization, id) => ({ replica: id, organization }))
-  const status: ReplicaState = {
+  const status: NodeStatus = {
     replica,
     organization: ORGANIZATIONS[replica] ?? '',
     network: 'test',

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import type { ReplicaState } from '../../src/apps/operations/replica-states.js'
+import type { NodeStatus } from '../../src/node/api/responses.js'
 import { stateOf } from './states.js'
 import { inProcess } from './support.js'
 
@@ -11,7 +11,7 @@ afterEach(() => {
 })
 
 /** Answers as a replica with this state. */
-async function serve(replica: number, changes: Partial<ReplicaState> = {}): Promise<string> {
+async function serve(replica: number, changes: Partial<NodeStatus> = {}): Promise<string> {
   const { status } = stateOf(replica, changes)
   const server = createServer((_request, response) => response.end(JSON.stringify(status)))
   servers.push(server)

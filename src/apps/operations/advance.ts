@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/index.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import type { Height } from '../../protocol/types/index.js'
-import type { ReplicaState } from './replica-states.js'
 import { isDeployed, type Missing, missingIn, missingText } from './versions.js'
 
 /** Delay between two calls in ms, so that they usually land in separate blocks. */
@@ -18,7 +18,7 @@ const NO_PROPOSAL = 99_999_999
  * @param window the consensus window. A contract switch up to two windows above the height also counts, because a
  * vote to cancel it would come too late
  */
-export function switchesOnTheWay(states: readonly ReplicaState[], height: Height, window: number): readonly Missing[] {
+export function switchesOnTheWay(states: readonly NodeStatus[], height: Height, window: number): readonly Missing[] {
   // Ignore deployed code, which stops a replica when it is called rather than at a fixed height.
   return missingIn(states).filter((it) => !isDeployed(it) && it.approved && it.from <= height + 2 * window)
 }

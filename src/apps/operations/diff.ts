@@ -1,10 +1,9 @@
 import { usage } from '../../base/errors.js'
 import type { Ask } from '../../client/transport/ask.js'
-import type { BlockSummary } from '../../node/api/responses.js'
+import type { BlockSummary, NodeStatus } from '../../node/api/responses.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import type { Height } from '../../protocol/types/index.js'
 import { HEADER_FIELDS } from '../../replica/index.js'
-import type { ReplicaState } from './replica-states.js'
 
 export type Pair<T> = readonly [T, T]
 
@@ -27,7 +26,7 @@ export interface Difference {
 export async function findFork(
   replicas: Replicas,
 ): Promise<{ height: Height | undefined; oldest: Height; newest: Height; finalized: readonly Height[] }> {
-  const statuses = await both<ReplicaState>(replicas, '/v1/status')
+  const statuses = await both<NodeStatus>(replicas, '/v1/status')
   if (statuses[0].network !== statuses[1].network) {
     throw usage('the replicas belong to different networks', 'Pass two replicas of the same network.')
   }

@@ -3,7 +3,7 @@ import { SCHEMAS } from '../../node/api/generated/schemas.js'
 /**
  * Validates the shape of a replica's status. Commands combine the statuses of all replicas, and are needed most when a
  * member is faulty, so one malformed status must not break them. The check is looser than the API's schema, because it
- * must accept older and newer releases.
+ * must also accept the previous and the next release.
  */
 
 /**
@@ -14,8 +14,23 @@ const ENTRIES_MAX = 2_048
 /** Maximum length of a string in a status, in characters. */
 const TEXT_LENGTH_MAX = 65_536
 
-/** The fields that commands rely on. Every release with the current protocol reports them. */
-const REQUIRED = ['organization', 'health', 'bounds', 'quorum', 'connected', 'peers', 'silentMembers', 'twins']
+/** The fields that commands rely on. */
+const REQUIRED = [
+  'organization',
+  'health',
+  'bounds',
+  'quorum',
+  'connected',
+  'peers',
+  'silentMembers',
+  'twins',
+  'release',
+  'contractVersions',
+  'missingVersions',
+  'withoutSandbox',
+  'pendingSwitches',
+  'takeovers',
+]
 
 interface Shape {
   readonly type?: string
@@ -42,8 +57,7 @@ function fits(value: unknown, shape: Shape): boolean {
 
 function membersFit(value: object, { properties = {}, additionalProperties = true, required = [] }: Shape): boolean {
   const other = additionalProperties === true ? {} : additionalProperties
-  // Tolerate a missing number or boolean, because that breaks nothing and an older release may not report it.
-  const hasRequired = required.every((name) => name in value || /integer|boolean/.test(properties[name]?.type ?? ''))
+  const hasRequired = required.every((name) => name in value)
   return hasRequired && Object.entries(value).every(([name, member]) => fits(member, properties[name] ?? other))
 }
 

@@ -1,11 +1,11 @@
 import type { EtalonClient } from '../../client/index.js'
 import type { Change, ReplicaRecord } from '../../contracts/governance/records.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import type { Say } from '../progress.js'
 import { fewerFaults } from '../proposals/describe.js'
 import { phraseText } from '../proposals/phrases.js'
 import type { ProposedChange } from './founding/admission.js'
-import type { ReplicaState } from './replica-states.js'
 import { reportedReleases } from './versions.js'
 
 type Changes = readonly (Change | ProposedChange)[]
@@ -28,7 +28,7 @@ function outcomeOf(replicas: readonly ReplicaRecord[], changes: Changes) {
 function stallWarnings(
   replicas: readonly ReplicaRecord[],
   changes: Changes,
-  states: readonly ReplicaState[],
+  states: readonly NodeStatus[],
 ): readonly string[] {
   const { staying, count } = outcomeOf(replicas, changes)
   // Do not warn about a view without replicas, because the contract refuses it anyway.
@@ -47,7 +47,7 @@ function stallWarnings(
 export function toleranceWarnings(
   replicas: readonly ReplicaRecord[],
   changes: Changes,
-  states: readonly ReplicaState[],
+  states: readonly NodeStatus[],
 ): readonly string[] {
   const { count } = outcomeOf(replicas, changes)
   const fewer = count === 0 ? [] : fewerFaults(replicas.length, count)

@@ -4,11 +4,12 @@ import type { EtalonClient } from '../../client/index.js'
 import { type Change, GOVERNANCE, type ProposalRecord } from '../../contracts/governance/records.js'
 import { versionsBefore } from '../../contracts/governance/switches.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../contracts/index.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
 import type { LackingMember, MissingVersion, Releases } from '../../replica/common/status-types.js'
 import type { Say } from '../progress.js'
 import { runsGovernance } from './governance.js'
-import { type ReplicaState, statesIn, statusOf } from './replica-states.js'
+import { statesIn, statusOf } from './replica-states.js'
 
 /** A contract version that some members lack, merged from the reports of several replicas. */
 export interface Missing extends MissingVersion {
@@ -46,11 +47,8 @@ const SANDBOX_REMEDY =
 
 export const missingRemedy = (missing: Missing): string => (isDeployed(missing) ? SANDBOX_REMEDY : MISSING_REMEDY)
 
-/**
- * Returns the statuses of the replicas that respond, which list their releases and contract versions. A status from
- * release 0.1.0 lacks those fields.
- */
-export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {
+/** Returns the statuses of the replicas that respond, which list their releases and contract versions. */
+export async function reportedReleases(urls: readonly string[]): Promise<readonly NodeStatus[]> {
   return statesIn(await Promise.all(urls.map(statusOf)))
 }
 
@@ -58,8 +56,8 @@ export async function reportedReleases(urls: readonly string[]): Promise<readonl
  * Merges the replicas' reports into one entry per proposal and missing version. A member counts as lacking the version
  * if any replica reports that.
  */
-export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] {
-  const all = reports.flatMap(({ missingVersions = [] }) => missingVersions)
+export function missingIn(reports: readonly NodeStatus[]): readonly Missing[] {
+  const all = reports.flatMap(({ missingVersions }) => missingVersions)
   const keyOf = ({ proposal, name, version }: MissingVersion): string => `${proposal} ${name} ${version}`
   return [...new Map(all.map((it) => [keyOf(it), it])).values()].map((it) => {
     const members = all.filter((other) => keyOf(other) === keyOf(it)).flatMap(({ lacking }) => lacking)
@@ -70,7 +68,7 @@ export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] 
 /** Deduplicates the lacking members, and determines whether the remaining ones are too few for a quorum. */
 function combined(
   members: readonly LackingMember[],
-  reports: readonly ReplicaState[],
+  reports: readonly NodeStatus[],
 ): Pick<Missing, 'lacking' | 'stopsNetwork'> {
   // An entry that includes the member's release is more informative, so it sorts last and wins in the map below.
   const ordered = members.toSorted((a, b) => a.replica - b.replica || Number('release' in a) - Number('release' in b))
@@ -79,8 +77,8 @@ function combined(
 }
 
 /** Returns a warning and its remedy if any member reports that it cannot run deployed contracts and algorithms. */
-export function sandboxWarnings(reports: readonly ReplicaState[]): readonly string[] {
-  const members = reports.flatMap(({ withoutSandbox = [] }) => withoutSandbox)
+export function sandboxWarnings(reports: readonly NodeStatus[]): readonly string[] {
+  const members = reports.flatMap(({ withoutSandbox }) => withoutSandbox)
   if (members.length === 0) return []
   const { lacking, stopsNetwork } = combined(members, reports)
   return [`warning: ${noSandboxText(lacking, stopsNetwork)}`, SANDBOX_REMEDY]
@@ -92,18 +90,18 @@ export async function warnOfMissingSandbox(urls: readonly string[], say: Say): P
 }
 
 /** Returns how many members the network can lose and still have a quorum. */
-const spareMembers = ({ voting, silentMembers, votesNeeded }: ReplicaState): number =>
+const spareMembers = ({ voting, silentMembers, votesNeeded }: NodeStatus): number =>
   voting + silentMembers.length - votesNeeded
 
 /** Returns one warning for each missing version of an installed contract. */
-export const missingWarnings = (reports: readonly ReplicaState[], proposal?: number): readonly string[] =>
+export const missingWarnings = (reports: readonly NodeStatus[], proposal?: number): readonly string[] =>
   missingIn(reports)
     .filter((it) => !isDeployed(it) && it.proposal === (proposal ?? it.proposal))
     .map((it) => `warning: ${missingText(it)}`)
 
 /** Describes the approved contract switches that are still pending, and how many blocks away they are. */
-export function pendingTexts(reports: readonly ReplicaState[]): readonly string[] {
-  const [newest] = reports.filter((it) => it.pendingSwitches !== undefined).sort((a, b) => b.finalized - a.finalized)
+export function pendingTexts(reports: readonly NodeStatus[]): readonly string[] {
+  const [newest] = reports.toSorted((a, b) => b.finalized - a.finalized)
   const { pendingSwitches = [], finalized = 0 } = newest ?? {}
   return pendingSwitches.map(({ name, version, from, proposal }) => {
     return `pending: proposal ${proposal} runs ${name} ${version} from height ${from} on, in ${Math.max(0, from - finalized)} blocks`
@@ -114,7 +112,7 @@ export function pendingTexts(reports: readonly ReplicaState[]): readonly string[
 export async function switchNotes(
   client: EtalonClient,
   change: Extract<Change, { readonly kind: 'contract' }>,
-  reports: readonly ReplicaState[],
+  reports: readonly NodeStatus[],
 ): Promise<readonly string[]> {
   const height = Math.max(0, ...reports.map(({ finalized }) => finalized))
   const earliest = height + client.light.genesis.parameters.window + 2

@@ -1,4 +1,3 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { askFirst, askReplica } from '../../client/transport/ask.js'
@@ -11,6 +10,7 @@ import {
   type MethodDescription,
   type QueryDescription,
 } from '../../contracts/index.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { readConfig } from '../../node/config/config.js'
 import { loadContracts } from '../../node/config/contract-modules.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
@@ -80,7 +80,7 @@ async function catalogueOf(wanted: string | undefined, options: Options): Promis
 async function catalogueOfReplica(options: Options): Promise<Catalogue> {
   const urls = urlsOf(options)
   const { url, answer } = await askFirst(urls, (url) => askReplica(url, '/v1/contracts'))
-  const { contractVersions: versions = [] } = (await askReplica(url, '/v1/status')) as ReplicaState
+  const { contractVersions: versions = [] } = (await askReplica(url, '/v1/status')) as NodeStatus
   return { described: (answer as Description).contracts, versions }
 }
 

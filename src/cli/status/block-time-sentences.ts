@@ -1,11 +1,11 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from '../../replica/status/block-time-text.js'
 
 /**
  * Reports block time that is ahead of the clocks. The figures are the median report's, and the sentence names its
  * sources, because a faulty replica can claim anything.
  */
-export function blockTimeSentences(states: readonly ReplicaState[]): readonly string[] {
+export function blockTimeSentences(states: readonly NodeStatus[]): readonly string[] {
   const reports = states.flatMap(({ blockTimeAheadMs: aheadMs, replica, timeMs }) =>
     aheadMs === undefined ? [] : { aheadMs, replica, timeMs },
   )

@@ -1,9 +1,9 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { buildText } from '../../platform/build-identity.js'
 import { escaped } from '../table.js'
 
 /** Returns a line for each build that replicas report. Releases before 0.9.0 report none. */
-export function buildLines(states: readonly ReplicaState[]): readonly string[] {
+export function buildLines(states: readonly NodeStatus[]): readonly string[] {
   const replicas = new Map<string, number[]>()
   for (const { build, replica } of states) {
     if (build === undefined) continue

@@ -1,9 +1,9 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
 import { timeText } from '../../base/time-text.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { rangesText } from '../../protocol/types/index.js'
 import type { HistoryStatus } from '../../replica/index.js'
 
-type State = Pick<ReplicaState, 'history' | 'organization' | 'replica'>
+type State = Pick<NodeStatus, 'history' | 'organization' | 'replica'>
 
 const BACKFILL: Readonly<Record<NonNullable<HistoryStatus['backfill']>, string>> = {
   running: 'it is fetching them',

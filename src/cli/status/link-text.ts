@@ -1,4 +1,4 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
 
 const REMEDY = 'Check the firewalls and addresses between them, with `etalon doctor` at both ends.'
@@ -6,7 +6,7 @@ const REMEDY = 'Check the firewalls and addresses between them, with `etalon doc
 const nameOf = ({ replica, organization }: OperatedReplica): string => `replica ${replica} of ${organization}`
 
 /** Lists the voters that receive no messages from some of their peers, followed by a single remedy. */
-export function linkSentences(states: readonly ReplicaState[]): readonly string[] {
+export function linkSentences(states: readonly NodeStatus[]): readonly string[] {
   const sentences = states
     .flatMap(({ missingLinks = [] }) => missingLinks)
     .sort((a, b) => a.replica - b.replica)

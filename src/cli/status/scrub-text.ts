@@ -1,8 +1,8 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
 import { DAY_MS, HOUR_MS } from '../../base/units.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { rangesText } from '../../protocol/types/index.js'
 
-type State = Pick<ReplicaState, 'history' | 'organization' | 'replica'> & Partial<Pick<ReplicaState, 'scrub'>>
+type State = Pick<NodeStatus, 'history' | 'organization' | 'replica'> & Partial<Pick<NodeStatus, 'scrub'>>
 
 /** Maximum number of damaged block ranges that `etalon status` prints for each replica. */
 const SHOWN_RANGES = 8
@@ -16,8 +16,7 @@ function ageText(ms: number): string {
 
 /** Reports the age of the oldest scrub among the replicas, and warns about overdue scrubs and damaged blocks. */
 export function scrubLines(states: readonly State[]): readonly string[] {
-  // Releases up to 0.7.0 report no age.
-  const scrubs = states.flatMap(({ scrub }) => (scrub?.ageMs === undefined ? [] : { ...scrub, ageMs: scrub.ageMs }))
+  const scrubs = states.flatMap(({ scrub }) => scrub ?? [])
   if (scrubs.length === 0) return []
   const { ageMs, completedMs } = scrubs.reduce((oldest, scrub) => (scrub.ageMs > oldest.ageMs ? scrub : oldest))
   const since = completedMs === undefined ? ' since its first pass began' : ' since its last complete pass'

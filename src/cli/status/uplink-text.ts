@@ -1,10 +1,10 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { sizeText } from '../text/size-text.js'
 
 const REMEDY = 'Send less, reduce other traffic on the line, or get a faster one (see docs/reference/sizing.md).'
 
 /** Lists each replica whose uplink is the bottleneck, followed by a single remedy. */
-export function uplinkSentences(states: readonly ReplicaState[]): readonly string[] {
+export function uplinkSentences(states: readonly NodeStatus[]): readonly string[] {
   const sentences = states.flatMap(({ organization, replica, uplink }) => {
     if (uplink?.limited !== true) return []
     const mbit = (uplink.bytesPerS / 125_000).toFixed(1)

@@ -1,11 +1,11 @@
-import type { ReplicaState } from '../../apps/operations/replica-states.js'
 import { timeText } from '../../base/time-text.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 
 /** Number of proposals that are named, soonest expiry first. `etalon status --json` includes them all. */
 const PROPOSALS_SHOWN = 8
 
 /** Says which proposals await the votes of these replicas' organizations, and until when. */
-export function voteSentences(states: readonly ReplicaState[]): readonly string[] {
+export function voteSentences(states: readonly NodeStatus[]): readonly string[] {
   // Group by expiry too, so that a faulty replica cannot change the deadline that is shown for the others.
   const groups = new Map<string, { proposal: number; expiresMs: number; organizations: Set<string> }>()
   for (const { awaitingVote = [], organization } of states) {

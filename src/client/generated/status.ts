@@ -16,7 +16,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     release?: string
     /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
     finalized?: number
-    /** The height of the peer's ledger on disk, according to its last status. Absent up to release 0.6.0. */
+    /** The height of the peer's ledger on disk, according to its last status. */
     written?: number
     /** The sequence number of a network configuration, starting at 0. */
     view?: number
@@ -33,7 +33,7 @@ export interface ReportedStatus extends Record<string, unknown> {
       /** Median of the latest measurements, rounded up. */
       ms: number
     }[]
-    /** The members from which it receives nothing directly, according to its last status. Absent up to release 0.7.0. */
+    /** The members from which it receives nothing directly, according to its last status. */
     unheard?: number[]
     /** A replica's id, assigned when it is admitted and never reused. */
     replica: number
@@ -65,7 +65,7 @@ export interface ReportedStatus extends Record<string, unknown> {
     enabled: boolean
     /** Number of queued requests. */
     waiting: number
-    /** Time limit for one run of a program, in ms. Absent before 0.7.0. */
+    /** Time limit for one run of a program, in ms. */
     timeMsMax?: number
   }
   /** Bytes that each organization has added to the ledger in transactions, receipts and state growth. */
@@ -113,8 +113,6 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** Maximum total cost of its transactions, in cost units. */
     costMax: number
   }
-  /** Use `executed`, which has the same value. */
-  delivered: number
   /** A replica's lifecycle state. It is `halted` after a fatal error, which usually needs an operator to resolve it. */
   health: string
   /** Why the replica has halted, is refusing clients, or is otherwise unhealthy, as with a hung disk or a wrong clock. */
@@ -125,15 +123,15 @@ export interface ReportedStatus extends Record<string, unknown> {
   timeMs: number
   /** How far this replica's clock is ahead of the time that most peers use, in ms. It includes a jump that is in doubt. */
   clockAheadMs: number
-  /** How far block time is ahead of this replica's and its peers' clocks, in ms. Absent up to five minutes, while too few peers respond to tell, and up to release 0.8.0. */
+  /** How far block time is ahead of this replica's and its peers' clocks, in ms. Absent up to five minutes, and while too few peers respond to tell. */
   blockTimeAheadMs?: number
-  /** The consensus key that this voter has announced for the next view, if any. Absent up to release 0.8.0. */
+  /** The consensus key that this voter has announced for the next view, if any. */
   nextKey?: string
   /** Connected peers, apart from observers. */
   connected: number[]
   /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */
   stale?: string
-  /** The reason in `stale`, as a code for programs. Absent up to release 0.8.0. */
+  /** The reason in `stale`, as a code for programs. */
   staleCode?: string
   /** Present if this replica is an observer. */
   observer?: {
@@ -168,7 +166,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   waiting: number
   /** Number of further transactions that are queued for admission, as during an overload. Absent if there are none. */
   queued?: number
-  /** Statistics on the uplink, including whether it is the bottleneck. Absent up to release 0.7.0. */
+  /** Statistics on the uplink, including whether it is the bottleneck. */
   uplink?: {
     /** Whether transactions keep waiting because the links to a quorum are saturated. */
     limited: boolean
@@ -205,7 +203,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   heldBytes: number
   /** Lowest height from which this replica holds every block up to its tip. It may also hold older blocks, below a gap. */
   oldest: number
-  /** This replica's gaps, and the replicas that claim to hold every block. Absent up to release 0.6.0. */
+  /** This replica's gaps, and the replicas that claim to hold every block. */
   history?: {
     /** Whether this replica keeps all blocks, because it has no `retainBlocks`. */
     full: boolean
@@ -274,9 +272,9 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** When the last complete pass ended, even before a restart. Absent until the first pass has ended. */
     completedMs?: number
     /** Time since the last complete pass ended, or since the first pass began. */
-    ageMs?: number
+    ageMs: number
     /** Whether `ageMs` exceeds 30 days. */
-    overdue?: boolean
+    overdue: boolean
   }
   /** Time of the last block before this replica's consensus key came into use. Absent if the replica is not a member, or if the ledger lacks the block. */
   keySinceMs?: number
@@ -463,6 +461,6 @@ export interface ReportedStatus extends Record<string, unknown> {
   noQuorumSinceMs?: number
   /** A human-readable description of what is wrong and what to do, for example if too few replicas vote. Absent if there is nothing to report. */
   advice?: string
-  /** The first sentence of `advice`, if that reports too few voting members. Absent up to release 0.8.0. */
+  /** The first sentence of `advice`, if that reports too few voting members. */
   shortage?: string
 }

@@ -79,6 +79,7 @@ export class Registry {
     )
     const byName = new Map<string, Registered[]>()
     for (const contract of contracts) {
+      assertCurrentForm(contract)
       assertContract(contract)
       const versions = byName.get(contract.name) ?? []
       const known = versions.some(({ contract: { version } }) => version === contract.version)
@@ -225,6 +226,17 @@ const RESERVED: readonly string[] = ['lanes']
 /** Returns whether `code` is a valid refusal or event code for this contract. */
 export const isCodeOf = (contract: string, code: string): boolean =>
   code.startsWith(`${contract}/`) && /^[a-z0-9/-]{1,64}$/.test(code)
+
+/**
+ * Refuses two forms that a JavaScript module can use unnoticed by a compiler. A contract whose `parameters` were ignored
+ * would run without its settings, and compute other results.
+ */
+function assertCurrentForm(contract: Contract): void {
+  const where = `${contract.name} ${contract.version}`
+  assert(!('parameters' in contract), `${where}: \`parameters\` is not supported; rename it to \`settings\``)
+  for (const [code, refusal] of Object.entries(contract.refusals))
+    assert(typeof refusal !== 'string', `${where}: the refusal ${code} is a string; write it as { title, remedy }`)
+}
 
 function assertContract({ name, version, events, refusals, methods, queries, settings }: Contract): void {
   assert(CONTRACT_NAME.test(name), `invalid name of a contract: ${name}`)

@@ -52,16 +52,4 @@ export class LiveJournal {
     this.#ofTip = PageJournal.EMPTY
     this.#ofRun = PageJournal.EMPTY
   }
-
-  /**
-   * Writes the journal's changes back to the pages, and deletes the journal, so that release 0.1.0 can read the ledger.
-   */
-  async fold(sync: boolean): Promise<void> {
-    if (this.#ofTip.isEmpty) return
-    const batch = this.#database.batch()
-    const folded = this.#ofTip.fold(batch)
-    putFormat(batch, this.#database, { hasJournal: false })
-    await batch.write({ sync })
-    this.#ofTip = folded
-  }
 }

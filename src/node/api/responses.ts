@@ -35,7 +35,7 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
     readonly enabled: boolean
     /** Number of queued requests. */
     readonly waiting: number
-    /** Time limit for one run of a program, in ms. Absent before 0.7.0. */
+    /** Time limit for one run of a program, in ms. */
     readonly timeMsMax?: number
   }
   readonly added?: status.AddedBytes

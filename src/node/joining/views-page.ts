@@ -25,7 +25,7 @@ export interface ViewsPage {
   readonly hints: readonly string[]
 }
 
-/** Parses an answer in the form of `GET /v1/views`. A 0.6.0 replica sends no hints. @throws BadAnswer */
+/** Parses an answer in the form of `GET /v1/views`. @throws BadAnswer */
 export function readViewsPage(sha256: Sha256, answer: Uint8Array, host: string | undefined): ViewsPage {
   try {
     if (isTooDenseForLinks(answer)) throw new Error('it has too many values')

@@ -56,7 +56,7 @@ export interface NetworkView {
    * is nothing to report.
    */
   readonly advice?: string
-  /** The first sentence of `advice`, if that reports too few voting members. Absent up to release 0.8.0. */
+  /** The first sentence of `advice`, if that reports too few voting members. */
   readonly shortage?: string
 }
 
@@ -69,7 +69,7 @@ export interface PeerSummary extends OperatedReplica {
   /** The release of etalon that the peer runs, according to its last status. */
   readonly release?: string
   readonly finalized?: Height
-  /** The height of the peer's ledger on disk, according to its last status. Absent up to release 0.6.0. */
+  /** The height of the peer's ledger on disk, according to its last status. */
   readonly written?: Height
   readonly view?: ViewId
   readonly regency?: Regency
@@ -82,7 +82,7 @@ export interface PeerSummary extends OperatedReplica {
    * age.
    */
   readonly roundTrips?: readonly RoundTrip[]
-  /** The members from which it receives nothing directly, according to its last status. Absent up to release 0.7.0. */
+  /** The members from which it receives nothing directly, according to its last status. */
   readonly unheard?: readonly ReplicaId[]
 }
 
@@ -163,9 +163,9 @@ export interface ScrubStatus {
   /** When the last complete pass ended, even before a restart. Absent until the first pass has ended. */
   readonly completedMs?: TimeMs
   /** Time since the last complete pass ended, or since the first pass began. */
-  readonly ageMs?: number
+  readonly ageMs: number
   /** Whether `ageMs` exceeds 30 days. */
-  readonly overdue?: boolean
+  readonly overdue: boolean
 }
 
 /** Bytes that each organization has added to the ledger in transactions, receipts and state growth. */

@@ -44,7 +44,7 @@ export class Bridges {
   witnessed({ links }: PeerStatus): readonly WitnessedMember[] {
     const heard = this.#heardMembers()
     const wanted = new Set<ReplicaId>()
-    for (const status of heard.values()) for (const { replica } of status.links?.broken ?? []) wanted.add(replica)
+    for (const status of heard.values()) for (const { replica } of status.links.broken) wanted.add(replica)
     for (const { replica } of links?.broken ?? []) wanted.delete(replica)
     if (wanted.size === 0) return []
     const twins = this.#modules.twins.replicas(this.#modules.clock.monotonicMs())
@@ -77,7 +77,7 @@ export class Bridges {
         bridged.set(replica, objection)
         continue
       }
-      // A signature needs nobody's word. It is also the only evidence if the peers run release 0.8.0 or older.
+      // A signature needs nobody's word.
       const hearing = signers.has(replica) ? witnesses.find(([, status]) => hears(status, replica)) : undefined
       if (hearing === undefined) vouched.set(replica, vouchers)
       else bridged.set(replica, voter(replica, vouchers[0] ?? hearing[0]))

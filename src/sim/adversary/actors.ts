@@ -4,7 +4,7 @@ import type { Coalition } from './coalition.js'
 import { flood, laneToLeaderAlone, padStopData } from './costing.js'
 import { dripSnapshot, replay, slow, slowLeader, voteTwice, withhold } from './delaying.js'
 import { botchSync, forgeSync, lieInStopData, staleCertificates } from './electing.js'
-import { feignCatchingUp, feignOldRelease } from './feigning.js'
+import { acknowledgeEarly, feignCatchingUp } from './feigning.js'
 import { emptyLeader, equivocateToOne, oversizeProposal } from './leading.js'
 import { mutate } from './mutating.js'
 import { straddleViews } from './straddling.js'
@@ -36,6 +36,6 @@ export const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coaliti
   flood,
   'pad-stop-data': padStopData,
   'botch-sync': botchSync,
-  'feign-old-release': feignOldRelease,
+  'acknowledge-early': acknowledgeEarly,
   'feign-catching-up': feignCatchingUp,
 }

@@ -75,8 +75,8 @@ export const STRATEGIES = [
    * As leader of a new regency, sends a SYNC with one defect, and proposes other values as if it were valid (rule R6).
    */
   'botch-sync',
-  /** Claims to run a release without acknowledgements, and also acknowledges batches before they arrive (rule L9). */
-  'feign-old-release',
+  /** Acknowledges batches before they arrive (rule L9). */
+  'acknowledge-early',
   /** Always claims to be catching up (rule L9). */
   'feign-catching-up',
 ] as const

@@ -35,7 +35,7 @@ it('R7: two colluding leaders in a row, among seven replicas, cannot overturn a 
 
 it.each([
   ['restart', undefined],
-  ['upload', 'feign-old-release'],
+  ['upload', 'acknowledge-early'],
   ['upload', 'feign-catching-up'],
 ] as const)(
   'L9: flow control copes with a limited link in the case `%s` (Byzantine strategy: %s)',

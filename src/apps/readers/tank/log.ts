@@ -82,8 +82,7 @@ export function parseLog(text: string, options: TankLogOptions, isChosen?: (line
   )
   const cells = channel.rows.map((row) => ({ ...row, ...splitUnit(row.cells[channel.index] ?? '') }))
   const used = cells.filter(({ line }) => isUsed(line))
-  // Release 0.1.0 accepted titles such as `Level (sensor 1)` with `--rows`, so in that mode bracketed text is ignored
-  // unless it names a unit.
+  // With `--rows`, bracketed text in a title such as `Level (sensor 1)` is a remark, unless it names a unit.
   const isRemark = isChosen !== undefined && levelUnitOf(channel.unit) === undefined && !OTHER_UNIT.test(channel.unit)
   const unit = unitOf(isRemark ? { ...channel, unit: '' } : channel, used, options, notes)
   const mark = decimalMarkOf(cells.map((it) => it.text))
