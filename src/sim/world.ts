@@ -184,6 +184,13 @@ export class World {
     this.violations.push({ kind, at: this.scheduler.nowMs, replica, detail })
   }
 
+  /** Records a violation, if a check has found a problem. */
+  report(kind: ViolationKind, machine: Machine, problem: string | undefined): void {
+    if (problem !== undefined) this.violate(kind, machine.address, problem)
+  }
+
+  readonly failed = (): boolean => this.violations.length > 0
+
   note(replica: Address, kind: string, text: string): void {
     this.trace.notable(this.scheduler.nowMs, replica, kind, text)
   }

@@ -4,15 +4,8 @@ import type { Ledger } from '../../src/protocol/ports.js'
 import type { BlockRecord } from '../../src/protocol/types/index.js'
 import type { ReplicaStatus } from '../../src/replica/index.js'
 import type { Acknowledged } from '../../src/sim/checks/acknowledged.js'
-import {
-  Agreement,
-  acknowledgedProblem,
-  boundProblem,
-  boundsOf,
-  ChainCheck,
-  ExactlyOnce,
-  leftoverProblem,
-} from '../../src/sim/checks/checkers.js'
+import { Agreement, acknowledgedProblem, ChainCheck, ExactlyOnce } from '../../src/sim/checks/checkers.js'
+import { boundProblem, boundsOf, leftoverProblem } from '../../src/sim/checks/resource-check.js'
 import { Workload } from '../../src/sim/clients/workload.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
 import { World } from '../../src/sim/world.js'

@@ -21,13 +21,8 @@ const PROBE_MS = 10_000
  * relayed votes (rule L10). Checks that both report a quorum (rule T4), on the idle network and after a transaction.
  * Does nothing unless all voters are correct and become idle. The caller heals the network afterwards.
  */
-export async function checkBridge(
-  world: World,
-  workload: Workload,
-  { first }: Bridged,
-  failed: () => boolean,
-): Promise<void> {
-  const { network, scheduler } = world
+export async function checkBridge(world: World, workload: Workload, { first }: Bridged): Promise<void> {
+  const { network, scheduler, failed } = world
   await scheduler.runUntil(scheduler.nowMs + WAIT_MS_MAX, () => failed() || isIdle(votersOf(world)))
   const voters = votersOf(world)
   const rotated = [...voters.slice(first % voters.length), ...voters.slice(0, first % voters.length)]
@@ -39,9 +34,9 @@ export async function checkBridge(
   network.quality(a.address, b.address).cut = true
   network.quality(b.address, a.address).cut = true
   await scheduler.runUntil(scheduler.nowMs + NOTICE_MS, failed)
-  await sampleReports(world, [a, b], 'idle', failed)
-  await requireProgress(world, workload, [a, b], failed)
-  await sampleReports(world, [a, b], 'finalizing', failed)
+  await sampleReports(world, [a, b], 'idle')
+  await requireCrossing(world, workload, [a, b])
+  await sampleReports(world, [a, b], 'finalizing')
   if (!failed()) world.count('bridges-checked')
 }
 
@@ -50,29 +45,19 @@ function votersOf(world: World): readonly Machine[] {
   return world.machines.filter(({ id }) => members?.has(id) === true)
 }
 
-async function sampleReports(
-  world: World,
-  ends: readonly Machine[],
-  state: string,
-  failed: () => boolean,
-): Promise<void> {
-  for (let sample = 0; sample < SAMPLES && !failed(); sample++) {
+async function sampleReports(world: World, ends: readonly Machine[], state: string): Promise<void> {
+  for (let sample = 0; sample < SAMPLES && !world.failed(); sample++) {
     for (const { address, running } of ends) {
       const report = running?.replica.network()
       if (report?.quorum !== 'present')
         world.violate('false-alarm', address, `the network is ${state}, but it reports: ${report?.advice}`)
     }
-    await world.scheduler.runUntil(world.scheduler.nowMs + SAMPLE_MS, failed)
+    await world.scheduler.runUntil(world.scheduler.nowMs + SAMPLE_MS, world.failed)
   }
 }
 
-async function requireProgress(
-  world: World,
-  workload: Workload,
-  ends: readonly Machine[],
-  failed: () => boolean,
-): Promise<void> {
-  const { scheduler } = world
+async function requireCrossing(world: World, workload: Workload, ends: readonly Machine[]): Promise<void> {
+  const { scheduler, failed } = world
   const height = newestOf(world)?.replica.finalHeight ?? 0
   const isDone = (): boolean => failed() || ends.every(({ running }) => (running?.replica.finalHeight ?? 0) > height)
   const untilMs = scheduler.nowMs + WAIT_MS_MAX

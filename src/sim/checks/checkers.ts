@@ -1,6 +1,5 @@
 import { equalBytes, toHex } from '../../base/bytes.js'
 import { type CryptoSuite, leafHash, MerkleTree } from '../../base/crypto/index.js'
-import { UNWRITTEN_MAX } from '../../consensus/execution.js'
 import { quorumOf } from '../../consensus/index.js'
 import { verifyCertificate } from '../../protocol/chain/index.js'
 import { decodeBlockBody, decodeReceipt, decodeValue } from '../../protocol/codec/block.js'
@@ -23,7 +22,7 @@ import {
   type Transaction,
   type ViewId,
 } from '../../protocol/types/index.js'
-import { type ReplicaStatus, ViewSchedule } from '../../replica/index.js'
+import { ViewSchedule } from '../../replica/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { ProposalBoundsCheck } from './bounds-check.js'
 
@@ -237,45 +236,3 @@ function executedOf(batches: readonly CarriedBatch[], receipts: readonly Uint8Ar
     for (const transaction of batch.transactions) if (!byId.has(transaction.id)) byId.set(transaction.id, transaction)
   return receipts.flatMap((bytes) => byId.get(decodeReceipt(bytes)?.transaction ?? '') ?? [])
 }
-
-/** Maximum numbers of objects that a replica may hold. */
-export interface Bounds {
-  readonly openInstances: number
-  readonly pendingBatches: number
-  readonly heldBatches: number
-  readonly waiting: number
-}
-
-/** Computes a replica's resource bounds from the window, the lane limits and the number of replicas. */
-export function boundsOf(n: number, window: number, laneBatchesMax: number, waitingMax: number): Bounds {
-  // A batch that exceeds its lane's limit is kept only while an open instance refers to it.
-  const named = 3 * window * VALUE_BATCHES_MAX
-  // An instance stays open until its block is written, and unwritten blocks include those of the latest fetch.
-  // Instances may also be open for up to two windows above the highest block that is both final and executed.
-  const openInstances = 3 * window + UNWRITTEN_MAX + LIMITS.fetchBlocksMax
-  const pendingBatches = n * laneBatchesMax + named
-  return { openInstances, pendingBatches, heldBatches: pendingBatches, waiting: waitingMax }
-}
-
-const VALUE_BATCHES_MAX = 64
-
-export function boundProblem(status: ReplicaStatus, bounds: Bounds): Problem {
-  for (const name of ['openInstances', 'pendingBatches', 'heldBatches', 'waiting'] as const) {
-    if (status[name] > bounds[name]) return `${name} is ${status[name]}, at most ${bounds[name]} are allowed`
-  }
-  return undefined
-}
-
-/**
- * Checks that a replica holds no transactions once all of them are final or expired. It may still hold batches that the
- * values of open instances refer to, because a prepared certificate may need them.
- */
-export function leftoverProblem(status: ReplicaStatus): Problem {
-  const names = status.openInstances > 0 ? LEFT_WITH_INSTANCES : [...LEFT_WITH_INSTANCES, 'heldBatches' as const]
-  for (const name of names) {
-    if (status[name] > 0) return `${name} is ${status[name]} after all is done`
-  }
-  return undefined
-}
-
-const LEFT_WITH_INSTANCES = ['pendingBatches', 'waiting'] as const

@@ -24,31 +24,21 @@ const WINDOW_MS_MAX = 1_000
 const SAMPLE_MS = 200
 
 /** Puts a load on limited links, and checks the flow control (rule L9). The caller heals the network afterwards. */
-export async function checkFlow(
-  world: World,
-  workload: Workload,
-  loaded: Loaded,
-  failed: () => boolean,
-): Promise<void> {
+export async function checkFlow(world: World, workload: Workload, loaded: Loaded): Promise<void> {
   const submit = ({ address, organization }: Machine): void => {
     const args = { category: 'sim', subject: 'load', payload: PAYLOAD }
     workload.submit({ organization, who: 'vouched', contract: 'logbook', method: 'append', args }, [address])
   }
-  await world.scheduler.runUntil(world.scheduler.nowMs + SETTLE_MS, failed)
-  if (failed()) return
+  await world.scheduler.runUntil(world.scheduler.nowMs + SETTLE_MS, world.failed)
+  if (world.failed()) return
   world.note(loaded.target, 'fault', `${loaded.kind} at ${loaded.mbit} Mbit/s`)
-  await (loaded.kind === 'restart' ? checkRestart : checkUpload)(world, submit, loaded, failed)
-  if (!failed()) world.count(`flow-checked.${loaded.kind}`)
+  await (loaded.kind === 'restart' ? checkRestart : checkUpload)(world, submit, loaded)
+  if (!world.failed()) world.count(`flow-checked.${loaded.kind}`)
 }
 
 /** Restarts a voter behind a limited downlink under a steady load. It must catch up, and vote while the load lasts. */
-async function checkRestart(
-  world: World,
-  submit: (machine: Machine) => void,
-  { target, mbit }: Loaded,
-  failed: () => boolean,
-): Promise<void> {
-  const { scheduler } = world
+async function checkRestart(world: World, submit: (machine: Machine) => void, { target, mbit }: Loaded): Promise<void> {
+  const { scheduler, failed } = world
   const voter = world.machine(target)
   const others = world.correct().filter((machine) => machine !== voter)
   const pauseMs = Math.ceil(PAYLOAD.length / (LOAD_SHARE * mbit * BYTES_PER_MS_PER_MBIT))
@@ -79,13 +69,8 @@ async function checkRestart(
 }
 
 /** Fills a voter's uplink. Whatever a Byzantine peer reports, the send window must stay in proportion to the link. */
-async function checkUpload(
-  world: World,
-  submit: (machine: Machine) => void,
-  { target, mbit }: Loaded,
-  failed: () => boolean,
-): Promise<void> {
-  const { scheduler } = world
+async function checkUpload(world: World, submit: (machine: Machine) => void, { target, mbit }: Loaded): Promise<void> {
+  const { scheduler, failed } = world
   const voter = world.machine(target)
   const bytesPerMs = mbit * BYTES_PER_MS_PER_MBIT
   const windowBytes = (): number => voter.running?.replica.status().uplink?.windowBytes ?? 0

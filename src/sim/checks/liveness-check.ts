@@ -100,9 +100,9 @@ export class LivenessCheck {
    * Lets the network settle, then submits `amount` transactions to each correct voter. Checks that every transaction
    * that is not refused becomes final in time.
    */
-  async serve(amount: number, failed: () => boolean): Promise<void> {
-    const { scheduler } = this.#world
-    if (!(await this.#settle(failed))) return
+  async serve(amount: number): Promise<void> {
+    const { scheduler, failed } = this.#world
+    if (!(await this.#settle())) return
     this.#world.count('calm')
     this.#regency = this.#mayChange() ? undefined : this.#highestRegency()
     const terms = this.#terms()
@@ -134,8 +134,8 @@ export class LivenessCheck {
     this.#world.violate('needless-change', -1, `regency ${now} after ${before}, with nothing wrong`)
   }
 
-  async #settle(failed: () => boolean): Promise<boolean> {
-    const { scheduler } = this.#world
+  async #settle(): Promise<boolean> {
+    const { scheduler, failed } = this.#world
     const height = this.#agreement.height + SETTLED_HEIGHTS
     const untilMs = scheduler.nowMs + SETTLE_MS_MAX
     while (this.#agreement.height < height && scheduler.nowMs < untilMs && !failed()) {

@@ -34,11 +34,11 @@ export class NextViewCheck {
   }
 
   /** Changes the view, and waits for the votes. The network must be healed, and nobody may repair a key meanwhile. */
-  async run(failed: () => boolean): Promise<void> {
+  async run(): Promise<void> {
     const world = this.#world
     const wanted = this.#newestView() + 1
     const isScheduled = await this.#probe(
-      () => failed() || this.#newestView() >= wanted,
+      () => world.failed() || this.#newestView() >= wanted,
       () => {
         if (this.#operators.isIdle) this.#operators.propose('new-view')
       },
@@ -48,10 +48,10 @@ export class NextViewCheck {
       return
     }
     await this.#probe(
-      () => failed() || this.#silentIn(wanted).length === 0,
+      () => world.failed() || this.#silentIn(wanted).length === 0,
       () => this.#workload.submit(),
     )
-    if (failed()) return
+    if (world.failed()) return
     world.count('next-views-checked')
     for (const { address, running } of this.#silentIn(wanted))
       world.violate('voter-lost', address, `it does not vote in view ${wanted}: ${running?.replica.network().advice}`)

@@ -24,8 +24,8 @@ export function addObservers(world: World, count: number): void {
  * Has the founders admit the observers by ordinary votes. If an observer is not admitted, it cannot catch up, and that
  * is reported as a violation.
  */
-export async function admitObservers(world: World, workload: Workload, failed: () => boolean): Promise<void> {
-  const { scheduler, genesis } = world
+export async function admitObservers(world: World, workload: Workload): Promise<void> {
+  const { scheduler, genesis, failed } = world
   const untilMs = scheduler.nowMs + ADMISSION_MS_MAX
   const govern = async (organizations: readonly number[], method: string, args: object) => {
     const call = { who: 'admin', contract: 'governance', method, args } as const

@@ -85,11 +85,11 @@ async function writeUntilIdle(
 
 /** Runs the world until a condition holds. Returns `false` after a violation. */
 async function reach(world: World, goal: string, holds: () => boolean): Promise<boolean> {
-  const { scheduler, violations } = world
-  const isOver = (): boolean => violations.length > 0 || holds()
+  const { scheduler, failed } = world
+  const isOver = (): boolean => failed() || holds()
   await scheduler.runUntil(scheduler.nowMs + STEP_MS_MAX, isOver)
   if (!isOver()) world.violate('stuck', -1, `not within ${STEP_MS_MAX} ms: ${goal}`)
-  return violations.length === 0
+  return !failed()
 }
 
 /** Runs the world until a promise resolves, and returns its result, or `undefined` after a violation. */
