@@ -1,14 +1,12 @@
-import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import type { Connection, Libp2p } from '@libp2p/interface'
 import { CODE_P2P, type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { assert } from '../base/assert.js'
-import { memoize } from '../base/memoize.js'
-import { TokenBucket } from '../base/token-bucket.js'
 import { type Names, names } from '../net/names.js'
 import { webSocketAddress } from '../net/peer-address.js'
 import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo, ViewId } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
-import { FrameReader } from './frame-reader.js'
+import { InboundStreams } from './inbound-streams.js'
 import { peerIdOf, type TransportKey } from './keys.js'
 import {
   createHost,
@@ -19,25 +17,17 @@ import {
   resolvable,
   type Security,
 } from './libp2p-host.js'
-import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
-import {
-  CHURN_MS_MAX,
-  CHURN_MS_PER_SECOND,
-  DEFAULT_LIMITS,
-  PRICES_MS,
-  TRAFFIC_CLASSES,
-  type TransportLimits,
-  VIEWS_RESERVE_MS,
-} from './limits.js'
+import { DEFAULT_LIMITS, PRICES_MS, type TransportLimits } from './limits.js'
 import { NegotiationFlood } from './muxer/negotiation-budget.js'
-import { oneAtATime } from './one-at-a-time.js'
+import { PeerBans } from './peer-bans.js'
+import { PeerConnections } from './peer-connections.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
 import { PeerHosts } from './peer-hosts.js'
 import type { HintedPeer, Route } from './peer-routes.js'
 import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
-import { type ProtocolIds, protocolIds } from './protocol-ids.js'
-import { serveViews, sourceOn, type ViewSource } from './view-stream.js'
+import { protocolIds } from './protocol-ids.js'
+import { sourceOn, type ViewSource } from './view-stream.js'
 import type { Callers } from './websocket/transport.js'
 
 export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
@@ -100,66 +90,57 @@ const realClock: Pick<Clock, 'after' | 'soon'> = {
 }
 
 /**
- * Implements `Transport` on a libp2p host. It admits peers, reads their inbound streams, and sends through one
- * `PeerConnector` per peer.
+ * Implements `Transport` on a libp2p host. It runs the host, admits peers, and keeps one `PeerConnector` per peer.
  *
- * Invariants:
- * - Frames reach the handler only from admitted peers that are not banned.
- * - Each peer has at most one inbound connection in use, plus one that it has not used yet.
- * - The transport starts at most once, and cannot restart after `stop`.
+ * Invariant: the transport starts at most once, and cannot restart after `stop`.
  */
 class HostTransport implements Libp2pTransport {
   readonly #options: Libp2pTransportOptions
   readonly #limits: TransportLimits
-  readonly #clock: Pick<Clock, 'after' | 'soon'>
-  readonly #protocols: ProtocolIds
+  readonly #connectorModules: ConnectorModules
   readonly #peers: PeerSet
   readonly #gate: PendingGate
   readonly #names: Names
   readonly #peerHosts: PeerHosts
   readonly #counters = new TransportCounters()
   readonly #connectors = new Map<ReplicaId, PeerConnector>()
-  /** Open connections, with the replica that each was admitted as. */
-  readonly #connections = new Map<Connection, ReplicaId>()
-  readonly #transferReaders = new Map<ReplicaId, FrameReader>()
-  /**
-   * Inbound connections on which the peer has opened a traffic stream. Pings and requests for view links do not count.
-   */
-  readonly #used = new WeakSet<Connection>()
-  /**
-   * Time until which each peer is banned, on the clock of `performance.now()`. A peer is banned for a framing error, an
-   * invalid message, or exceeding a transport budget.
-   */
-  readonly #bannedUntilMs = new Map<ReplicaId, number>()
-  readonly #churnOf = memoize((_: ReplicaId) => new TokenBucket(CHURN_MS_PER_SECOND, CHURN_MS_MAX, performance.now()))
+  readonly #connections = new PeerConnections(this.#counters)
+  readonly #bans: PeerBans
+  readonly #streams: InboundStreams
   #host: Libp2p | undefined
   #starting: Promise<void> | undefined
   #stopping: Promise<void> | undefined
 
   constructor(options: Libp2pTransportOptions) {
+    const { logger, views, onRoute, clock = realClock } = options
+    const limits = { ...DEFAULT_LIMITS, ...options.limits }
+    const shared = { limits, logger, clock, counters: this.#counters, protocols: protocolIds(options.networkId) }
     this.#options = options
-    this.#limits = { ...DEFAULT_LIMITS, ...options.limits }
-    this.#clock = options.clock ?? realClock
-    this.#protocols = protocolIds(options.networkId)
+    this.#limits = limits
     this.#peers = new PeerSet(options.self, peerIdOf(options.privateKey), options.peers)
-    this.#gate = new PendingGate(this.#limits, this.#counters, () => performance.now())
+    this.#gate = new PendingGate(limits, this.#counters, () => performance.now())
     this.#names = options.names ?? names
+    const inbound = { ...shared, connections: this.#connections, isStopping: () => this.#stopping !== undefined }
+    this.#bans = new PeerBans(inbound)
+    const onReached = (peer: ReplicaId): void => this.#connectors.get(peer)?.reached()
+    this.#streams = new InboundStreams({ ...inbound, bans: this.#bans, views, onReached })
+    this.#connectorModules = {
+      ...shared,
+      dial: (peer, signal) => this.#dial(peer, signal),
+      inbound: (peer) => this.#connections.inbound(peer.id),
+      onRoute,
+    }
     this.#peerHosts = new PeerHosts({
+      ...shared,
       onChange: (addresses) => this.#gate.setPeerHosts(new Set([...addresses, ...this.#peerIds()])),
       resolve: (name) => this.#names.current(name),
-      counters: this.#counters,
-      logger: options.logger,
-      limits: this.#limits,
-      clock: this.#clock,
     })
     this.#updatePeerHosts()
   }
 
   async start(handler: FrameHandler): Promise<void> {
     assert(this.#starting === undefined && this.#stopping === undefined, 'a transport can start only once')
-    const onDrop = (from: ReplicaId, bytes: number): void =>
-      this.#chargeChurn(from, PRICES_MS.message + bytes * PRICES_MS.lostByte)
-    this.#starting = this.#open(oneAtATime(handler, onDrop))
+    this.#starting = this.#open(handler)
     await this.#starting
   }
 
@@ -168,11 +149,10 @@ class HostTransport implements Libp2pTransport {
     this.#updatePeerHosts()
     if (this.#host === undefined || this.#stopping !== undefined) return
     this.#updateConnectors()
-    for (const [connection, id] of this.#connections) {
-      if (this.#peers.admitted(connection.remotePeer.toString())?.id !== id) {
-        cutConnection(connection, 'no longer a peer')
-      }
-    }
+    this.#connections.cut(
+      'no longer a peer',
+      (id, { remotePeer }) => this.#peers.admitted(String(remotePeer))?.id !== id,
+    )
   }
 
   send(to: ReplicaId, traffic: TrafficClass, frame: Uint8Array): boolean {
@@ -182,21 +162,12 @@ class HostTransport implements Libp2pTransport {
     return false
   }
 
-  /**
-   * Bans a peer, and closes all its connections. This replica still redials the peer, but on the new connection it
-   * accepts neither traffic streams nor view link requests from the peer.
-   */
   ban(peer: ReplicaId, forMs: number): void {
-    this.#bannedUntilMs.set(peer, performance.now() + forMs)
-    for (const [connection, id] of this.#connections) if (id === peer) cutConnection(connection, 'barred')
-  }
-
-  #isBanned(peer: ReplicaId): boolean {
-    return performance.now() < (this.#bannedUntilMs.get(peer) ?? 0)
+    this.#bans.ban(peer, forMs)
   }
 
   arrivingBytes(peer: ReplicaId): number {
-    return this.#transferReaders.get(peer)?.undeliveredBytes ?? 0
+    return this.#streams.arrivingBytes(peer)
   }
 
   connected(): readonly ReplicaId[] {
@@ -216,9 +187,8 @@ class HostTransport implements Libp2pTransport {
   }
 
   connections(): ReturnType<Libp2pTransport['connections']> {
-    const used = [...this.#connections.keys()].filter((it) => it.direction === 'outbound' || this.#used.has(it))
-    return used.map((connection) => ({
-      source: sourceOn(connection, this.#protocols.views),
+    return this.#connections.inUse().map((connection) => ({
+      source: sourceOn(connection, this.#connectorModules.protocols.views),
       dialled: connection.direction === 'outbound' ? dialledAddress(connection) : undefined,
     }))
   }
@@ -252,18 +222,8 @@ class HostTransport implements Libp2pTransport {
       counters: this.#counters,
     })
     host.addEventListener('connection:open', ({ detail }) => this.#onConnection(detail))
-    host.addEventListener('connection:close', ({ detail }) => {
-      const wasOpen = this.#connections.delete(detail)
-      if (wasOpen) this.#counters.add('connectionsClosed')
-    })
-    for (const traffic of TRAFFIC_CLASSES) {
-      const onStream = (stream: Stream, connection: Connection) => this.#onStream(stream, connection, traffic, handler)
-      await host.handle(this.#protocols[traffic], onStream, { maxInboundStreams: 1, maxOutboundStreams: 1 })
-    }
-    const onPing = (stream: Stream) => void stream.close().catch(() => {})
-    await host.handle(this.#protocols.ping, onPing, { maxInboundStreams: 2, maxOutboundStreams: 2 })
-    const onViews = (stream: Stream, connection: Connection) => this.#onViews(stream, connection)
-    await host.handle(this.#protocols.views, onViews, { maxInboundStreams: 2, maxOutboundStreams: 2 })
+    host.addEventListener('connection:close', ({ detail }) => this.#connections.closed(detail))
+    await this.#streams.serve(host, handler)
     try {
       await host.start()
     } catch (cause) {
@@ -281,7 +241,7 @@ class HostTransport implements Libp2pTransport {
     for (const connector of this.#connectors.values()) connector.stop()
     this.#connectors.clear()
     // Abort the connections, because libp2p would otherwise wait for each to close gracefully.
-    for (const connection of this.#connections.keys()) cutConnection(connection, 'transport stopped')
+    this.#connections.cut('transport stopped')
     await this.#host?.stop()
   }
 
@@ -291,28 +251,11 @@ class HostTransport implements Libp2pTransport {
       cutConnection(connection, 'not a peer')
       return
     }
-    this.#connections.set(connection, peer.id)
-    this.#counters.add('connectionsOpened')
     connection.addEventListener('close', ({ error }) => {
       if (error instanceof NegotiationFlood) this.#onFlood(peer.id, error)
     })
-    if (connection.direction !== 'inbound') return
-    // Close the peer's older unused inbound connections. It then has at most one in use, plus this new one.
-    for (const other of this.#inboundBefore(connection, peer.id)) if (!this.#used.has(other)) this.#supersede(other)
-    this.#chargeChurn(peer.id, PRICES_MS.connection)
-  }
-
-  /**
-   * Charges a peer for work that the other budgets miss, such as reconnecting or abandoning frames, and bans it if it
-   * exceeds its budget (rule P4).
-   */
-  #chargeChurn(peer: ReplicaId, ms: number): void {
-    const leftMs = this.#churnOf(peer).spend(ms, performance.now())
-    if (leftMs >= 0 || this.#isBanned(peer) || this.#stopping !== undefined) return
-    const forMs = Math.ceil(Math.max(this.#limits.banMs, (-leftMs / CHURN_MS_PER_SECOND) * 1_000))
-    this.#counters.add('violations.churn')
-    this.#options.logger.warn({ peer, forMs }, 'peer banned: too many connections or undelivered frames')
-    this.ban(peer, forMs)
+    this.#connections.add(connection, peer.id)
+    if (connection.direction === 'inbound') this.#bans.charge(peer.id, PRICES_MS.connection)
   }
 
   #onFlood(peer: ReplicaId, { message }: NegotiationFlood): void {
@@ -321,83 +264,10 @@ class HostTransport implements Libp2pTransport {
     this.ban(peer, this.#limits.banMs)
   }
 
-  /** Returns the older inbound connections of a peer. */
-  #inboundBefore(connection: Connection, peer: ReplicaId): readonly Connection[] {
-    const inbound = [...this.#connections].filter(([other, id]) => id === peer && other.direction === 'inbound')
-    const connections = inbound.map(([other]) => other)
-    return connections.slice(0, Math.max(0, connections.indexOf(connection)))
-  }
-
-  #supersede(connection: Connection): void {
-    this.#counters.add('connectionsSuperseded')
-    cutConnection(connection, 'superseded by a newer connection')
-  }
-
-  /**
-   * Marks an inbound connection as in use when its first stream opens, and closes the peer's older ones, since a peer
-   * writes on only one. A new connection alone does not count as use: the peer may have dialled to find another replica
-   * that once had this address, and may disconnect immediately.
-   */
-  #use(connection: Connection, peer: ReplicaId): void {
-    if (connection.direction !== 'inbound' || this.#used.has(connection)) return
-    this.#used.add(connection)
-    for (const other of this.#inboundBefore(connection, peer)) this.#supersede(other)
-    this.#connectors.get(peer)?.reached()
-  }
-
-  async #onViews(stream: Stream, connection: Connection): Promise<void> {
-    const { views } = this.#options
-    const from = this.#connections.get(connection)
-    if (views === undefined || from === undefined) return stream.abort(new Error('not a peer'))
-    await serveViews(stream, (after) => {
-      const startedMs = performance.now()
-      this.#chargeChurn(from, PRICES_MS.viewsRequest)
-      // Check the ban here too, because a banned peer can still open streams on the connection that this replica
-      // dialled.
-      if (this.#isBanned(from) || this.#churnOf(from).left(startedMs) < VIEWS_RESERVE_MS) {
-        this.#counters.add('refused.viewsRequest')
-        this.#options.logger.debug({ peer: from }, 'refused a request for view links: the peer is over its budget')
-        throw new Error('over budget')
-      }
-      const answer = views(after)
-      // Cap the measured time, so that a pause of this process cannot get a peer banned.
-      const ms = Math.min(performance.now() - startedMs, CHURN_MS_MAX / 10)
-      this.#chargeChurn(from, ms + answer.length * PRICES_MS.lostByte)
-      return answer
-    })
-  }
-
-  #onStream(stream: Stream, connection: Connection, traffic: TrafficClass, handler: FrameHandler): void {
-    const from = this.#connections.get(connection)
-    if (from === undefined || this.#isBanned(from)) {
-      stream.abort(new Error('not a peer'))
-      return
-    }
-    this.#use(connection, from)
-    const options = {
-      from,
-      traffic,
-      handler,
-      soon: this.#clock.soon,
-      frameBytesMax: this.#limits.frameBytesMax[traffic],
-      onOversize: () => {
-        this.#options.logger.warn({ peer: from, traffic }, 'closed a connection: the peer announced an oversized frame')
-        this.ban(from, this.#limits.banMs)
-      },
-    }
-    const reader = new FrameReader(libp2pReceiveEnd(stream), options, this.#counters)
-    if (traffic === 'transfer') this.#transferReaders.set(from, reader)
-    stream.addEventListener('close', () => {
-      reader.stop()
-      if (this.#transferReaders.get(from) === reader) this.#transferReaders.delete(from)
-      this.#chargeChurn(from, (reader.undeliveredBytes + stream.readBufferLength) * PRICES_MS.lostByte)
-    })
-  }
-
   #refusal(peerId: string): 'unknownPeer' | 'barred' | undefined {
     const peer = this.#peers.admitted(peerId)
     if (peer === undefined) return 'unknownPeer'
-    return this.#isBanned(peer.id) ? 'barred' : undefined
+    return this.#bans.isBanned(peer.id) ? 'barred' : undefined
   }
 
   /** Keeps one connector per peer, replacing it if the peer's transport key has changed. */
@@ -411,19 +281,9 @@ class HostTransport implements Libp2pTransport {
         this.#connectors.delete(id)
       }
     }
-    const modules: ConnectorModules = {
-      dial: (peer, signal) => this.#dial(peer, signal),
-      inbound: (peer) => this.#inbound(peer),
-      onRoute: this.#options.onRoute,
-      protocols: this.#protocols,
-      limits: this.#limits,
-      counters: this.#counters,
-      logger: this.#options.logger,
-      clock: this.#clock,
-    }
     for (const peer of this.#peers) {
       if (this.#connectors.has(peer.id)) continue
-      const connector = new PeerConnector(peer, modules)
+      const connector = new PeerConnector(peer, this.#connectorModules)
       this.#connectors.set(peer.id, connector)
       connector.start()
     }
@@ -440,17 +300,6 @@ class HostTransport implements Libp2pTransport {
       targets.map((address) => address.encapsulate(`/p2p/${peer.peerId}`)),
       { signal, force: true },
     )
-  }
-
-  /**
-   * Returns an inbound connection on which the peer has opened a stream. An unused one may only be a discovery probe,
-   * which can close at any moment.
-   */
-  #inbound(peer: ReplicaInfo): Connection | undefined {
-    for (const [connection, id] of this.#connections) {
-      if (id === peer.id && this.#used.has(connection) && connection.status === 'open') return connection
-    }
-    return undefined
   }
 
   #peerIds(): readonly string[] {
