@@ -79,7 +79,7 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
 }
 
 function needsBlocks(state: CoreState, claimed: Height): boolean {
-  const { heights, options, time } = state
+  const { catchUp, heights, options, time } = state
   // Observers receive no votes. And if a certificate contradicts the local header, only the certified blocks can
   // resolve that.
   if (options.observes === true || heights.contradicted) return true
@@ -87,8 +87,8 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
   const top = heights.executedFinal + options.window
   // If this replica is already catching up by download, or has just started, fetch as soon as any peer claims to be
   // more than a window ahead.
-  if (!heights.followsVotes && claimed > top) return true
-  if (heights.followsVotes && awaitsBatches(state)) return false
+  if (catchUp.source === 'download' && claimed > top) return true
+  if (catchUp.source === 'votes' && awaitsBatches(state)) return false
   if (time.nowMs - heights.advancedMs >= STUCK_PERIODS * resendAfterMs(state)) return true
   // Require a certificate above the window, or f + 1 members that claim a final height there. Otherwise one liar could
   // make an up-to-date voter download every block.
@@ -102,8 +102,8 @@ function needsBlocks(state: CoreState, claimed: Height): boolean {
  * provoke the next download.
  */
 function needsBlocksToRejoin(state: CoreState): boolean {
-  const { heights, instances, time } = state
-  if (!heights.followsVotes && instances.get(heights.executedFinal + 1) === undefined) return true
+  const { catchUp, heights, instances, time } = state
+  if (catchUp.source === 'download' && instances.get(heights.executedFinal + 1) === undefined) return true
   return time.nowMs - heights.advancedMs >= 2 * STUCK_PERIODS * resendAfterMs(state) && !awaitsBatches(state)
 }
 

@@ -44,7 +44,7 @@ export function advanceFinal(state: CoreState, out: Effect[]): void {
   }
   if (certificate === undefined) return
   makeFinal(state, run.slice(0, reached))
-  state.heights.noteSource('votes')
+  state.catchUp.advancedBy('votes')
   out.push({ kind: 'final', certificate })
 }
 
@@ -75,7 +75,7 @@ export function noteAdopted(
   const { executedFinal } = state.heights
   if (!kept) state.instances.dropExecuted((blocks.at(-1)?.height ?? executedFinal) + 1)
   noteCertificate(state, certificate)
-  state.heights.noteSource('download')
+  state.catchUp.advancedBy('download')
   for (const block of blocks) state.instances.get(block.height)?.endExecution(block)
   makeFinal(
     state,

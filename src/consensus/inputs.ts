@@ -100,7 +100,7 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
       noteWritten(state, input.certificate, out)
       advance(state, out)
       // Resume any block download that was paused until the disk caught up.
-      if (!state.heights.followsVotes) fetchBlocks(state, out)
+      if (state.catchUp.source === 'download') fetchBlocks(state, out)
       break
     default:
       unreachable(input)

@@ -90,7 +90,7 @@ function sendStatus(state: CoreState, out: Effect[]): void {
       links: { broken: reviewLinks(state) },
       roundTripMs: Math.round(state.peers.ownRoundTripMs),
       ...(abstention === undefined ? {} : { abstention: abstention }),
-      ...(state.heights.isCatchingUp ? { catchingUp: true } : {}),
+      ...(state.catchUp.phase(state.time.nowMs) === 'catching-up' ? { catchingUp: true } : {}),
     },
   })
 }

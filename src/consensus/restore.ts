@@ -5,6 +5,7 @@ import type { CoreOptions, Restored } from './interface.js'
 import { BatchPool } from './pool.js'
 import { quorumOf } from './quorum.js'
 import { Abstaining, type Lost } from './state/abstaining.js'
+import { CatchUp } from './state/catch-up.js'
 import { Fetches } from './state/fetches.js'
 import { Heights } from './state/heights.js'
 import { baseOf, type CoreState, leads } from './state/index.js'
@@ -52,6 +53,7 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
     watch: new LeaderWatch(),
     links: new Links(),
     peers: new Peers(options),
+    catchUp: new CatchUp(),
     fetches: new Fetches(),
     standings: new Standings(),
   }

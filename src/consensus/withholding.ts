@@ -11,18 +11,11 @@ import { type CoreState, leader, others } from './state/index.js'
 
 /** A replica starts to report that it is catching up once it is more than this many windows behind. */
 const BEHIND_WINDOWS = 4
-/**
- * Time after the end of a report in which no new one starts, in ms. A rejoining replica briefly falls behind again,
- * because it downloads the last withheld blocks while new batches already arrive. It has rejoined once it has stayed
- * within a window of its peers for this long.
- */
-const REJOIN_MS = 10_000
 /** How long a peer's report that it is catching up remains valid, in ms. It spans two of the longest status periods. */
 const REPORT_VALID_MS = 5_000
 
 /** Returns whether this replica has stopped reporting that it is catching up, but does not keep pace steadily yet. */
-export const isRejoining = ({ heights, time }: CoreState): boolean =>
-  !heights.isCatchingUp && time.nowMs - heights.trailedMs < REJOIN_MS
+export const isRejoining = ({ catchUp, time }: CoreState): boolean => catchUp.phase(time.nowMs) === 'rejoining'
 
 /**
  * Returns whether a proposal or vote is too far ahead to be stored yet, but should be offered again. If a rejoining
@@ -36,12 +29,17 @@ export const defers = (state: CoreState, message: Message): boolean =>
  * behind the peers, and ends within a window of them.
  */
 export function reviewCatchingUp(state: CoreState): void {
-  const { heights, peers, time } = state
-  if (isRejoining(state) && isBehindBy(state, 1)) heights.noteTrailing(time.nowMs)
-  if (time.nowMs - heights.caughtUpMs < REJOIN_MS) return
-  const isCatchingUp = !heights.followsVotes && isBehindBy(state, heights.isCatchingUp ? 1 : BEHIND_WINDOWS)
-  if (isCatchingUp === heights.isCatchingUp) return
-  heights.noteCatchingUp(isCatchingUp, time.nowMs)
+  const { catchUp, peers } = state
+  const { nowMs } = state.time
+  const phase = catchUp.phase(nowMs)
+  if (phase === 'rejoining' && isBehindBy(state, 1)) catchUp.trail(nowMs)
+  if (phase === 'catching-up') {
+    if (catchUp.source === 'download' && isBehindBy(state, 1)) return
+    catchUp.endReport(nowMs)
+  } else {
+    if (!catchUp.mayBeginReport(nowMs) || !isBehindBy(state, BEHIND_WINDOWS)) return
+    catchUp.beginReport(nowMs)
+  }
   peers.hurryStatus()
 }
 

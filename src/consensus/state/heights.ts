@@ -27,13 +27,6 @@ export class Heights {
   readonly heads = new Map<ReplicaId, LanePlace>()
   /** Time at which `executedFinal` last grew. */
   advancedMs = 0
-  /** Whether `executedFinal` last advanced through votes rather than downloaded blocks. */
-  followsVotes = false
-  /** Whether this replica reports that it is catching up, and when its last such report ended (rule L9). */
-  isCatchingUp = false
-  caughtUpMs = Number.NEGATIVE_INFINITY
-  /** When this replica last trailed its peers while catching up or rejoining. */
-  trailedMs = Number.NEGATIVE_INFINITY
   final: Height
   /** The newest known certificate. Absent at the start of a view. */
   certificate: FinalityCertificate | undefined
@@ -79,20 +72,6 @@ export class Heights {
     }
     this.advancedMs = nowMs
     if (this.executedFinal >= this.final) this.contradicted = false
-  }
-
-  noteSource(source: 'votes' | 'download'): void {
-    this.followsVotes = source === 'votes'
-  }
-
-  noteCatchingUp(isCatchingUp: boolean, nowMs: number): void {
-    this.isCatchingUp = isCatchingUp
-    this.trailedMs = nowMs
-    if (!isCatchingUp) this.caughtUpMs = nowMs
-  }
-
-  noteTrailing(nowMs: number): void {
-    this.trailedMs = nowMs
   }
 
   contradict(): void {

@@ -3,6 +3,7 @@ import type { CoreOptions } from '../interface.js'
 import type { BatchPool } from '../pool.js'
 import { leaderOf, type Quorum } from '../quorum.js'
 import type { Abstaining } from './abstaining.js'
+import type { CatchUp } from './catch-up.js'
 import type { Fetches } from './fetches.js'
 import type { Heights } from './heights.js'
 import type { Instances } from './instances.js'
@@ -41,6 +42,7 @@ export interface CoreState {
   readonly watch: Shared<LeaderWatch>
   readonly links: Shared<Links>
   readonly peers: Shared<Peers>
+  readonly catchUp: Shared<CatchUp>
   readonly fetches: Shared<Fetches>
   readonly standings: Standings
 }
