@@ -1,32 +1,50 @@
-// docs/reference/cli.md: a section for each command with its description, usage and options, made from the program.
+// The command reference, made from the program: docs/reference/cli.md has the shared options, and docs/reference/cli/
+// has a page for each group of `etalon --help`.
 import { SHARED } from '../dist/src/cli/command.js'
 import { createProgram } from '../dist/src/cli/program.js'
 
-/** @param {string} text current page, with notes below the generated parts */
-export async function cliPage(text) {
-  const [intro, ...old] = text.split(/^(?=## )/m)
+const program = await createProgram()
+const GROUPS = [...Map.groupBy(program.commands, (command) => command.helpGroup())].map(([heading, commands]) => ({
+  title: heading.replace(':', ''),
+  link: `cli/${/^\w+/.exec(heading)[0].toLowerCase()}.md`,
+  commands,
+}))
+
+/** Maps each page to the function that makes it from its current text, which has notes below the generated parts. */
+export const CLI_PAGES = Object.fromEntries([
+  ['docs/reference/cli.md', overviewPage],
+  ...GROUPS.map((group) => [`docs/reference/${group.link}`, (text) => groupPage(group, text)]),
+])
+
+function overviewPage(text) {
+  const [intro] = text.split(/^(?=## )/m)
+  const rows = GROUPS.map(({ title, link, commands }) => [
+    `[${title}](${link})`,
+    commands.map((command) => `\`${command.name()}\``).join(', '),
+  ])
+  return pageOf(intro, [{ title: 'Commands', body: [table(rows)] }, ...sharedSections(commandsOf(program))], text)
+}
+
+function groupPage({ title, commands }, text) {
+  const intro = `# ${title}\n\n[The command line](../cli.md) lists the other groups, and explains the exit status and the shared options.`
+  const rows = commands.map((command) => {
+    const [first] = commandsOf({ commands: [command] })
+    return [`[\`${command.name()}\`](#${anchorOf(first.name)})`, command.description()]
+  })
+  return pageOf(`${intro}\n\n${table(rows)}`, commandsOf({ commands }).map(commandSection), text)
+}
+
+/** Joins generated sections, each followed by the notes that it has in the current text. */
+function pageOf(intro, sections, text) {
+  const [, ...old] = text.split(/^(?=## )/m)
   const notes = new Map(old.map(readNotes))
-  const commands = inPageOrder(commandsOf(await createProgram()), [...notes.keys()])
-  const sections = [...sharedSections(commands), ...commands.map(commandSection)]
   const unknown = [...notes.keys()].filter((title) => !sections.some((section) => section.title === title))
   const lost = unknown.filter((title) => notes.get(title) !== '')
-  if (lost.length > 0) throw new Error(`cli.md has notes on commands that do not exist: ${lost.join(', ')}`)
+  if (lost.length > 0) throw new Error(`a page has notes on commands that are not in its group: ${lost.join(', ')}`)
   const parts = sections.map(({ title, body }) =>
     [`## ${title}`, ...body, notes.get(title)].filter(Boolean).join('\n\n'),
   )
   return `${[intro.trimEnd(), ...parts].join('\n\n')}\n`
-}
-
-/**
- * The examples on the page build on each other, so top-level commands keep their places there. New ones go last.
- * @param {readonly { name: string }[]} commands
- * @param {readonly string[]} titles of the current sections
- */
-function inPageOrder(commands, titles) {
-  const topLevelOf = (name) => /etalon ([a-z-]+)/.exec(name)?.[1]
-  const order = [...titles, ...commands.map(({ name }) => name)].map(topLevelOf)
-  const rank = ({ name }) => order.indexOf(topLevelOf(name))
-  return commands.toSorted((a, b) => rank(a) - rank(b))
 }
 
 /** Splits a section into its title and the notes: all text below the generated description, usage and table. */
@@ -79,7 +97,8 @@ function commandSection({ name, command }) {
 }
 
 const titleOf = (heading) => heading.replace(':', '')
-const linkTo = (title) => `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`
+const anchorOf = (title) => title.toLowerCase().replaceAll(' ', '-')
+const linkTo = (title) => `[${title}](../cli.md#${anchorOf(title)})`
 const sharedNames = ({ options }, heading) =>
   options.flatMap(({ long, helpGroupHeading }) => (helpGroupHeading === heading ? [`\`${long}\``] : [])).join(', ')
 const optionRow = ({ flags, description, defaultValue, mandatory, negate }) => [

@@ -3,13 +3,16 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setup } from './setup.mjs'
 
+// The generators import the compiled sources.
+setup()
+
 /** Makes a page from its current text, because the notes below the generated parts are not generated. */
 const PAGES = {
   'docs/performance.md': async (text) => (await import('./reference-performance.mjs')).performancePage(text),
   'docs/explanation/contracts/fuel-worlds.md': async (text) =>
     (await import('./reference-worlds.mjs')).worldsPage(text),
   'bench/results/surveys/detection.svg': async () => (await import('./reference-worlds.mjs')).detectionChart(),
-  'docs/reference/cli.md': async (text) => (await import('./reference-cli.mjs')).cliPage(text),
+  ...(await import('./reference-cli.mjs')).CLI_PAGES,
   'docs/reference/etalon.1': async () => (await import('./reference-man.mjs')).manPage(),
   'docs/reference/errors.md': async (text) => (await import('./reference-errors.mjs')).errorsPage(text),
   'docs/reference/http-api.md': async () => (await import('./reference-api.mjs')).httpApiPage(),
@@ -22,7 +25,6 @@ const PAGES = {
     (await import('./python-remedies.mjs')).remediesModule(),
 }
 
-setup()
 const stale = []
 for (const [path, pageOf] of Object.entries(PAGES)) {
   const url = new URL(`../${path}`, import.meta.url)

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { expect, it } from 'vitest'
 import { createProgram } from '../../src/cli/program.js'
@@ -6,10 +6,14 @@ import { createProgram } from '../../src/cli/program.js'
 const optionsOf = ({ commands }: Command): string[] =>
   commands.flatMap((command) => [...command.options.flatMap(({ long }) => long ?? []), ...optionsOf(command)])
 
-it.each(['cli.md', 'etalon.1'])('%s documents every option, including those grouped under a heading', async (file) => {
-  const page = readFileSync(`docs/reference/${file}`, 'utf8').replaceAll('\\-', '-')
-  const options = optionsOf((await createProgram()) as Command)
-  expect(options).toContain('--mqtt-client-id')
-  const documented = new Set(page.match(/--[a-z][a-z0-9-]*/g))
-  expect(options.filter((option) => !documented.has(option))).toEqual([])
-})
+it.each(['{cli,cli/*}.md', 'etalon.1'])(
+  '%s documents every option, including those grouped under a heading',
+  async (files) => {
+    const pages = globSync(`docs/reference/${files}`).map((path) => readFileSync(path, 'utf8'))
+    const page = pages.join('\n').replaceAll('\\-', '-')
+    const options = optionsOf((await createProgram()) as Command)
+    expect(options).toContain('--mqtt-client-id')
+    const documented = new Set(page.match(/--[a-z][a-z0-9-]*/g))
+    expect(options.filter((option) => !documented.has(option))).toEqual([])
+  },
+)

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -7,9 +7,26 @@ import { type Step, stepsOf } from '../../support/console.js'
 import { ELISION, isElision, quoted } from '../../support/page-output.js'
 import { Terminal } from '../../support/terminal.js'
 
-/** Every example of the command line reference, in the order of the page, against one network. */
+/** Every example of the command line reference, against one network. */
 
-const PAGE = 'docs/reference/cli.md'
+/** Later examples use the files and blocks of these commands' examples, which therefore run first, in this order. */
+const FIRST = [
+  'init',
+  'keys',
+  'genesis',
+  'status',
+  'contracts',
+  'tx',
+  'query',
+  'state',
+  'events',
+  'diff',
+  'export',
+  'verify',
+  'org',
+  'ledger',
+  'snapshot',
+]
 
 /** Examples that cannot run here, by the start of their command, with the reason. */
 const LEFT_OUT: Readonly<Record<string, string>> = {
@@ -43,8 +60,24 @@ const BEFORE: Readonly<Record<string, string>> = {
 /** Commands for stopped replicas. They come last. */
 const STOPPED = /^etalon (ledger verify|snapshot (export|import)|backup|restore) /
 
-const page = readFileSync(PAGE, 'utf8').replaceAll('```\n$ ', '```console\n$ ')
-const steps = stepsOf(page).filter(({ command }) => startOf(LEFT_OUT, command) === undefined)
+interface Example extends Step {
+  readonly page: string
+  /** The top-level command in whose section the example is. */
+  readonly section: string
+}
+
+function examplesOf(page: string): Example[] {
+  const text = readFileSync(page, 'utf8').replaceAll('```\n$ ', '```console\n$ ')
+  const sections = text.split('\n').map((line) => /^## `etalon ([a-z]+)/.exec(line)?.[1])
+  return stepsOf(text).map((step) => ({ ...step, page, section: sections.slice(0, step.line).findLast(Boolean) ?? '' }))
+}
+
+const rankOf = ({ section }: Example): number => (FIRST.includes(section) ? FIRST.indexOf(section) : FIRST.length)
+const examples = globSync('docs/reference/{cli,cli/*}.md')
+  .sort()
+  .flatMap(examplesOf)
+  .sort((a, b) => rankOf(a) - rankOf(b))
+const steps = examples.filter(({ command }) => startOf(LEFT_OUT, command) === undefined)
 
 let cluster: LocalCluster
 let folder: string
@@ -106,7 +139,7 @@ function startOf(list: Readonly<Record<string, string>>, command: string): strin
 }
 
 /** Returns how the output differs from the one in the page. */
-async function difference({ command, expected, line }: Step): Promise<string | undefined> {
+async function difference({ command, expected, page, line }: Example): Promise<string | undefined> {
   const before = startOf(BEFORE, command)
   if (before !== undefined) await shell.run(before)
   const quick = addressed(command).replace('--for 5s', '--for 1s')
@@ -116,11 +149,11 @@ async function difference({ command, expected, line }: Step): Promise<string | u
   // An empty line separates two examples.
   const shown = expected.join('\n').trimEnd()
   if (matches(shown === '' ? [] : masked(shown).split('\n'), masked(output))) return undefined
-  return `${PAGE}:${line} prints\n${output}\nwhere the page says\n${shown}`
+  return `${page}:${line} prints\n${output}\nwhere the page says\n${shown}`
 }
 
 it.each(steps.filter(({ command }) => !STOPPED.test(command)))(
-  'the example on line $line prints the documented output, apart from numbers, times, ids and signers: $command',
+  'the example at $page:$line prints the documented output, apart from numbers, times, ids and signers: $command',
   async (step) => {
     expect(await difference(step)).toBeUndefined()
   },
@@ -134,7 +167,7 @@ it('the examples that need a stopped replica print the documented output, apart 
 })
 
 it('every example that is skipped or has a setup step exists in the CLI reference', () => {
-  const commands = stepsOf(page).map(({ command }) => command)
+  const commands = examples.map(({ command }) => command)
   const starts = [...Object.keys(LEFT_OUT), ...Object.keys(BEFORE)]
   expect(starts.filter((start) => !commands.some((command) => command.startsWith(start)))).toEqual([])
 })
