@@ -75,12 +75,12 @@ function attacks({ runs }) {
   ].join('\n\n')
 }
 
-function bursts({ loads, options, cold }, file) {
+function websocket({ loads, options, cold }) {
   const ratioOf = ({ ratio, low, high }) => `${number(ratio, 2)} (${number(low, 2)}–${number(high, 2)})`
   const rows = loads.map(({ clients, tps, cpuMicros }) => [number(clients), ratioOf(tps), ratioOf(cpuMicros)])
   return [
     table(['clients', 'relative throughput', 'relative CPU time per transaction'], rows),
-    `Each ratio is the median of [${options.pairs} pairs of alternating bursts](../bench/results/${file}) ` +
+    `Each ratio is the median of [${options.pairs} pairs of alternating bursts](../bench/results/websocket.json) ` +
       `on ${cold ? 'cold' : 'warm'} replicas, with its quartiles.`,
   ].join('\n\n')
 }
@@ -117,8 +117,7 @@ const PARTS = {
   links: [links, 'links/simulated.csv', 'links/plain.json', 'links/greedy.json'],
   attacks: [attacks, 'attacks/results.json'],
   smartbft: [smartbft, 'peers/smartbft.json'],
-  loopback: [(result) => bursts(result, 'loopback.json'), 'loopback.json'],
-  websocket: [(result) => bursts(result, 'websocket.json'), 'websocket.json'],
+  websocket: [websocket, 'websocket.json'],
 }
 
 /** @param {string} page its current text */

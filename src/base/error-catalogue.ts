@@ -379,7 +379,7 @@ export const ERROR_GROUPS = {
   },
   recovery: {
     title: 'Recovery from the loss of too many disks',
-    intro: '[back-up-and-recover.md](../how-to/back-up-and-recover.md#loss-of-a-quorum) lists the steps.',
+    intro: '[recover.md](../how-to/recover.md#loss-of-a-quorum) lists the steps.',
     errors: {
       'recovery/bad-file': {
         title: 'A candidate or statement file is malformed, or its readable part differs from the signed one',
@@ -853,7 +853,7 @@ export const ERROR_GROUPS = {
         status: 500,
         title: "A record or a log in the gateway's store is damaged",
         remedy:
-          'Send the named records again, keep your older backups, and check the disk. See "A damaged record" in docs/how-to/back-up-and-recover.md.',
+          'Send the named records again, keep your older backups, and check the disk. See "A damaged record" in docs/how-to/recover.md.',
       },
       'gateway/database-away': {
         status: 503,

@@ -11,7 +11,7 @@ import { type Anchored, isSingle, type Single } from './store/rows.js'
 
 /** Interval at which the damaged rows are checked again, in passes. An erasure or `--keep` may have removed them. */
 const RECHECK_PASSES = 10
-const GUIDE = 'docs/how-to/back-up-and-recover.md'
+const GUIDE = 'docs/how-to/recover.md'
 
 /** Reports the damage in a gateway's store, and withdraws each report when its cause has gone. */
 export class StoreWatch {

@@ -52,7 +52,7 @@ export function openingError(path: string, cause: unknown): EtalonError {
   if (isStoreError(cause, 'damaged-log')) {
     return new EtalonError('ledger/corrupt', `The ledger is damaged: in ${path}, ${cause.message}.`, {
       remedy:
-        'Nothing was changed. If the network has other voters, start the replica, and it fetches its newest blocks again. Otherwise copy the folder `ledger`, and pass the copy to `etalon ledger import`. See "A damaged log" in docs/how-to/back-up-and-recover.md.',
+        'Nothing was changed. If the network has other voters, start the replica, and it fetches its newest blocks again. Otherwise copy the folder `ledger`, and pass the copy to `etalon ledger import`. See "A damaged log" in docs/how-to/recover.md.',
       cause,
     })
   }

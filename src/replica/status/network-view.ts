@@ -113,7 +113,7 @@ function adviceOf(
   const remedy =
     quorum === 'forming'
       ? 'Start the missing replicas and check that they can reach each other.'
-      : 'This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).'
+      : 'This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/recover.md).'
   return { shortage, advice: `${shortage} ${remedy}` }
 }
 

@@ -48,7 +48,7 @@ it('a sole voter refuses to start, and the guide restarts it with every block', 
   await expect(node.start()).rejects.toMatchObject({ code: 'ledger/corrupt' })
 
   const steps = 'cp -r data/ledger damaged-ledger\netalon ledger import damaged-ledger --config config.json\n'
-  expect(readFileSync('docs/how-to/back-up-and-recover.md', 'utf8')).toContain(steps)
+  expect(readFileSync('docs/how-to/recover.md', 'utf8')).toContain(steps)
   cpSync(node.path('data', 'ledger'), node.path('damaged-ledger'), { recursive: true })
   const imported = await spawned([
     'ledger',

@@ -31,17 +31,19 @@ it('the steps in rotate-keys.md work as written', async () => {
   await follow('rotate-keys.md')
 })
 
-it('the steps in back-up-and-recover.md work as written', async () => {
+it('the steps in back-up.md work as written', async () => {
   await foundAgain('nmi notified maker utility-2')
-  await follow('back-up-and-recover.md')
+  await follow('back-up.md')
 })
+
+it('the steps in recover.md work as written', () => follow('recover.md'))
 
 it('the steps in keep-the-history.md work as written', async () => {
   await terminal.run('rm -r backup')
   await follow('keep-the-history.md')
 })
 
-// The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
+// The pages on backups make no proposal and keep the view, so their network is as good as a new one.
 it('the steps in upgrade.md work as written', () => follow('upgrade.md'))
 
 it('if two processes use the same key, both processes and a peer report it, and neither process votes', async () => {

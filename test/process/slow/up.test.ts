@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -163,6 +163,10 @@ test('the commands in the README (except `fuel survey`) and the tour print the d
     // The demo writes the fuel statement much later, so test/docs/slow/fuel.test.ts runs that command.
     select: (steps) => steps.filter(({ command }) => !command.includes('fuel survey')),
   })
+  mkdirSync(join(clone, 'node_modules'))
+  symlinkSync(process.cwd(), join(clone, 'node_modules/etalon'))
+  const [, counter = ''] = /```mjs\n(.*?)```/s.exec(readFileSync('README.md', 'utf8')) ?? []
+  writeFileSync(join(clone, 'counter.mjs'), counter)
   await followPage('docs/start.md', terminal, {
     // The household's consumption depends on the date.
     varying: [/readings add up to ([\d.]+) kWh/],

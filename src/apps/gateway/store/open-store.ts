@@ -154,7 +154,7 @@ function demandFolder(folder: string): void {
 }
 
 const SALVAGE =
-  'Start the gateway once with --salvage, which keeps every intact record: see "A damaged gateway log" in docs/how-to/back-up-and-recover.md.'
+  'Start the gateway once with --salvage, which keeps every intact record: see "A damaged gateway log" in docs/how-to/recover.md.'
 
 const salvageError = (folder: string): EtalonError =>
   new EtalonError('gateway/damaged', `the salvage of a damaged log in ${folder} is unfinished`, { remedy: SALVAGE })

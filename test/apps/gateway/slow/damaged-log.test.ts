@@ -25,7 +25,7 @@ import { at, during, HOUR_MS, hourly, outcomes, START_MS, World } from '../suppo
 
 const world = new World()
 const etalon = async (...args) => JSON.parse((await inProcess('gateway', ...args, '--json')).stdout)
-const DAMAGED = { code: 'gateway/damaged', remedy: expect.stringContaining('docs/how-to/back-up-and-recover.md') }
+const DAMAGED = { code: 'gateway/damaged', remedy: expect.stringContaining('docs/how-to/recover.md') }
 const keptIn = (data) => damagedLogsOf(join(data, 'store'))
 
 /** Returns a gateway that has anchored the records 1 to 6 of a new meter, from three deliveries. */
@@ -108,8 +108,8 @@ describe('a hole in the log', () => {
     ]
     for (const args of targets) expect(await etalon(...args, '--data', data)).toMatchObject({ error: DAMAGED })
     expect(filesBelow(data)).toEqual(before)
-    expect(readFileSync('docs/how-to/back-up-and-recover.md', 'utf8')).toMatch(
-      /### A damaged gateway log\n[^#]+\netalon gateway --data .* --salvage\n/,
+    expect(readFileSync('docs/how-to/recover.md', 'utf8')).toMatch(
+      /## A damaged gateway log\n[^#]+\netalon gateway --data .* --salvage\n/,
     )
   })
 

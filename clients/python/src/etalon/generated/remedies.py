@@ -120,7 +120,7 @@ REMEDIES: dict[str, str] = {
     "gateway/ambiguous": "Request the proof by the id of the record, or add the parameter `key` or `stream`.",
     "gateway/archive-behind": "Restore a backup that was made after the newest closing. If there is none, open a new archive with `POST /v1/archive?replace=NUMBER`.",
     "gateway/busy": "Retry later. A record that is delivered twice is anchored only once.",
-    "gateway/damaged": "Send the named records again, keep your older backups, and check the disk. See \"A damaged record\" in docs/how-to/back-up-and-recover.md.",
+    "gateway/damaged": "Send the named records again, keep your older backups, and check the disk. See \"A damaged record\" in docs/how-to/recover.md.",
     "gateway/database-away": "Retry later; the gateway keeps trying by itself. Check PostgreSQL, its standby and its locks.",
     "gateway/database-refused": "Check the URL, the password and the certificates with psql. The role needs the right to create tables in its schema.",
     "gateway/held": "List the holds with `GET /v1/holds`, and release this one when the dispute is over.",
