@@ -27,9 +27,6 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'src/ledger/level/storage.ts': 1,
     'src/ledger/open-ledger.ts': 2,
   },
-  'replicas up to 0.8.0 send no code': {
-    'src/cli/text/explanation.ts': 1,
-  },
   'the text comes from frozen or deployed code, or from a receipt, so it cannot change': {
     'bench/code.ts': 1,
     'src/apps/code/build.ts': 1,

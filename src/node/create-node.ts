@@ -4,7 +4,6 @@ import { claimLedger } from '../ledger/index.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { ReplicaInfo } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
-import { TRANSPORT_PREFIX } from './api/counter-families.js'
 import { createApi } from './api/index.js'
 import { UNSET_READS } from './api/readers.js'
 import { AttestationService } from './attestation/service.js'
@@ -149,5 +148,5 @@ function warnOfUnknownPeers(config: NodeConfig, known: readonly ReplicaInfo[], l
 function* allCounters(counters: CounterMap, transport: Transport): Iterable<readonly [string, number]> {
   counters.add('log-lines-dropped', droppedLines() - counters.get('log-lines-dropped'))
   yield* counters.entries()
-  for (const [name, count] of Object.entries(transport.counters())) yield [TRANSPORT_PREFIX + name, count]
+  yield* Object.entries(transport.counters())
 }

@@ -1,4 +1,5 @@
 import type { Row } from '../../src/apps/operations/replica-states.js'
+import { RELEASE } from '../../src/base/release.js'
 import type { NodeStatus } from '../../src/node/api/responses.js'
 
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
@@ -20,12 +21,20 @@ export function stateOf(replica: number, changes: Partial<NodeStatus> = {}): Ext
     waiting: 0,
     bounds: { transactionsMax: 2_048, bytesMax: 2_097_152, costMax: 4_096 },
     connected: [0, 1, 2, 3].filter((id) => id !== replica),
-    peers: members.filter((member) => member.replica !== replica),
+    peers: members
+      .filter((member) => member.replica !== replica)
+      .map((member) => ({ ...member, connected: true, accepted: 0 })),
     silentMembers: [],
     twins: [],
     voting: 4,
     votesNeeded: 3,
     quorum: 'present',
+    release: RELEASE,
+    contractVersions: [],
+    missingVersions: [],
+    withoutSandbox: [],
+    pendingSwitches: [],
+    takeovers: [],
     ...changes,
   }
   return { url: `http://127.0.0.1:800${replica}`, status }

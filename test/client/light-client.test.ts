@@ -86,6 +86,11 @@ describe('the finality proof of a block header', () => {
     expect(light().headerProblem(one, far)).toBeUndefined()
   })
 
+  it('may be a bare certificate, but only the one for that header', () => {
+    expect(light().headerProblem(SEALED, certify(SEALED))).toBeUndefined()
+    expect(light().headerProblem(SEALED, FINALITY.certificate)).toBeDefined()
+  })
+
   const [one, two, three] = ABOVE as [SealedHeader, SealedHeader, SealedHeader]
   const other = sealHeader(sha256, { ...two.header, timeMs: 5 })
   const tooFar = chain(LIMITS.windowMax + 2)

@@ -34,10 +34,6 @@ describe('L10: if a member goes silent, a replica', () => {
     }
     expect(hearOnly(one, [2, 3], 3)).toEqual([{ replica: 1, via: 3 }])
   })
-
-  it("does not ask a peer on release 0.7.0 to relay that member's messages", () => {
-    expect(hearOnly(new OneReplica(0), [2, 3], 3, () => ({}))).toEqual([{ replica: 1, via: 1 }])
-  })
 })
 
 describe('L10: a relay', () => {
@@ -106,13 +102,11 @@ describe('L6: to limit duplicate messages,', () => {
     expect(after(5_000)).toBe(0)
   })
 
-  it.each([
-    ['in stages, starting with one sender, if the peer runs the current release', INTACT, [1, 2, 4, 6]],
-    ['all at once only if the peer runs 0.7.0', {}, [6, 6, 6, 6]],
-  ])("members resend a regency's STOPs %s (R3)", (_, status, expected) => {
+  it("members resend a regency's STOPs in stages, starting with one sender (R3)", () => {
+    const expected = [1, 2, 4, 6]
     const ones = replicas([1, 2, 3, 4, 5, 6])
     for (const one of ones) one.stops(one.others, 2)
-    expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
+    expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, INTACT)))).toEqual(expected)
   })
 
   it("only the new leader forwards a regency's STOPs to a peer that has no broken links (R3)", () => {

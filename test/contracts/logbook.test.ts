@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { logbookKeys } from '../../src/contracts/index.js'
 import { recorded, registered, revoked } from './logbook-cases.js'
 import { Chain, hashOf } from './support.js'
 
@@ -252,4 +253,10 @@ describe('the registry of calibration certificates', () => {
   it('does not let a manufacturer register a certificate', () => {
     expect(registered(new Chain(), 'D-1', {}, 'maker').code).toBe('identity/not-authorized')
   })
+})
+
+it("a certificate's state key cannot be built without an organization", () => {
+  expect(() => Reflect.apply(logbookKeys.dcc, undefined, ['CLN-1'])).toThrow(
+    'expected an organization and an identifier',
+  )
 })

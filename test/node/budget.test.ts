@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { logbook } from '../../src/contracts/index.js'
+import { logbook } from '../../src/contracts/logbook/contract.js'
 import { inProcess } from '../cli/support.js'
 import { avoidMidnight } from '../support/midnight.js'
 import { soleNode } from '../support/real-network.js'

@@ -78,7 +78,7 @@ describe('T4: a member that only a peer hears', () => {
     expect(seen()).toMatchObject({ quorum: 'forming', silent: [{ replica: 2, why, via: 1 }, { why: 'away' }] })
   })
 
-  it('counts behind a 0.8.0 relay only for a while after signing a block, and only if the relay hears it', () => {
+  it('counts without a witness only for a while after signing a block, and only if a relay hears it', () => {
     const { finalize, hear, seen, world } = setUp()
     hear(1)
     expect(seen().voting).toBe(2)

@@ -3,7 +3,7 @@ import { decodeFrame } from '../../src/protocol/codec/frame.js'
 import { FreshReads, READ_ROUNDS_PER_SECOND_MAX } from '../../src/replica/intake/fresh-reads.js'
 import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
 import { Scheduler } from '../../src/sim/scheduler.js'
-import { InProcessNetwork, statusOf, until } from '../support/in-process.js'
+import { InProcessNetwork, until } from '../support/in-process.js'
 import { addObserver, observableNetwork, VOTERS } from '../support/observed-network.js'
 
 const INSTANCE = 77
@@ -131,17 +131,16 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('repeats its request to unresponsive peers until it is cancelled, but skips peers whose release is too old to respond', async () => {
-    const { reads, begin, wait, answer, sent, peers } = reader()
-    peers.note(3, statusOf({ final: 5, release: { version: '0.6.0', contracts: [] } }), 0)
+  it('repeats its request to unresponsive peers until it is cancelled', async () => {
+    const { reads, begin, wait, answer, sent } = reader()
     const read = begin()
     await wait()
     answer([1])
     await wait(250)
-    expect(reads.problem).toMatch(/replica 2 has not answered, replica 3 runs 0.6.0 and needs an upgrade$/)
+    expect(reads.problem).toMatch(/replica 2 has not answered, replica 3 has not answered$/)
     read.cancel()
     await wait(1_000)
-    expect([sent.map(({ to }) => to), read.outcomes]).toEqual([[1, 2, 2, 2], []])
+    expect([sent.map(({ to }) => to), read.outcomes]).toEqual([[1, 2, 3, 2, 3, 2, 3], []])
   })
 
   it('is refused exactly once when the replica stops', async () => {

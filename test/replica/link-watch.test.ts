@@ -28,11 +28,6 @@ it('the link monitor distinguishes a voter that is down from one that only this 
   expect(missing([broken(), broken()])).toEqual(['0 misses 3'])
 })
 
-it("the link monitor infers a 0.7.0 peer's missing links from the round-trip times that the peer reports", () => {
-  const roundTrips = [0, 3].map((replica) => ({ replica, ms: 1 }))
-  expect(missing([{ roundTrips }, broken(), broken()])).toEqual(['1 misses 2'])
-})
-
 it('the link monitor ignores broken-link reports that concern non-members, are duplicates, or come from another view', () => {
   expect(missing([broken(1, 77, 2, 2), { ...broken(3), view: 1 }, broken()])).toEqual(['1 misses 2'])
 })

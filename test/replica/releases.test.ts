@@ -8,18 +8,21 @@ import type { Release } from '../../src/protocol/codec/release.js'
 import type { SealedHeader } from '../../src/protocol/types/index.js'
 import { releasesOf } from '../../src/replica/status/releases.js'
 import { Chain, genesisOf, VIEW } from '../contracts/support.js'
+import { claimsOf } from '../support/status-claims.js'
 
 const NEXT = nextVersion(BUILT_IN_CONTRACTS.findLast(({ name }) => name === 'logbook') as Contract, {
   version: '99.0.0',
 })
 const VERSION = { name: 'logbook', version: '99.0.0', code: codeHashOf(NEXT, nativeSuite) }
-const READY: Release = { version: '0.3.0', contracts: [VERSION] }
+const READY: Release = { version: '0.11.0', contracts: [VERSION] }
+const UNREADY: Release = { version: '0.9.0', contracts: [] }
 const FROM = 30
 
-const statusWith = (release?: Release): Status => ({
+const statusWith = (release: Release): Status => ({
   ...{ view: 0, regency: 0, requested: 0, executed: 0, final: 0, oldest: 1, snapshot: 0, instance: 1 },
   ...{ abstainsUntil: 0, awaitsSync: false, roundTripMs: 0, lanes: [], twins: [], roundTrips: [] },
-  ...(release && { release }),
+  ...claimsOf(),
+  release,
 })
 
 function proposed(contracts: readonly Contract[] = [NEXT]): Chain {
@@ -46,20 +49,20 @@ describe('missing contract versions', () => {
     expect(seenBy(proposed(), statusWith(READY), statusWith(READY)).missingVersions).toEqual([])
   })
 
-  it('are reported for a member that runs 0.1.0, and for a member that has sent no status', () => {
+  it('are reported for a member that lacks the version, and for a member that has sent no status', () => {
     const lacking = [
-      { replica: 1, organization: 'ptb', release: '0.1.0' },
+      { replica: 1, organization: 'ptb', release: '0.9.0' },
       { replica: 2, organization: 'body' },
     ]
     const missing = { ...VERSION, from: FROM, proposal: 0, approved: false, lacking }
-    expect(seenBy(proposed(), statusWith()).missingVersions).toEqual([missing])
+    expect(seenBy(proposed(), statusWith(UNREADY)).missingVersions).toEqual([missing])
   })
 
   it('are reported for this replica, and for a member with different code under the same version', () => {
     const other = { ...READY, contracts: [{ ...VERSION, code: '0'.repeat(64) }] }
     expect(seenBy(proposed([]), statusWith(READY), statusWith(other)).missingVersions[0]?.lacking).toEqual([
       { replica: 0, organization: 'inmetro', release: RELEASE },
-      { replica: 2, organization: 'body', release: '0.3.0' },
+      { replica: 2, organization: 'body', release: '0.11.0' },
     ])
   })
 
@@ -72,7 +75,7 @@ describe('missing contract versions', () => {
   it('are reported for a member that has sent no status, but only until the approved version takes effect', () => {
     const chain = proposed()
     approve(chain)
-    const statuses = [statusWith({ version: '0.2.0', contracts: [] })]
+    const statuses = [statusWith(UNREADY)]
     const lacking = () => seenBy(chain, ...statuses).missingVersions.map((it) => [it.approved, it.lacking.length])
     expect(lacking()).toEqual([[true, 2]])
     while (chain.height < FROM) chain.block()
@@ -94,26 +97,26 @@ describe('missing contract versions', () => {
 })
 
 describe('the list of members without a sandbox', () => {
-  const WITHOUT: Release = { version: '0.6.0', contracts: [], lacksSandbox: true }
-  const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
+  const WITHOUT: Release = { version: '0.9.0', contracts: [], lacksSandbox: true }
+  const lacking = [{ replica: 2, organization: 'body', release: '0.9.0' }]
 
-  it('includes only members that report a missing sandbox, not those that sent no status or run an older release', () => {
+  it('includes only members that report a missing sandbox, not those that sent no status', () => {
     const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
     expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
       withoutSandbox: lacking,
       missingVersions: [],
     })
-    expect(seenBy(chain, statusWith()).withoutSandbox).toEqual([])
+    expect(seenBy(chain, statusWith(UNREADY)).withoutSandbox).toEqual([])
   })
 })
 
 describe('the release information in a status', () => {
-  const sent = (release?: Release) =>
+  const sent = (release: Release) =>
     decodeFrame(nativeSuite.sha256, encodeFrame({ kind: 'status', status: statusWith(release) }))
 
   it('round-trips unchanged, up to its size limit', () => {
     const full = { ...READY, contracts: Array(256).fill(VERSION) }
-    for (const release of [undefined, READY, full, { ...READY, lacksSandbox: true as const }])
+    for (const release of [UNREADY, READY, full, { ...READY, lacksSandbox: true as const }])
       expect(sent(release)).toEqual({ kind: 'status', status: statusWith(release) })
   })
 

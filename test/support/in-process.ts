@@ -48,6 +48,7 @@ import {
 import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.js'
 import { remembered } from './remembered.js'
 import { pause, skippingClock } from './skipping-clock.js'
+import { claimsOf } from './status-claims.js'
 
 export const silent: Logger = {
   debug: () => undefined,
@@ -556,6 +557,7 @@ export function statusOf({ final, ...changes }: Partial<Status> & Pick<Status, '
     instance: 0,
     twins: [],
     roundTrips: [],
+    ...claimsOf(final, changes.oldest),
     ...changes,
   }
 }

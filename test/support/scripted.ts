@@ -20,6 +20,7 @@ import { EPOCH_MS, SimProcess } from '../../src/sim/process.js'
 import { TransactionMaker } from '../../src/sim/transactions.js'
 import { World } from '../../src/sim/world.js'
 import { statusOf } from '../consensus/specification/one-replica.js'
+import { claimsOf } from './status-claims.js'
 
 /**
  * Three production replicas in simulated time, and a Byzantine fourth one that sends only what the test tells it to.
@@ -106,8 +107,8 @@ export class ScriptedAttack {
   }
 
   claim(to: readonly ReplicaId[], claims: Partial<Status>): void {
-    const status = { ...statusOf(), oldest: 0, snapshot: 0, instance: 0, twins: [], roundTrips: [], ...claims }
-    this.send(to, { kind: 'status', status })
+    const status = { ...statusOf(), oldest: 0, snapshot: 0, instance: 0, twins: [], roundTrips: [] }
+    this.send(to, { kind: 'status', status: { ...status, ...claimsOf(claims.final, claims.oldest), ...claims } })
   }
 
   /** Returns a valid batch of the attacker. @param payloads size of each of its log entries, bytes */

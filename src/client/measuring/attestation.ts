@@ -42,7 +42,7 @@ interface Status {
 const REUSED_MS = 10_000
 /**
  * The highest time limit that a replica can set for a program, in ms. It is assumed for replicas that do not report
- * their limit, such as those on release 0.6.0.
+ * their limit.
  */
 const PROGRAM_MS_MAX = 600_000
 /**
@@ -151,7 +151,7 @@ export class Attesters {
     const status = await this.#requests.askOne(url, '/v1/status', { as: 'nobody' }, readJson)
     if (!('value' in status)) return { ...status, elsewhere: true }
     const { enabled, timeMsMax, waiting } = (status.value.attestation ?? {}) as Readonly<Record<string, unknown>>
-    if (enabled !== true) return notAttesting(url, 'it has attestation turned off, or runs an older release')
+    if (enabled !== true) return notAttesting(url, 'it has attestation turned off')
     const replica = Number(status.value.replica)
     return { value: { replica, timeMsMax: countOr(timeMsMax, PROGRAM_MS_MAX), waiting: countOr(waiting, 0) } }
   }

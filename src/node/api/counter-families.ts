@@ -64,12 +64,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'wal-syncs': 'Write-ahead log syncs',
 }
 
-/** Prefix of the transport's counters in `etalon_events_total`. It is not part of their family. */
-export const TRANSPORT_PREFIX = 'p2p.'
-
 /** Returns the family of a counter, and its kind if it has one. */
-export function familyOf(name: string): readonly [family: string, kind: string | undefined] {
-  const counter = name.startsWith(TRANSPORT_PREFIX) ? name.slice(TRANSPORT_PREFIX.length) : name
+export function familyOf(counter: string): readonly [family: string, kind: string | undefined] {
   const dot = counter.indexOf('.')
   return dot === -1 ? [counter, undefined] : [counter.slice(0, dot), counter.slice(dot + 1)]
 }

@@ -134,7 +134,7 @@ it('the client retries with the same voters, and reports no disagreement, if a r
 it.each([
   ['its time limit for one run', {}, 630_000],
   ['its queue length', { waiting: 3 }, 1_530_000],
-  ['no time limit (as in 0.6.0), so the highest limit is assumed', { timeMsMax: undefined }, 1_230_000],
+  ['no time limit, so the highest limit is assumed', { timeMsMax: undefined }, 1_230_000],
   ['a huge queue, so the timeout is capped at one hour', { waiting: 1e9 }, 3_600_000],
 ])('the client derives its attestation timeout from what the replica reports: %s', async (_, claim, expectedMs) => {
   const timers: number[] = []

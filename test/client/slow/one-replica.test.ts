@@ -240,3 +240,18 @@ describe('the network time', () => {
     }
   })
 })
+
+describe('a transaction stored as only its id and bytes', () => {
+  it('can be submitted and executed', async () => {
+    const { id, bytes } = await clientOf().encode('logbook', 'append', entry())
+    expect(await clientOf().submitEncoded({ id, bytes })).toMatchObject({ transaction: id, status: 'done' })
+  })
+
+  it('has its expiry time reported in the error if its outcome is unknown', async () => {
+    const { id, bytes, validUntilMs } = await clientOf().encode('logbook', 'append', entry())
+    const client = clientOf({
+      fetch: (url, init) => (init?.method === 'POST' ? Promise.reject(new Error('reset')) : fetch(url, init)),
+    })
+    await expect(client.submitEncoded({ id, bytes })).rejects.toMatchObject({ transaction: { id, validUntilMs } })
+  })
+})

@@ -315,6 +315,7 @@ export const statusOf = (changes: Partial<PeerStatus> = {}): PeerStatus => ({
   awaitsSync: false,
   lanes: [],
   roundTripMs: 0,
+  links: { broken: [] },
   ...changes,
 })
 

@@ -195,7 +195,7 @@ test.skipIf(!isInstalled)('a reader can page through the list of blocks back to 
 
 test.skipIf(!isInstalled)('the list of blocks uses short pages on a phone, and paging skips no block', async () => {
   await expect.poll(async () => (await processes.node(0).status()).finalized, { timeout: WAIT_MS }).toBeGreaterThan(12)
-  const page = await open('overview')
+  const page = await open('network')
   await page.setViewportSize(PHONE)
   await page.goto(`${processes.node(0).url}/#/blocks/13`)
   const heights = async () => (await page.locator('[data-label=Height]').allTextContents()).join(' ')
@@ -273,10 +273,9 @@ test.skipIf(!isInstalled)('the fuel page stays compact on a phone, and shows mor
   await close(page)
 })
 
-test.skipIf(!isInstalled)('fuel page links from earlier releases still show the same content', async () => {
-  const page = await open('fuel?verdict=suspect')
+test.skipIf(!isInstalled)('a link to the fuel page keeps its filters', async () => {
+  const page = await open('fuel/refuels?verdict=suspect')
   const dispensers = page.getByRole('region', { name: 'Which dispensers to inspect first' }).locator('tbody tr')
-  await page.waitForURL(/#\/fuel\/refuels\?verdict=suspect$/)
   await expect
     .poll(() => dispensers.allTextContents(), { timeout: WAIT_MS })
     .toEqual([expect.stringContaining('market-2')])
@@ -717,7 +716,7 @@ test.skipIf(!isInstalled)('a table applies a filter that is typed while it is lo
 test.skipIf(!isInstalled)(
   'the dashboard stops showing a green status while its replica is not responding',
   async () => {
-    const page = await open('overview')
+    const page = await open('network')
     const green = () =>
       page.evaluate(() => {
         const probe = document.body.appendChild(Object.assign(document.createElement('i'), { className: 'mark good' }))
@@ -791,7 +790,7 @@ test.skipIf(!isInstalled)(
     ] as const) {
       const page = await open('blocks')
       await pretendMembers(page, count)
-      await page.goto(`${processes.node(0).url}/#/overview`)
+      await page.goto(`${processes.node(0).url}/#/network`)
       const matrix = page.getByRole('region', { name: 'Round trips between replicas' })
       const last = matrix.getByRole('row', { name: `${count - 1} laboratory-${count - 1}` })
       await last.waitFor()
@@ -822,7 +821,7 @@ test.skipIf(!isInstalled)(
       const pending = { pendingSwitches: [fuel], missingVersions: [{ ...fuel, lacking }], takeovers }
       await route.fulfill({ response, json: { ...(await response.json()), ...network, ...pending } })
     })
-    await page.goto(`${processes.node(0).url}/#/overview`)
+    await page.goto(`${processes.node(0).url}/#/network`)
     await page.getByText('Proposal 7 switches to fuel 9.0.0 at height 100,000, in 99,000 blocks.').waitFor()
     const alert = page
       .getByRole('alert')
@@ -842,7 +841,7 @@ test.skipIf(!isInstalled)("the network page shows its replica's statistics, and 
     const json = { ...(await response.json()), clockAheadMs: -3, latencyMs: { p50: 120, p99: 400 }, leaderChanges }
     await route.fulfill({ response, json: { ...json, waiting: 700, queued: 1_500 } })
   })
-  await page.goto(`${processes.node(0).url}/#/overview`)
+  await page.goto(`${processes.node(0).url}/#/network`)
   const figure = (term: string) => page.locator('.figures > div').filter({ has: page.getByText(term, { exact: true }) })
   await figure('Time to receipt').getByText('99 % within 400 ms').waitFor()
   await figure('Round trip').getByText('clock 3 ms behind').waitFor()

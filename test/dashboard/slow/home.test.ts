@@ -88,8 +88,8 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     await page.unrouteAll({ behavior: 'ignoreErrors' })
   })
 
-  test('leaves old links to the overview working, and has the bill check in its menu', async () => {
-    await open('overview')
+  test('has the bill check in its menu', async () => {
+    await open('network')
     await page.getByText('Voting key age').waitFor()
     await page.getByRole('button', { name: 'Menu' }).click()
     await page.getByRole('link', { name: 'Check a bill' }).click()

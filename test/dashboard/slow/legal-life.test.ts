@@ -111,7 +111,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
   })
 
   test('lists the archives, and warns about an archive that has had no recent closing', async () => {
-    await page.goto(`${network.node(0).url}/#/overview`)
+    await page.goto(`${network.node(0).url}/#/network`)
     await page.getByRole('cell', { name: 'current' }).waitFor()
     await page.getByRole('cell', { name: 'ended' }).waitFor()
     expect(await page.getByText('has had no closing').count()).toBe(0)

@@ -11,7 +11,7 @@ test.skipIf(!isInstalled)(
     await caughtUp(observer, observer.network.urls())
     const page = await browser.newPage()
     page.setDefaultTimeout(120_000)
-    await page.goto(`${observer.url}/#/overview`)
+    await page.goto(`${observer.url}/#/network`)
     await page.getByText('This is an observer run by National Metrology Institute').waitFor()
     await page.getByText('4 of 4 replicas are voting').waitFor()
     await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
@@ -28,7 +28,7 @@ test.skipIf(!isInstalled)(
     await page.getByText('add an observer of nmi', { exact: true }).first().waitFor()
     await page.getByText('it receives the whole ledger').waitFor()
 
-    await page.goto(`${observer.network.node(1).url}/#/overview`)
+    await page.goto(`${observer.network.node(1).url}/#/network`)
     await page
       .getByRole('row', { name: `National Metrology Institute ${observer.parts.context.self} connected` })
       .waitFor()

@@ -12,7 +12,7 @@ it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(metricOf('dialFailures')).toBe('etalon_dial_failures_total')
 })
 
-it("a node exports the transport's counters as dedicated metrics, and also under their deprecated names", async () => {
+it("a node exports the transport's counters as dedicated metrics", async () => {
   const files = await soleNode()
   onTestFinished(() => files.network.close())
   const { url } = await files.start()
@@ -21,7 +21,6 @@ it("a node exports the transport's counters as dedicated metrics, and also under
     'etalon_dials_total 0',
     'etalon_routes_total{kind="hint"} 0',
     'etalon_refused_total{kind="unknownPeer"} 0',
-    'etalon_events_total{name="p2p.dials"} 0',
   ])
     expect(lines).toContain(sample)
 })

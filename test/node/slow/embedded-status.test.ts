@@ -64,10 +64,7 @@ describe('the status of an embedded node', () => {
     expect(releases).toHaveBeenCalledOnce()
   })
 
-  it('does not break the other properties and methods of node.replica', () => {
-    const onHalt = vi.fn()
-    voter.replica.onHalt = onHalt
-    expect(voter.replica.onHalt).toBe(onHalt)
+  it('does not break the other methods of node.replica', () => {
     expect(voter.replica.evidence()).toEqual([])
   })
 

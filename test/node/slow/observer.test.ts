@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { EtalonClient, encodeCall } from '../../../src/client/index.js'
 import { NetworkClock } from '../../../src/client/transport/network-clock.js'
-import { logbook } from '../../../src/contracts/index.js'
+import { logbook } from '../../../src/contracts/logbook/contract.js'
 import { FORWARD_WAIT_MS_MAX, VoterForwarder } from '../../../src/node/forwarder.js'
 import { freePorts } from '../../../src/node/local-ports.js'
 import { FORWARDED_REQUESTS_MAX } from '../../../src/node/voter-link.js'
@@ -95,8 +95,8 @@ function manualClock() {
   }
 }
 
-async function post({ bytes }, more = {}) {
-  const headers = { 'content-type': 'application/octet-stream', ...more }
+async function post({ bytes }) {
+  const headers = { 'content-type': 'application/octet-stream' }
   const response = await fetch(`${observer.url}/v1/transactions`, { method: 'POST', headers, body: bytes })
   return { ...(await response.json()), status: response.status }
 }
@@ -373,18 +373,4 @@ it.each([
   const clock = new NetworkClock(urls, { fetch: answer }, () => Math.min(2, urls.length))
   await clock.nowMs()
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
-})
-
-it('an observer returns `outcome-unknown` to the 0.5.0 Python client instead of a refusal, unless f + 1 voters confirm the refusal', async () => {
-  const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
-  await launch(observer, observer.network.urls().slice(0, 1))
-  const transaction = await ofStranger()
-  const { code } = await post(transaction, { ...old, 'etalon-client': 'python' })
-  expect(code).toMatch(/^identity\//)
-  expect(await post(transaction, old)).toMatchObject({
-    code: 'transaction/outcome-unknown',
-    detail: expect.stringContaining(code),
-  })
-  await launch(observer, observer.network.urls())
-  expect(await post(transaction, old)).toMatchObject({ code })
 })

@@ -178,14 +178,6 @@ describe('when an observer is cut off from the voters,', () => {
     expect(await clientOf([url, voter], { fetch: swapped }).client.height()).toBeGreaterThanOrEqual(newTip)
   })
 
-  it('a client detects staleness even from a status in the 0.6.0 format', async () => {
-    const asOld = async (address: string, init: RequestInit) => {
-      const response = await fetch(address, init)
-      return address.endsWith('/v1/status') ? Response.json({ ...(await response.json()), stale: undefined }) : response
-    }
-    await expect(clientOf([url], { fetch: asOld }).client.height()).rejects.toMatchObject(behind('too few voters'))
-  })
-
   it("a client's timeout error says that the observer may be behind, not that the network is stalled", async () => {
     const timingOut = (address: string, init: RequestInit) =>
       init.method === 'POST' ? Promise.reject(new Error('timeout')) : fetch(address, init)
@@ -259,7 +251,7 @@ describe('when only one of four voters is running,', () => {
     await expect(client.height({ rejectStale: true })).rejects.toMatchObject(behind(ALONE))
   })
 
-  it('it sends the code, and also the sentence that clients of 0.8.0 match', async () => {
+  it('it sends the reason both as a code and as a sentence', async () => {
     for (const path of ['status', 'health'])
       expect(await (await fetch(`${url}/v1/${path}`)).json()).toMatchObject({ stale: ALONE, staleCode: 'cut-off' })
     for (const path of ['blocks/latest', `blocks/${tip + 1}`]) {

@@ -39,6 +39,7 @@ import { decodeWire, encodeWire, FIELDS_MAX, wire } from '../../../src/protocol/
 import type { RoundTrip } from '../../../src/protocol/types/index.js'
 import { LIMITS } from '../../../src/protocol/types/index.js'
 import { quorumOf } from '../../../src/protocol/types/quorum.js'
+import { claimsOf } from '../../support/status-claims.js'
 import {
   CONTEXT,
   digestOf,
@@ -439,6 +440,7 @@ describe('the frame and channel decoders', () => {
           status: {
             ...{ view: 0, regency: 1, requested: 1, executed: 0, final: 0, abstainsUntil: 0, awaitsSync: false },
             ...{ roundTripMs: 0, oldest: 1, snapshot: 0, instance: 0 },
+            ...claimsOf(),
             twins: many(twins, (instance) => ({ replica: 0, instance })),
             roundTrips,
             witnessed: many(witnessed, (replica) => ({

@@ -40,6 +40,7 @@ import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../../src/p
 import { decodeWire, wire } from '../../../src/protocol/codec/wire.js'
 import type { Message } from '../../../src/protocol/types/index.js'
 import { plain } from '../../support/plain.js'
+import { claimsOf } from '../../support/status-claims.js'
 import {
   ABOVE,
   BATCH,
@@ -108,6 +109,7 @@ const STATUS: Status = {
   instance: 0,
   twins: [],
   roundTrips: [],
+  ...claimsOf(42, 7),
 }
 const TWINS = [
   { replica: 0, instance: 1 },
@@ -116,7 +118,18 @@ const TWINS = [
 const AT_THE_BEGINNING: Status = {
   ...{ view: 0, regency: 1, requested: 1, executed: 0, final: 0, abstainsUntil: 0, awaitsSync: false, lanes: [] },
   ...{ roundTripMs: 0, oldest: 0, snapshot: 0, instance: 0, twins: [], roundTrips: [] },
+  ...claimsOf(),
 }
+const CLAIMS = ['release', 'history', 'links'] as const
+
+/** Removes fields from a status frame. Other frames are returned as they are. */
+function without(bytes: Uint8Array, fields: readonly (typeof CLAIMS)[number][]): Uint8Array {
+  const frame = wire.Frame.decode(bytes)
+  if (!frame.status) return bytes
+  for (const field of fields) frame.status[field] = null
+  return wire.Frame.encode(frame).finish()
+}
+
 const FETCH = { batches: [BATCH_DIGEST], values: [VALUE.digest], fromHeight: 43, toHeight: 50, held: [] }
 const STOPS = [0, 1, 2].map((sender) => signed(sender, MESSAGES.stop ?? expect.fail()).bytes)
 const WRITE = MESSAGES.write ?? expect.fail()
@@ -281,8 +294,14 @@ describe('the wire format is pinned byte for byte for', () => {
 
   it('the frames for consensus, status, fetching and header comparison', () => {
     const frames = Object.entries(FRAMES).map(([name, frame]) => [name, encodeFrame(frame)] as const)
-    compare('frames.json', hexOf(Object.fromEntries(frames)))
+    // The pinned statuses cover all fields but the claims.
+    const pinned = frames.map(([name, bytes]) => [name, without(bytes, CLAIMS)])
+    compare('frames.json', hexOf(Object.fromEntries(pinned)))
     for (const [name, bytes] of frames) expect(plain(decodeFrame(sha256, bytes)), name).toEqual(plain(FRAMES[name]))
+  })
+
+  it.each(CLAIMS)('a status, which is malformed without its %s', (claim) => {
+    expect(decodeFrame(sha256, without(encodeFrame({ kind: 'status', status: STATUS }), [claim]))).toBeUndefined()
   })
 
   it('block headers, receipts, certificates and bodies', () => {

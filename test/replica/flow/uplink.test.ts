@@ -22,7 +22,6 @@ class Line {
   warnings = []
   notices = []
   counts = new Map()
-  oldPeers = new Set()
   catchingUp = new Set()
   #busyUntilMs = 0
   #acknowledgements = []
@@ -41,7 +40,6 @@ class Line {
       cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
       counters: { add: (name, count) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
       logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },
-      peers: { all: { has: (peer) => this.oldPeers.has(peer), get: () => ({ status: {} }) } },
       transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
     })
   }
@@ -101,11 +99,6 @@ describe('L9: the send window', () => {
       { oneWayMs: 150, report: (peer, ms) => (peer === 1 ? 9 * ms : ms) },
     ],
     ['if a peer claims that there is no queue', { report: (peer, ms) => (peer === 1 ? 0 : ms) }],
-    ['if one peer runs 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
-    [
-      'if a peer claims to run 0.7.0, and that there is no queue',
-      { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? 0 : ms) },
-    ],
     ['if a peer is catching up', { catchingUp: new Set([1]) }],
   ])('fills the link and keeps the queue short %s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
 
@@ -184,8 +177,8 @@ describe('L9: acknowledgements', () => {
     expect(line.uplink.room(1)).toBeGreaterThan(0)
   })
 
-  it.each(['oldPeers', 'catchingUp'])('of a peer in %s cannot open the send window alone', (claim) => {
-    const line = new Line({ [claim]: new Set([1]) })
+  it('of a peer that is catching up cannot open the send window alone', () => {
+    const line = new Line({ catchingUp: new Set([1]) })
     line.publish(100_000)
     line.uplink.acknowledged(1, 1, 0)
     expect(line.uplink.room(1)).toBe(0)
@@ -200,13 +193,10 @@ describe('L9: acknowledgements', () => {
     expect(line.uplink.room(1)).toBe(0)
   })
 
-  it('are not needed once a batch is final, or if two of the three peers run 0.7.0', () => {
+  it('are not needed once a batch is final', () => {
     const line = new Line()
     line.uplink.finalized(line.publish(100_000).number)
     expect(line.uplink.room(1)).toBeGreaterThan(0)
-    line.publish(100_000)
-    line.oldPeers.add(1).add(2)
-    expect([line.uplink.room(1), line.uplink.capacityBytes]).toEqual([Infinity, Infinity])
   })
 })
 

@@ -97,14 +97,6 @@ describe('rule H3: pruning', () => {
     expect(limit(wait)).toBe(DUE)
   })
 
-  it('waits for a replica on release 0.6.0 as for a full replica, as long as that replica has block 1', () => {
-    const wait = started({})
-    peers.note(3, statusOf({ final: 20 }), 0)
-    expect(limit(wait)).toBe(21)
-    peers.note(3, statusOf({ final: 20, oldest: 2 }), 0)
-    expect(limit(wait)).toBe(DUE)
-  })
-
   it('keeps waiting for a full replica after a restart, with the original deadline', async () => {
     const before = started({ written: 20 })
     limit(before)

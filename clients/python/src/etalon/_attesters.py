@@ -19,7 +19,7 @@ from .verify.signatures import verify_ed25519
 from .verify.text import file_text
 
 PROGRAM_SECONDS_MAX = 600
-"""The highest time limit that a replica can have for a program. Replicas of 0.6.0 do not report theirs."""
+"""The highest time limit that a replica can have for a program. It is assumed for one that reports none."""
 ATTESTATION_SECONDS_MAX = 3_600
 """The longest wait for one replica, whatever its time limit and its queue."""
 ATTESTATION_BYTES_MAX = 256 * 2**10
@@ -157,7 +157,7 @@ class _Asker:
             raise status.error
         service, replica = status.document.get("attestation"), status.count("replica")
         if not isinstance(service, dict) or service.get("enabled") is not True or replica is None:
-            raise EtalonError("measure/not-attesting", "it has attestation turned off, or runs an older release")
+            raise EtalonError("measure/not-attesting", "it has attestation turned off")
         seconds_max = _count_or(service.get("timeMsMax"), PROGRAM_SECONDS_MAX * 1_000) / 1_000
         return _Status(replica, seconds_max, _count_or(service.get("waiting"), 0), time.monotonic() + STATUS_SECONDS)
 
