@@ -51,7 +51,8 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
 /** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
 function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project(tier, { include: [RELEASES], exclude: [CAMPAIGN] })]
-  if (tier === 'more-releases') return [project(tier, { include: [RELEASES], exclude: ['**/upgrade.test.ts'] })]
+  if (tier === 'more-releases')
+    return [project(tier, { include: [RELEASES], exclude: ['**/{upgrade,fuel-evidence,observer-how-to}.test.ts'] })]
   if (tier === 'long') return [project(tier, { include: [SLOW] })]
   if (tier === 'pages') return [project(tier, { include: pages(), exclude: [CAMPAIGN] })]
   // A search at its full size takes minutes on an idle machine.

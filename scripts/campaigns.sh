@@ -82,7 +82,7 @@ searches() {
 
 releases() {
   programs
-  step 'older releases, and the other ways to install'
+  step 'ledgers and contracts of older releases, and the other ways to install'
   node scripts/run.mjs more-releases
 }
 

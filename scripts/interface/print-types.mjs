@@ -238,7 +238,7 @@ function wrapped(parts, separator) {
 }
 
 /** Returns a module with the types that the client gives to each call. They are generic, so no export shows them. */
-function callsModule(contracts) {
+function callsModule(contracts, client) {
   const calls = (name, kind, names) =>
     Object.keys(names).map(
       (it) => `${it}: (args: C.${kind}Args<'${name}', '${it}'>) => C.${kind}Result<'${name}', '${it}'>`,
@@ -247,7 +247,7 @@ function callsModule(contracts) {
     `export declare const ${name}Submit: { ${calls(name, 'Method', methods).join('; ')} }`,
     `export declare const ${name}Query: { ${calls(name, 'Query', queries).join('; ')} }`,
   ])
-  return ["import type * as C from './client/index.js'", ...constants].join('\n')
+  return [`import type * as C from ${JSON.stringify(client)}`, ...constants].join('\n')
 }
 
 /**
@@ -260,10 +260,11 @@ export function printExports(build, contracts) {
   const { exports } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8'))
   const entries = Object.entries(exports).map(([entry, { types }]) => [join('etalon', entry), join(build, types)])
   const callsPath = join(folder, 'typed-calls.d.ts')
+  const client = join(build, exports['./client'].types).replace(/\.d\.ts$/, '.js')
   entries.push(['typed calls', callsPath])
   const options = { module: ts.ModuleKind.NodeNext, lib: ['lib.es2024.d.ts', 'lib.dom.d.ts'], types: [], strict: true }
   const host = ts.createCompilerHost(options)
-  host.readFile = (path) => (path === callsPath ? callsModule(contracts) : ts.sys.readFile(path))
+  host.readFile = (path) => (path === callsPath ? callsModule(contracts, client) : ts.sys.readFile(path))
   const program = ts.createProgram(
     entries.map(([, path]) => path),
     options,

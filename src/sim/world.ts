@@ -74,8 +74,6 @@ export interface WorldOptions {
   readonly contracts?: Genesis['contracts']
   /** Saves CPU time in measurements: no audits of the core, no conformance checks, and no trace of messages. */
   readonly skipsCostlyChecks?: boolean
-  /** Replaces `boot`, for example to run a replica from a released build. */
-  readonly bootReplica?: typeof boot | undefined
 }
 
 /**
@@ -96,7 +94,6 @@ export class World {
   events: WorldEvents = NOTHING_LISTENS
   readonly random: Random
   readonly #boot: BootOptions
-  readonly #bootReplica: typeof boot
   readonly #skipsCostlyChecks: boolean
   readonly conformance = new Conformance(this)
 
@@ -116,9 +113,7 @@ export class World {
     hasWorkers,
     contracts,
     skipsCostlyChecks = false,
-    bootReplica = boot,
   }: WorldOptions) {
-    this.#bootReplica = bootReplica
     this.#skipsCostlyChecks = skipsCostlyChecks
     this.random = random
     this.genesis = { ...simGenesis(this.crypto, n, organizations, parameters), ...(contracts && { contracts }) }
@@ -217,7 +212,7 @@ export class World {
     const start = machine.starts
     if (!votesLost) machine.startsOnDisk = start
     const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
-    const running = await this.#bootReplica(this.#boot, {
+    const running = await boot(this.#boot, {
       machine,
       process,
       transport: machine.adversary?.wrap(transport, process.clock) ?? transport,

@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { releasesFolder, releasesSince } from '../../scripts/releases.mjs'
+import { RELEASES, releasesFolder } from '../../scripts/releases.mjs'
 
-/** Whether this is the part of `npm run test:campaigns`, which has the older releases and the other ways to install. */
+/** Whether this is the part of `npm run test:campaigns`, which has older ledgers and the other ways to install. */
 export const isCampaign = process.env.ETALON_TEST_TIER === 'more-releases'
 
-/** Returns the newest release in CI, and in the campaigns the earlier ones from `first` on. */
-export const testedSince = (first: string): readonly string[] =>
-  isCampaign ? releasesSince(first).slice(0, -1) : releasesSince(first).slice(-1)
+/** The release from which a running network upgrades, and whose programs keep working. */
+export const PREVIOUS = RELEASES.at(-1) as string
 
 /** Returns the folder of a released build, which `npm run test:releases` made from the git history. */
 export function releaseFolder(release: string): string {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../scripts/releases.mjs'
 import { type Build, loadBuild, THIS_BUILD } from '../history/build.js'
 import { compareSeed, Tally } from '../history/compare.js'
-import { releaseFolder, testedSince } from './builds.js'
+import { isCampaign, PREVIOUS, releaseFolder } from './builds.js'
 
 /** Generated calls must have the same outcome on the released build and on this one. */
 
@@ -14,7 +15,10 @@ function count(name: string, usual: number): number {
 const FIRST_SEED = count('ETALON_FIRST_SEED', 1)
 const SEEDS = Array.from({ length: count('ETALON_SEEDS', 3) }, (_, index) => FIRST_SEED + index)
 
-describe.each(testedSince('1e5742b'))('this build and the release %s', async (release) => {
+/** Only older builds found networks with the superseded contract versions, which stored ledgers still run. */
+const COMPARED = isCampaign ? releasesSince('1e5742b').slice(0, -1) : [PREVIOUS]
+
+describe.each(COMPARED)('this build and the release %s', async (release) => {
   const released = await loadBuild(releaseFolder(release))
   const newest = new Map(released.BUILT_IN_CONTRACTS.map((it) => [it.name, it]))
   // The versions of a network that the release founds. 1e5742b names none in a genesis.

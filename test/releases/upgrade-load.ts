@@ -28,7 +28,6 @@ const rawKey = (type: 'ed25519' | 'x25519'): string =>
 export class AllContractsLoad {
   readonly acknowledged: Acknowledged[] = []
   readonly #clients: Readonly<Record<string, EtalonClient>>
-  readonly #hasSurveys: boolean
   readonly #done: Promise<void>
   #running = true
   #command: Promise<unknown> | undefined
@@ -40,12 +39,8 @@ export class AllContractsLoad {
   callsWeights = false
   failure: unknown
 
-  /**
-   * @param clients by organization of a development network
-   * @param hasSurveys whether the network runs a version of fuel with surveys from its start
-   */
-  constructor(clients: Readonly<Record<string, EtalonClient>>, hasSurveys: boolean) {
-    this.#hasSurveys = hasSurveys
+  /** @param clients by organization of a development network */
+  constructor(clients: Readonly<Record<string, EtalonClient>>) {
     this.#clients = clients
     this.#done = this.#run().catch((error) => {
       this.failure = error
@@ -104,7 +99,7 @@ export class AllContractsLoad {
       this.#meter(name),
       this.#proposal(name),
       this.#stamp(),
-      ...(this.#hasSurveys ? [this.#survey(name)] : []),
+      this.#survey(name),
       ...(this.callsWeights ? [this.#call('utility', 'weights.register', { ...WEIGHT, id: name })] : []),
       this.#call('notified', 'fuel.inspect', { dispenser: 'pump', ...inspection }),
       this.#call('maker', 'identity.enroll', {

@@ -8,8 +8,6 @@ import type * as Client from '../../src/client/index.js'
 import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import type * as Node from '../../src/index.js'
-import type { ReplicaStatus } from '../../src/replica/index.js'
-import type { Releases } from '../../src/replica/status/releases.js'
 import { lastJson, spawned } from '../cli/support.js'
 import { testKey } from '../contracts/pki-support.js'
 import { eventually } from '../support/eventually.js'
@@ -18,10 +16,10 @@ import { pcdfRecord } from '../support/meter-records.js'
 import { RealNetwork } from '../support/real-network.js'
 import { etalonStart } from '../support/real-node.js'
 import { wasiProgram } from '../support/wasi-program.js'
-import { importReleased, isCampaign, releaseFolder } from './builds.js'
+import { importReleased, PREVIOUS, releaseFolder } from './builds.js'
 import { AllContractsLoad } from './upgrade-load.js'
 
-/** Upgrades a running network of a release one replica at a time, and then switches contracts by votes. */
+/** Upgrades a running network of the previous release one replica at a time, and then switches contracts by votes. */
 
 const MODULE = resolve('test/support/next-logbook.mjs')
 const FLOODER = [process.execPath, resolve('dist/bench/byzantine-node.js'), 'costly-input']
@@ -33,9 +31,6 @@ const JOINER = 4
 /** Starts after code is deployed, and only follows. */
 const LATE_JOINER = 5
 
-type Status = ReplicaStatus &
-  Partial<Releases> & { voting: number; silent?: string; snapshot: number; peers: { release?: string }[] }
-
 /** The state of the one upgrade that runs in this process. */
 let folder: string
 /** The version of the release. */
@@ -45,20 +40,11 @@ let released: readonly (readonly string[])[]
 let processes: RealNetwork
 let load: AllContractsLoad
 
-const etalon = (args: readonly string[]) => (isCampaign ? spawned(args) : load.slowedUntil(spawned(args)))
-const status = (id: number) => processes.node(id).status() as Promise<Status>
+const etalon = (args: readonly string[]) => load.slowedUntil(spawned(args))
+const status = (id: number) => processes.node(id).status()
 const organization = (id: number): string => processes.genesis.organizations[id]?.id ?? ''
 const releasedFor = (id: number) => released[id % released.length]
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
-
-/** Whether the release founds a network with a version of fuel that has surveys. */
-const hasSurveys = (): boolean => (processes.genesis.contracts?.fuel ?? '1.0.0') !== '1.0.0'
-
-/** Whether the release founds a network that can run code from the ledger. */
-const hasCode = (): boolean => (processes.genesis.contracts?.measuring ?? '1.0.0') !== '1.0.0'
-
-/** Whether the release founds a network that can run measuring programs. */
-const hasPrograms = (): boolean => hasCode() && processes.genesis.contracts?.measuring !== '1.1.0'
 
 /** Waits for a condition, and fails at once if the load has failed. */
 async function until(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
@@ -79,16 +65,14 @@ async function settle(members = 5): Promise<void> {
 
 /** Ends a stopped replica's pruning, without bringing its old blocks back. Newcomers must need a snapshot. */
 async function stopPruning(id: number): Promise<void> {
-  const prunes = 'retainBlocks' in processes.node(id).config()
-  // What a release up to 0.6.0 pruned stays pruned anyway.
-  if (prunes && !/^0\.[1-6]\./.test(old)) {
+  if ('retainBlocks' in processes.node(id).config()) {
     const pruned = await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(id)])
     expect(pruned.exit, pruned.stderr).toBe(0)
   }
   processes.node(id).configure({ retainBlocks: undefined })
 }
 
-/** Follows the upgrade step for `api.reads`. Release 0.1.0 refuses that option, and is open without it. */
+/** Follows the upgrade step for `api.reads`. The previous release is open by default. */
 function useRelease(id: number, release: string): void {
   const node = processes.node(id)
   node.program = release === old ? releasedFor(id) : etalonStart()
@@ -101,7 +85,7 @@ async function startOn(id: number, release: string): Promise<void> {
   await stopPruning(id)
   processes.node(id).configure({ contracts: release === old ? undefined : [MODULE] })
   await processes.start(id)
-  expect((await status(id)).release ?? '0.1.0').toBe(release)
+  expect((await status(id)).release).toBe(release)
 }
 
 async function replace(id: number, release: string): Promise<void> {
@@ -110,25 +94,24 @@ async function replace(id: number, release: string): Promise<void> {
   await settle()
 }
 
-/** A network that a release founds and runs, under a load from the client of that release. */
-async function found(release: string): Promise<void> {
-  const { LocalCluster } = await importReleased<typeof Node>(release, 'src/index.js')
-  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
+/** A network that the previous release founds and runs, under a load from the client of that release. */
+async function found(): Promise<void> {
+  const { LocalCluster } = await importReleased<typeof Node>(PREVIOUS, 'src/index.js')
+  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(PREVIOUS, 'src/client/index.js')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
-  released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(release), 'dist/bundle/cli/main.js'), 'start'])
+  released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(PREVIOUS), 'dist/bundle/cli/main.js'), 'start'])
   const config = { snapshotEveryBlocks: 20 }
   processes = await RealNetwork.found(4, { folder, organizations: 6, processes: true, config })
   for (const node of processes.nodes) useRelease(node.id, old)
   for (const id of [1, 2, 3]) processes.node(id).configure({ retainBlocks: 1 })
   await processes.start()
   const { genesis } = processes
-  expect(genesis.contracts === undefined).toBe(old === '0.1.0')
   const clients = FOUNDERS.map((id) => {
     const urls = [id, ...FOUNDERS.filter((other) => other !== id)].map((it) => processes.node(it).url)
     return [organization(id), new ReleasedClient({ genesis, urls, identity: processes.identity(id) })]
   })
-  load = new AllContractsLoad(Object.fromEntries(clients), hasSurveys())
+  load = new AllContractsLoad(Object.fromEntries(clients))
 }
 
 /** The client of this build reads freshly from these replicas, whichever release they run. */
@@ -208,11 +191,6 @@ async function decide(...args: string[]): Promise<void> {
   expect.fail(`proposal ${proposal} is not approved`)
 }
 
-async function isInForce(id: number, name: string, version: string): Promise<boolean> {
-  const { contractVersions = [] } = await status(id)
-  return contractVersions.some((it) => it.name === name && it.version === version && it.inForce)
-}
-
 /** Builds a source of the example, and returns the path of the file. */
 async function built(source: string): Promise<string> {
   const out = join(folder, `${source}.js`)
@@ -221,22 +199,11 @@ async function built(source: string): Promise<string> {
 }
 
 /** Deploys the example as the release built it. The load calls it from then on, through the whole upgrade. */
-async function deployReleasedWeights(release: string): Promise<void> {
-  await decide('code', resolve('test/fixtures', release, 'code/weights-1.0.0.js'))
+async function deployReleasedWeights(): Promise<void> {
+  await decide('code', resolve('test/fixtures', PREVIOUS, 'code/weights-1.0.0.js'))
   const { height } = await load.submit('nmi', 'logbook', 'append', { category: 'load', subject: 'code', payload: '' })
   for (const id of FOUNDERS) await processes.node(id).reaches(height)
   load.callsWeights = true
-}
-
-/** Switches a network of an earlier release to the versions that run code, and deploys the example. */
-async function switchToCode(): Promise<void> {
-  const first = await built('contract')
-  expect((await org(1, 'propose', 'code', first)).stderr).toContain('code/needs-governance')
-  for (const [name, version] of Object.entries({ governance: '2.4.0', measuring: '1.1.0' })) {
-    await decide('contract', name, version, '--from', '0')
-    for (const id of FOUNDERS) await until(() => isInForce(id, name, version), `${name} ${version}`)
-  }
-  await decide('code', first)
 }
 
 /** Calls the deployed example, and replaces it. No replica gets a file or restarts for that. */
@@ -266,29 +233,17 @@ async function measureWithCode(): Promise<void> {
   expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
 }
 
-/**
- * Runs a program, after a switch to the version with programs if the network lacks it. The algorithms that were approved
- * before go on working.
- * @param attester signs the result together with replica 1
- */
-async function measureWithProgram(attester: number): Promise<void> {
+/** Runs a program, whose result a voter of each release attests. The algorithms approved before go on working. */
+async function measureWithProgram(): Promise<void> {
   const [code, raw] = [join(folder, 'heat.wasm'), join(folder, 'raw-data')]
   writeFileSync(code, wasiProgram())
   writeFileSync(raw, '1 2 3')
   const files = ['--code', code, '--vector', raw, '--source', raw]
-  const proposal = ['propose', 'heat', '1.0.0', '{}', ...files, '--certificate', 'X']
-  if (!hasPrograms()) {
-    expect((await asAdmin(2, 'measure', ...proposal)).stderr).toContain('programs need measuring 1.2.0')
-    await decide('contract', 'measuring', '1.2.0', '--from', '0')
-    for (const id of FOUNDERS) await until(() => isInForce(id, 'measuring', '1.2.0'), 'measuring 1.2.0')
-  }
-  await measure(2, ...proposal)
+  await measure(2, 'propose', 'heat', '1.0.0', '{}', ...files, '--certificate', 'X')
   await measure(1, 'approve', 'heat', '1.0.0', '--code', code)
   await measure(3, 'register', 'flat-7', 'heat')
-  const attested = `replica 1 of notified, replica ${attester} of ${organization(attester)};`
-  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.node(attester).url)).toContain(
-    attested,
-  )
+  const attested = 'replica 1 of notified, replica 3 of utility;'
+  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.node(3).url)).toContain(attested)
   expect(await measure(3, 'log', 'flat-7')).toContain(`attested by ${attested}`)
   expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
   await settle()
@@ -339,7 +294,7 @@ async function proposeVersion(): Promise<string> {
   const proposed = await org(1, 'propose', 'contract', 'logbook', '99.0.0', '--from', '0')
   const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
   const warning = `logbook 99.0.0, which proposal ${proposal} would run as soon as possible, is missing at utility (${old})`
-  await until(async () => (await status(1)).missingVersions?.length === 1, 'the warning')
+  await until(async () => (await status(1)).missingVersions.length === 1, 'the warning')
   const shown = await etalon(['status', '--url', processes.node(1).url, '--url', processes.node(3).url])
   expect(shown.stdout).toContain(warning)
   expect(shown.stdout).toMatch(new RegExp(`notified .* ${RELEASE}\\n.*utility .* ${old}\\n`))
@@ -351,11 +306,11 @@ async function proposeVersion(): Promise<string> {
 }
 
 async function switchVersion(proposal: string): Promise<number> {
-  await until(async () => (await status(1)).missingVersions?.length === 0, 'all have the version')
+  await until(async () => (await status(1)).missingVersions.length === 0, 'all have the version')
   for (const id of FOUNDERS) expect((await org(id, 'vote', proposal, '--approve')).exit).toBe(0)
   const inForce = async () =>
-    (await status(JOINER)).contractVersions?.filter((it) => it.name === 'logbook' && it.inForce)
-  await until(async () => (await inForce())?.[0]?.version === '99.0.0', 'the new version')
+    (await status(JOINER)).contractVersions.filter((it) => it.name === 'logbook' && it.inForce)
+  await until(async () => (await inForce())[0]?.version === '99.0.0', 'the new version')
   await settle()
   const [approved] = await processes.client(1).query('governance', 'versions', { contract: 'logbook' })
   return approved?.from ?? 0
@@ -366,12 +321,10 @@ async function switchPki(): Promise<void> {
   const network = ['--url', processes.node(1).url, '--genesis', join(folder, 'genesis.json')]
   const verify = async () =>
     (await etalon(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
-  const inForce = async () => (await status(1)).contractVersions?.find((it) => it.name === 'pki' && it.inForce)?.version
-  const first = old === '0.1.0' ? '2.0.0' : processes.genesis.contracts?.pki
+  const inForce = async () => (await status(1)).contractVersions.find((it) => it.name === 'pki' && it.inForce)?.version
+  const first = processes.genesis.contracts?.pki
   expect(await inForce()).toBe(first)
-  expect(await verify()).toContain(
-    first === '2.0.0' ? 'records in the format pcdf need pki 2.1.0' : 'pki/unknown-instrument',
-  )
+  expect(await verify()).toContain('pki/unknown-instrument')
   const versions = BUILT_IN_CONTRACTS.flatMap(({ name, version }) => (name === 'pki' ? [version] : []))
   for (const version of versions.slice(versions.indexOf(first ?? '') + 1)) {
     const proposed = await org(1, 'propose', 'contract', 'pki', version, '--from', '0')
@@ -381,21 +334,6 @@ async function switchPki(): Promise<void> {
     await settle()
     expect(await verify()).toContain('pki/unknown-instrument')
   }
-}
-
-/** Switches to the version with surveys, while the client of the release goes on with its calls of fuel. */
-async function switchFuel(): Promise<void> {
-  const list = () =>
-    processes.client(1, 0).submit('fuel', 'listStations', { region: 'town', stations: [{ id: '1', name: 'A' }] })
-  await expect(list()).rejects.toMatchObject({ code: 'runtime/unknown-method' })
-  const proposed = await org(1, 'propose', 'contract', 'fuel', '1.1.0', '--from', '0')
-  const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
-  for (const id of FOUNDERS) await org(id, 'vote', proposal, '--approve')
-  const inForce = async () =>
-    (await status(1)).contractVersions?.find((it) => it.name === 'fuel' && it.inForce)?.version
-  await until(async () => (await inForce()) === '1.1.0', 'fuel 1.1.0')
-  await settle()
-  expect((await list()).result).toMatchObject({ added: 1 })
 }
 
 async function expectNothingLost(): Promise<void> {
@@ -416,16 +354,16 @@ async function expectNothingLost(): Promise<void> {
 }
 
 /** Runs the whole upgrade. Call it in a test. */
-export async function upgradeFrom(release: string): Promise<void> {
+export async function upgrade(): Promise<void> {
   folder = mkdtempSync(join(tmpdir(), 'etalon-upgrade-'))
-  old = JSON.parse(readFileSync(join(releaseFolder(release), 'package.json'), 'utf8')).version
+  old = JSON.parse(readFileSync(join(releaseFolder(PREVIOUS), 'package.json'), 'utf8')).version
   onTestFinished(async ({ task }) => {
     await processes?.close(task.result?.state === 'fail')
     await load?.finish()
     rmSync(folder, { recursive: true, force: true })
   })
-  await found(release)
-  if (hasCode()) await deployReleasedWeights(release)
+  await found()
+  await deployReleasedWeights()
   for (const id of [1, 2, 3]) await until(async () => (await status(id)).oldest > 1, `replica ${id} has pruned`)
   await replace(1, RELEASE)
   await expectFreshRead([0, 2, 3])
@@ -440,26 +378,16 @@ export async function upgradeFrom(release: string): Promise<void> {
   await joinBySnapshot()
   await replace(2, old)
   await replace(2, RELEASE)
-  if (hasCode()) {
-    // Replica 3 still runs the release, and must agree on the files that this build makes.
-    await replaceWeights()
-    await measureWithCode()
-    await settle()
-  }
-  // One voter of each release attests the result.
-  if (hasPrograms()) await measureWithProgram(3)
+  // Replica 3 still runs the release, and must agree on the files that this build makes.
+  await replaceWeights()
+  await measureWithCode()
+  await settle()
+  await measureWithProgram()
   const proposal = await proposeVersion()
   await replace(3, RELEASE)
-  if (!hasCode()) {
-    await switchToCode()
-    await replaceWeights()
-    await measureWithCode()
-  }
   await joinWithCode()
   const from = await switchVersion(proposal)
   await switchPki()
-  if (!hasSurveys()) await switchFuel()
-  if (!hasPrograms()) await measureWithProgram(2)
   await load.finish()
   expect(load.failure).toBeUndefined()
 
@@ -467,8 +395,8 @@ export async function upgradeFrom(release: string): Promise<void> {
   expect(load.unknownStamps).toBeGreaterThan(10)
   expect(stamps.length).toBeGreaterThan(0)
   expect(Math.min(...stamps.map(({ height }) => height))).toBeGreaterThanOrEqual(from)
-  expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(hasCode() ? 8 : 7)
-  expect(load.acknowledged.some(({ method }) => method === 'reportSurvey')).toBe(!/^0\.[123]\./.test(old))
+  expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(8)
+  expect(load.acknowledged.some(({ method }) => method === 'reportSurvey')).toBe(true)
   await expectNothingLost()
 
   await processes.stop()

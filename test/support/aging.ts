@@ -15,6 +15,8 @@ export interface Release {
   readonly founder: typeof LocalCluster
   /** Whether its pruning can wait for full replicas. Otherwise it rejects the setting `pruneWaitMs`. */
   readonly hasPruneWait: boolean
+  /** Whether it can run beside this build. Otherwise all replicas are upgraded together, and only its ledgers continue. */
+  readonly isPrevious: boolean
 }
 
 /** Returns the first seeds, or those that a variable such as `ETALON_AGING_SEEDS=3,8` names. */
@@ -63,20 +65,17 @@ class Years {
       node.configure({ peers: undefined }).reload()
   }
 
-  /** Returns a voter that can tell others the way. Release 0.6.0 cannot, so one may have to be upgraded. */
-  async source(except: readonly RealNode[] = []): Promise<RealNode> {
-    const others = this.#network.voters.filter((node) => !except.includes(node))
-    const upgraded = others.filter(({ program }) => program === undefined)
-    const source = this.#random.pick(upgraded.length > 0 ? upgraded : others)
-    await this.#upgrade(source)
-    return source
+  /** Returns a voter that can tell others the way. */
+  source(except: readonly RealNode[] = []): RealNode {
+    return this.#random.pick(this.#network.voters.filter((node) => !except.includes(node)))
   }
 
-  async #upgrade(node: RealNode): Promise<void> {
-    if (node.program === undefined) return
-    await node.stop()
-    await this.#start(node)
-    await this.#network.settle()
+  /** Stops all voters, and starts them on this checkout. */
+  async upgradeTogether(): Promise<void> {
+    await this.#network.stop()
+    await Promise.all(this.#network.voters.map((node) => this.#start(node)))
+    this.#observer.program = undefined
+    this.#observer.configure({ api: { ...this.#observer.config().api, reads: 'open' } })
   }
 
   /** Whatever restarts runs this checkout from then on. */
@@ -97,7 +96,7 @@ class Years {
   }
 
   async #replace(old: RealNode): Promise<void> {
-    const config = { retainBlocks: old.config().retainBlocks, ...this.#pruning(old), ...via(await this.source([old])) }
+    const config = { retainBlocks: old.config().retainBlocks, ...this.#pruning(old), ...via(this.source([old])) }
     await this.#network.replace(old, config, (node) => (isFull(node) ? hasEveryBlock(node) : Promise.resolve()))
   }
 
@@ -106,8 +105,6 @@ class Years {
   }
 
   async #move(): Promise<void> {
-    // Nobody dials an observer, so it must look for the voter.
-    await this.#upgrade(this.#observer)
     const node = this.#random.pick(this.#network.voters)
     await move(node)
     await this.#start(node)
@@ -116,7 +113,7 @@ class Years {
   async #loseDisk(): Promise<void> {
     const { voters } = this.#network
     const node = this.#random.pick(this.#waits ? voters.filter(isFull) : [...voters, this.#observer])
-    const source = await this.source([node])
+    const source = this.source([node])
     await loseDisk(node)
     if (!this.#network.runningVoters.some(isFull)) {
       // Only the observer has the old blocks now.
@@ -130,7 +127,7 @@ class Years {
   async #switchOff(): Promise<void> {
     const full = this.#network.voters.filter(isFull)
     const [voter, other] = shuffled(this.#random, full) as [RealNode, RealNode?]
-    const source = await this.source(full)
+    const source = this.source(full)
     await this.#observer.stop()
     await voter.stop()
     const { height, timeMs } = await this.#network.append()
@@ -167,10 +164,9 @@ function shuffled<T>(random: Random, items: readonly T[]): readonly T[] {
   return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item)
 }
 
-/** Release 0.6.0 reports no gaps, and has none above `oldest`. */
 const hasEveryBlock = (node: RealNode): Promise<void> =>
   node.until(
-    ({ finalized, oldest, history }) => finalized > 0 && oldest <= 1 && (history?.gaps ?? []).length === 0,
+    ({ finalized, oldest, history }) => finalized > 0 && oldest <= 1 && history?.gaps.length === 0,
     'has every block',
   )
 
@@ -204,9 +200,10 @@ export async function ageAndJoin(seed: number, release?: Release): Promise<void>
   for (const node of network.nodes) node.program = release?.program
   await network.start()
   const first = await network.append()
+  const years = new Years(network, observer, random, waits)
+  if (release?.isPrevious === false) await years.upgradeTogether()
   await network.admit(observer)
   await network.start(observer.id)
-  const years = new Years(network, observer, random, waits)
   await years.settle()
   for (const node of pruning) await prunes(network, node, first.height)
 
@@ -223,7 +220,7 @@ export async function ageAndJoin(seed: number, release?: Release): Promise<void>
   for (const node of network.voters.filter((it) => !isFull(it))) await prunes(network, node, first.height)
   const newcomer = await network.addObserver()
   await network.admit(newcomer)
-  const source = await years.source()
+  const source = years.source()
   const isByUrl = random.chance(0.5)
   await newcomer.configure(isByUrl ? { observer: { forwardTo: [source.url] } } : via(source)).start()
   await newcomer.until(({ finalized }) => finalized > 0, 'gets its first blocks')

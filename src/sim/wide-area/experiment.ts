@@ -8,7 +8,7 @@ import { corrupt } from '../adversary/corrupt.js'
 import { Agreement } from '../checks/checkers.js'
 import { isByzantine, type Machine } from '../machine.js'
 import { GOOD_LINK } from '../network.js'
-import { World, type WorldOptions } from '../world.js'
+import { World } from '../world.js'
 import { type Figures, type Latency, latencyOf, limitOf, serviceOf, sum } from './figures.js'
 import { type Call, Load } from './load.js'
 import { faultyOf, lineOf, loadedOf, type Settings, settingsOf, settingsProblem } from './settings.js'
@@ -36,15 +36,12 @@ interface Totals {
  * Runs production replicas with production timings on limited links. CPU time is not simulated, so the figures show
  * what the protocol and the links allow. The same settings always give the same figures.
  */
-export async function runExperiment(
-  given: Partial<Settings>,
-  bootReplica?: WorldOptions['bootReplica'],
-): Promise<Figures> {
+export async function runExperiment(given: Partial<Settings>): Promise<Figures> {
   const settings = settingsOf(given)
   const problem = settingsProblem(settings)
   if (problem !== undefined) throw new RangeError(problem)
   const { rate, clients, payloadBytes, late, warmUpSeconds, seconds } = settings
-  const world = createWorld(settings, bootReplica)
+  const world = createWorld(settings)
   const { scheduler } = world
   for (const machine of world.machines) if (!late.includes(machine.id)) world.start(machine)
   // Schedule a dummy event. With none pending, time would jump to `SETTLE_MS` before the replicas have booted.
@@ -95,7 +92,7 @@ function violationOf({ violations: [first] }: World): string | undefined {
   return first && `${first.kind} at replica ${first.replica}: ${first.detail}`
 }
 
-export function createWorld(settings: Settings, bootReplica?: WorldOptions['bootReplica']): World {
+export function createWorld(settings: Settings): World {
   const { replicas, seed, sites, cut, attack } = settings
   const world = new World({
     n: replicas,
@@ -104,7 +101,6 @@ export function createWorld(settings: Settings, bootReplica?: WorldOptions['boot
     timings: DEFAULT_TIMINGS,
     logBytesMax: WAL_BYTES_MAX,
     skipsCostlyChecks: true,
-    bootReplica,
   })
   const { network } = world
   placeSites(network, sites, new Random(seed))

@@ -4,7 +4,7 @@ import { releasesSince } from '../../../scripts/releases.mjs'
 import type * as Node from '../../../src/index.js'
 import { ageAndJoin, agingSeeds } from '../../support/aging.js'
 import { etalonStart } from '../../support/real-node.js'
-import { importReleased, releaseFolder } from '../builds.js'
+import { importReleased, PREVIOUS, releaseFolder } from '../builds.js'
 
 // Earlier releases have no observers.
 const RUNS = releasesSince('5a07349').flatMap((release) => agingSeeds(6).map((seed) => [release, seed] as const))
@@ -15,7 +15,7 @@ it.each(RUNS)(
     const { LocalCluster: founder } = await importReleased<typeof Node>(release, 'src/index.js')
     const program = etalonStart(join(releaseFolder(release), 'dist/bundle/cli/main.js'))
     const hasPruneWait = releasesSince('7b6623d').includes(release)
-    await ageAndJoin(seed, { program, founder, hasPruneWait })
+    await ageAndJoin(seed, { program, founder, hasPruneWait, isPrevious: release === PREVIOUS })
   },
   1_200_000,
 )

@@ -31,11 +31,10 @@ it('operators can add blocks to reach a distant governance version switch, cance
 
   const steps = stepsUnder('upgrade.md', 'Move or cancel a switch')
   const advance = steps.pop()
-  expect(await run(advance.command)).toMatch(/org\/would-stop: governance 2.4.0.*is missing at nmi \(0.4.0\)/)
-  for (const organization of ['nmi', 'notified', 'maker', 'utility']) {
-    await run(`stop ${organization}; start ${organization}`)
-    expect(await run('etalon status --wait 3m; echo $?')).toMatch(/^0$/m)
-  }
+  // Only the previous release can run beside this one, so all replicas are upgraded together.
+  await run('for o in nmi notified maker utility; do stop $o; done')
+  await run('for o in nmi notified maker utility; do start $o; done')
+  expect(await run('etalon status --wait 3m; echo $?')).toMatch(/^0$/m)
   expect(await run('etalon org propose cancel-switch governance --key nmi/admin.key.json')).toContain(
     'org/needs-governance',
   )
