@@ -1,3 +1,12 @@
+/** The folders of src/apps, from the bottom up. `common/` lies below them, and holds what they share. */
+const APPLICATIONS = [
+  ['records', 'logbook', 'code', 'proposals', 'certificates', 'timestamp', 'fuel'],
+  ['bills', 'measuring', 'privacy'],
+  ['meters', 'gateway', 'evidence'],
+  ['operations', 'demo'],
+  ['export', 'benchmark'],
+]
+
 // The layers of docs/architecture.md. Imports go down only; folders in one layer do not know each other.
 const LAYERS = [
   ['base', 'sealed'],
@@ -10,20 +19,9 @@ const LAYERS = [
   ['replica'],
   ['adversary'],
   ['client', 'node/api', 'node', 'sim'],
-  ['apps/ledger-format-2', 'apps/postgres', 'apps/readers/unwrap', 'apps/progress.ts'],
-  [
-    'apps/verify',
-    'apps/code',
-    'apps/proposals',
-    'apps/demo',
-    'apps/gateway',
-    'apps/export/tables',
-    'apps/export/feed',
-    'apps/readers',
-    'apps/timestamp',
-  ],
-  ['apps/operations', 'apps/meters', 'apps/surveys', 'apps/certificates', 'apps/measuring', 'apps/privacy'],
-  ['apps/export', 'apps/benchmark'],
+  ['apps/common'],
+  ...APPLICATIONS.map((names) => names.map((name) => `apps/${name}`)),
+  ['entries'],
   ['cli'],
 ]
 
@@ -52,10 +50,6 @@ const NEIGHBOURS_ALLOWED = {
   'protocol/codec': ['protocol/types'],
   node: ['node/api', 'client'],
   sim: ['node/api', 'client'],
-  'apps/demo': ['apps/gateway'],
-  'apps/export/feed': ['apps/export/tables'],
-  'apps/gateway': ['apps/verify'],
-  'apps/timestamp': ['apps/verify'],
 }
 
 const sideways = LAYERS.flatMap((folders) =>
@@ -104,6 +98,17 @@ const subsystemRules = SUBSYSTEMS.flatMap((names, layer) =>
   }),
 )
 
+/**
+ * Other code imports only an application's `index.ts`, or the dashboard its `browser.ts`. The entry points name single
+ * files instead, so that a program which imports one of them loads no more than it exports.
+ */
+const applicationRules = APPLICATIONS.flat().map((name) => ({
+  name: `apps/${name}-is-used-through-its-index`,
+  severity: 'error',
+  from: { path: '^(src|dashboard)/', pathNot: `^src/(apps/${name}|entries)/` },
+  to: { path: `^src/apps/${name}/`, pathNot: `^src/apps/${name}/(index|browser)\\.ts$` },
+}))
+
 const PURE = ['base', 'sealed', 'protocol/types', 'protocol/chain', 'metrology', 'consensus', 'contracts'].map(folder)
 
 module.exports = {
@@ -111,10 +116,23 @@ module.exports = {
     ...upwards,
     ...sideways,
     ...subsystemRules,
+    ...applicationRules,
     {
-      name: 'only-the-command-line-knows-the-applications',
+      name: 'every-application-has-a-layer',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(apps|cli)/' },
+      from: {},
+      to: { path: `^src/apps/(?!(common|${APPLICATIONS.flat().join('|')})/)` },
+    },
+    {
+      name: 'only-the-dashboard-uses-browser-indexes',
+      severity: 'error',
+      from: { path: '^src/' },
+      to: { path: '^src/apps/[^/]+/browser\\.ts$' },
+    },
+    {
+      name: 'the-engine-and-the-sdk-know-no-application',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/(apps|cli|entries)/' },
       to: { path: '^src/apps/' },
     },
     {
@@ -160,6 +178,12 @@ module.exports = {
       to: { dependencyTypes: ['core'] },
     },
     {
+      name: 'the-sdk-with-its-applications-runs-in-browsers',
+      severity: 'error',
+      from: { path: '^src/entries/(client|browser)\\.ts$' },
+      to: { path: '^src/(node|platform|replica|ledger|p2p)/', reachable: true },
+    },
+    {
       name: 'pure-folders-know-no-operating-system',
       severity: 'error',
       from: { path: PURE },
@@ -192,8 +216,8 @@ module.exports = {
     {
       name: 'format-2-loads-only-for-its-files',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/apps/ledger-format-2/' },
-      to: { path: '^src/apps/ledger-format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
+      from: { path: '^src/', pathNot: '^src/apps/common/ledger-format-2/' },
+      to: { path: '^src/apps/common/ledger-format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'only-ingress-verifies',

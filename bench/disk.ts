@@ -7,7 +7,7 @@ import { type Meter, makeMeter, proposal, signText } from '../src/apps/demo/mete
 import { ocmfTime } from '../src/apps/demo/ocmf.js'
 import { assert } from '../src/base/assert.js'
 import { nativeSuite } from '../src/base/crypto/native.js'
-import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/client/index.js'
+import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/entries/client.js'
 import { recordStatement } from '../src/metrology/rules/pki/statements.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
 import { chargingSession } from './charging.js'

@@ -16,6 +16,8 @@ import {
   verifyModulus,
   verifyOpening,
 } from '../src/base/crypto/paillier.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../src/contracts/index.js'
+import { ALGORITHMS } from '../src/contracts/measuring/algorithms.js'
 import {
   type Call,
   contributionStatement,
@@ -25,9 +27,7 @@ import {
   type Identity,
   paillierPublicPart,
   possessionStatement,
-} from '../src/client/index.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../src/contracts/index.js'
-import { ALGORITHMS } from '../src/contracts/measuring/algorithms.js'
+} from '../src/entries/client.js'
 import { openLedger } from '../src/ledger/index.js'
 import { createSigner } from '../src/node/keys/signer.js'
 import { systemClock } from '../src/node/machine/system-clock.js'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { nativeSuite } from '../src/base/crypto/native.js'
-import { EtalonClient } from '../src/client/index.js'
+import { EtalonClient } from '../src/entries/client.js'
 import { createSigner } from '../src/node/keys/signer.js'
 import type { LocalCluster } from '../src/node/local-cluster.js'
 

@@ -4,7 +4,7 @@ import { type Senders, transactionOf } from '../src/apps/benchmark/workloads.js'
 import { toHex } from '../src/base/bytes.js'
 import { nativeSuite } from '../src/base/crypto/native.js'
 import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
-import { commitArguments, commitReading, revealArguments } from '../src/client/index.js'
+import { commitArguments, commitReading, revealArguments } from '../src/entries/client.js'
 import { createSigner } from '../src/node/keys/signer.js'
 
 /**

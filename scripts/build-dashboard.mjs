@@ -1,4 +1,5 @@
 // Builds the dashboard, and the verification page as one file that works without a server.
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -7,6 +8,7 @@ import { ERRORS } from '../dist/src/base/error-catalogue.js'
 import { recordPackages } from './bundled-packages.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
+import { pureDoors } from './pure-doors.mjs'
 import { withoutLookups } from './without-lookups.mjs'
 
 // With any other value, Vite builds for development, and the files get other hashes.
@@ -25,15 +27,7 @@ const withoutDevices = {
   load: (id) =>
     id.endsWith('/client/sign-with.ts') ? 'export const signWith = (it, text) => it.sign(text)' : undefined,
 }
-/** The pages only read, so they never ask replicas to attest a result. */
-const withoutAttesting = {
-  name: 'without-attesting',
-  load(id) {
-    if (id.endsWith('/client/measuring/attestation.ts')) return 'export class Attesters {}'
-    return id.endsWith('/client/measuring/measure-program.ts') ? 'export const measureProgram = undefined' : undefined
-  },
-}
-/** Nor do they open channels, which only submit transactions. */
+/** The pages open no channels, which only submit transactions. */
 const withoutChannels = {
   name: 'without-channels',
   load: (id) =>
@@ -62,7 +56,7 @@ const withoutSubmitting = {
   transform(code, id) {
     const without = (names) => code.replace(new RegExp(`^ {2}(?:${names}).*?^ {2}\\}$`, 'gms'), '')
     if (id.endsWith('/client/calls/submissions.ts')) return without('async |#send|#mayBeKept')
-    return id.endsWith('/client/client.ts') ? without('async #?(?:encode|submit|outcome|measure)|contract<') : undefined
+    return id.endsWith('/client/client.ts') ? without('async #?(?:encode|submit|outcome)|contract<') : undefined
   },
 }
 /** The generated codec is one object with every message. The pages need only those that their modules name. */
@@ -120,11 +114,11 @@ const common = {
   configFile: false,
   logLevel: 'warn',
   plugins: [
+    pureDoors,
     withoutLong,
     leanProtobuf,
     withoutLookups,
     withoutDevices,
-    withoutAttesting,
     withoutChannels,
     withoutQuorums,
     withoutTableLists,

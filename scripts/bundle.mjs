@@ -1,5 +1,6 @@
 // Bundles the CLI and the library with their dependencies. Node loads a few large files several times faster than 2,000
 // small ones.
+
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -9,6 +10,7 @@ import { portablePath } from '../dist/src/platform/files.js'
 import { recordPackages } from './bundled-packages.mjs'
 import { escapeBeyondLatin1 } from './latin-1.mjs'
 import { licensesOf } from './licenses.mjs'
+import { pureDoors } from './pure-doors.mjs'
 import { leaveOutUnreached } from './unreached.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -59,7 +61,7 @@ async function writeBundle(name, input, { plugins = [], keepNames = false } = {}
     input,
     platform: 'node',
     external: EXTERNAL,
-    plugins: [pinoOutside(), sealedOutside(folder), ...plugins],
+    plugins: [pureDoors, pinoOutside(), sealedOutside(folder), ...plugins],
     makeAbsoluteExternalsRelative: false,
     // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails. The timings would appear in the output
     // of `npm start` on a slow machine.
@@ -93,7 +95,7 @@ const cliLicenses = await writeBundle('cli', {
   main: 'dist/src/cli/main.js',
   'judge-worker': 'dist/src/apps/gateway/sorting/judge-worker.js',
   ...SIGNATURE_WORKER,
-  'program-host': 'dist/src/node/attestation/program-host.js',
+  'program-host': 'dist/src/apps/measuring/attestation/program-host.js',
 })
 leaveOutUnreached(root)
 // npx sets this mode only when it first links the program.

@@ -50,9 +50,16 @@ const PLANTED = [
   ['contracts/engine', "import 'src/contracts/identity/records.js'", 'the-engine-knows-no-contract'],
   ['client', "import 'src/contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],
   ['metrology/rules', "import 'src/metrology/formats/corrections.js'", 'contracts-reach-only-frozen-parsers'],
-  ['node', "import 'src/apps/verify/index.js'", 'only-the-command-line-knows-the-applications'],
+  ['node', "import 'src/apps/measuring/index.js'", 'the-engine-and-the-sdk-know-no-application'],
+  ['client', "import 'src/apps/bills/index.js'", 'the-engine-and-the-sdk-know-no-application'],
+  ['cli', "import 'src/apps/fuel/commitments.js'", 'apps/fuel-is-used-through-its-index'],
+  ['apps/gateway', "import 'src/apps/records/pki.js'", 'apps/records-is-used-through-its-index'],
+  ['apps/common', "import 'src/apps/records/index.js'", 'apps/common-knows-nothing-above'],
+  ['apps/logbook', "import 'src/apps/records/index.js'", 'apps/logbook-does-not-know-its-neighbours'],
+  ['apps', "import './other.js'", 'every-application-has-a-layer'],
+  ['cli', "import 'src/apps/code/browser.js'", 'only-the-dashboard-uses-browser-indexes'],
   ['base', "import 'src/base/crypto/index.js'", 'base-knows-nothing-above'],
-  ['node/api', "import 'src/node/embed.js'", 'node/api-does-not-know-its-neighbours'],
+  ['node/api', "import 'src/node/interface.js'", 'node/api-does-not-know-its-neighbours'],
   ['node', "import type { B } from './other.js'\nexport type A = B[]", 'no-cycles'],
 ]
 for (const [parent, code, rule] of PLANTED) {

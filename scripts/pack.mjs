@@ -1,6 +1,7 @@
 // Writes a part of etalon as an npm package of its own, without the dependencies of a replica.
 //
 //   node scripts/pack.mjs client|verify [FOLDER]    the default folder is dist/client-package or dist/verify-package
+
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,6 +13,7 @@ import { installedPackage, packagesOf, recordedPackages } from './bundled-packag
 import { leanCurves } from './lean-curves.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
+import { pureDoors } from './pure-doors.mjs'
 import { sbomText } from './sbom.mjs'
 import { withoutLookups } from './without-lookups.mjs'
 
@@ -26,10 +28,16 @@ const WIRE = join(compiled, 'protocol/codec/generated/wire.js')
 const { version, license, engines, dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 /** Bundles an entry point of the client with everything but the WebSocket. The result runs in Node and in browsers. */
-async function bundle(entry, file, { minify = false, ...options } = {}) {
-  const input = join(compiled, 'client', entry)
+async function bundle(entry, file, { minify = false, plugins = [], ...options } = {}) {
+  const input = join(compiled, 'entries', entry)
   // protobufjs requires `long`, but codec/protobuf.ts turns it off.
-  const build = await rolldown({ input, platform: 'browser', resolve: { alias: { long: false } }, ...options })
+  const build = await rolldown({
+    input,
+    platform: 'browser',
+    resolve: { alias: { long: false } },
+    plugins: [pureDoors, ...plugins],
+    ...options,
+  })
   const { output } = await build.write({
     file: join(out, file),
     codeSplitting: false,
@@ -82,18 +90,6 @@ function onlyMessagesOf(output) {
   return { name: 'only-messages-of-client', load, transform }
 }
 
-/** The single file for web pages has a size limit, so it does not collect attestations. */
-const withoutAttesting = {
-  name: 'without-attesting',
-  /** @type {(code: string, id: string) => string | undefined} */
-  transform(code, id) {
-    if (id !== join(compiled, 'client/client.js')) return undefined
-    return code
-      .replace(/^ {4}async measure\(.*?^ {4}\}$/ms, "async measure() { throw new Error('not in the browser build') }")
-      .replace(/^.*(#attesters|attestation\.js|measure-program\.js).*$/gm, '')
-  },
-}
-
 /** Without the parsers of records, every record of an EDL40 meter counts as one that may name a user. */
 const withoutRecordParsers = {
   name: 'without-record-parsers',
@@ -114,19 +110,18 @@ const withoutNodeShortcuts = {
 }
 
 async function client() {
-  const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
-  const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting, withoutRecordParsers] })
+  const output = await bundle('client.js', 'index.js', { external: ['#web-socket'] })
+  const draft = await bundle('browser.js', 'browser.js', { plugins: [withoutRecordParsers] })
   const plugins = [
     leanCurves,
     leanProtobuf,
     withoutLookups,
     withoutNodeShortcuts,
     withoutRecordParsers,
-    withoutAttesting,
     await onlyErrorsOf(draft),
     onlyMessagesOf(draft),
   ]
-  const browser = await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
+  const browser = await bundle('browser.js', 'browser.js', { minify: true, plugins })
   // Each module of a package repeats its notice.
   const path = join(out, 'browser.js')
   const code = readFileSync(path, 'utf8')
@@ -147,8 +142,8 @@ async function client() {
     description: 'Client of etalon networks: submits transactions, and verifies receipts and state',
     sideEffects: false,
     exports: {
-      '.': { types: './types/client/index.d.ts', default: './index.js' },
-      './browser': { types: './types/client/browser/index.d.ts', default: './browser.js' },
+      '.': { types: './types/entries/client.d.ts', default: './index.js' },
+      './browser': { types: './types/entries/browser.d.ts', default: './browser.js' },
     },
     imports: { '#web-socket': { browser: './web-socket.js', default: 'ws' } },
   }
@@ -167,8 +162,8 @@ const onlyVerifier = {
 /** The package has no libsodium, so OpenSSL verifies Ed25519, with the same verdicts. */
 async function verify() {
   const external = 'libxml2-wasm'
-  const input = { main: join(compiled, 'cli/main.js'), index: join(compiled, 'apps/verify/index.js') }
-  const build = await rolldown({ input, platform: 'node', external, plugins: [onlyVerifier] })
+  const input = { main: join(compiled, 'cli/main.js'), index: join(compiled, 'entries/verify.js') }
+  const build = await rolldown({ input, platform: 'node', external, plugins: [pureDoors, onlyVerifier] })
   // The folders are those of dist, because `--page` finds its template by a relative path.
   const { output } = await build.write({ dir: join(out, 'bundle/cli'), chunkFileNames: '[name].js', comments })
   cpSync(join(root, 'dist/dashboard/verify.html'), join(out, 'dashboard/verify.html'))
@@ -184,10 +179,10 @@ async function verify() {
     ],
     programFiles: filesIn(out, ['bundle', 'dashboard']),
     external,
-    readme: 'src/apps/verify/README.md',
+    readme: 'src/apps/evidence/README.md',
     description: 'Verifies receipts, proofs, signed meter records and calibration certificates offline',
     bin: { 'etalon-verify': 'bundle/cli/main.js' },
-    exports: { '.': { types: './types/apps/verify/index.d.ts', default: './bundle/cli/index.js' } },
+    exports: { '.': { types: './types/entries/verify.d.ts', default: './bundle/cli/index.js' } },
   }
 }
 

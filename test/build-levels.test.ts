@@ -9,7 +9,7 @@ it.each([
   ['base/utf8', 'modules'],
   ['replica/readiness', 'modules'],
   ['process/receipt-file', 'bundles'],
-  ['node/attestation/slow/program', 'bundles'],
+  ['apps/measuring/attestation/slow/program', 'bundles'],
   ['docs/public-types', 'declarations'],
 ])('the test %s needs the build level "%s"', (name, level) => {
   expect(buildLevelFor([`test/${name}.test.ts`])).toBe(level)

@@ -6,7 +6,7 @@ import {
   EtalonClient,
   type Identity,
   type Submitted,
-} from '../../src/client/index.js'
+} from '../../src/entries/client.js'
 import type { Digest, Genesis } from '../../src/protocol/types/index.js'
 
 /** A receipt that a client has verified. */

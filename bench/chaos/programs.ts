@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type EncodedTransaction, EtalonClient, EtalonError, OutcomeUnknownError } from '../../src/client/index.js'
 import { machineClock } from '../../src/client/transport/environment.js'
+import { type EncodedTransaction, EtalonClient, EtalonError, OutcomeUnknownError } from '../../src/entries/client.js'
 import type { Digest, Genesis } from '../../src/protocol/types/index.js'
 import type { LoadTarget } from './clients.js'
 

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { verifyEvidence } from '../../src/apps/verify/index.js'
+import { verifyEvidence } from '../../src/entries/verify.js'
 import { BenchError } from '../report/bench-error.js'
 import { enrol, rounded } from './archive.js'
 import { Anchorings, audit, followPlaces } from './audit.js'

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdtempSync, openSync, readFileSync, renameSync, rm
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/client/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { BenchError } from '../report/bench-error.js'
 import { Database } from './database.js'

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { sha256Of } from '../../src/apps/measuring/programs.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/client/index.js'
 import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.js'
+import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/entries/client.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
 import { BenchError } from '../report/bench-error.js'
 

@@ -1,4 +1,9 @@
-import { type InventedFleet, type InventedStation, statementLines, uniform } from '../../src/apps/demo/statements.js'
+import {
+  type InventedFleet,
+  type InventedStation,
+  statementLines,
+  uniform,
+} from '../../src/apps/fuel/demo/statements.js'
 import type { Random } from '../../src/base/random.js'
 import { HOUR_MS } from '../../src/base/units.js'
 

@@ -1,5 +1,5 @@
-import { isAccused, type StationResult } from '../../src/apps/surveys/station-result.js'
-import { surveyRefuels } from '../../src/apps/surveys/survey.js'
+import { isAccused, type StationResult } from '../../src/apps/fuel/surveys/station-result.js'
+import { surveyRefuels } from '../../src/apps/fuel/surveys/survey.js'
 import { Random } from '../../src/base/random.js'
 import { say } from '../../src/cli/output.js'
 import { type Club, clubPool, type Forecourt, inventForecourts, type Quirks } from './cars.js'

@@ -6,14 +6,14 @@ import {
   type InventedStation,
   inventStations,
   statementLines,
-} from '../../src/apps/demo/statements.js'
-import { placeKey } from '../../src/apps/readers/fuel/places.js'
-import type { Refuel } from '../../src/apps/readers/fuel/refuel.js'
-import { readStatement } from '../../src/apps/readers/fuel/statement.js'
-import { chunks } from '../../src/apps/surveys/listings.js'
-import type { Period } from '../../src/apps/surveys/period.js'
-import { type ResultOptions, resultsOf } from '../../src/apps/surveys/results.js'
-import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/surveys/survey.js'
+} from '../../src/apps/fuel/demo/statements.js'
+import { placeKey } from '../../src/apps/fuel/readers/places.js'
+import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
+import { readStatement } from '../../src/apps/fuel/readers/statement.js'
+import { chunks } from '../../src/apps/fuel/surveys/listings.js'
+import type { Period } from '../../src/apps/fuel/surveys/period.js'
+import { type ResultOptions, resultsOf } from '../../src/apps/fuel/surveys/results.js'
+import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.js'
 import { Random } from '../../src/base/random.js'
 import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
 import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'

@@ -1,4 +1,4 @@
-import { sumOf } from '../../src/apps/surveys/statistics.js'
+import { sumOf } from '../../src/apps/fuel/surveys/statistics.js'
 import { say } from '../../src/cli/output.js'
 import { runSurveyWorld } from './survey-run.js'
 import { type SurveyOutcome, TOWN_WORLDS } from './survey-worlds.js'

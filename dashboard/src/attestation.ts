@@ -1,5 +1,5 @@
+import type { ResultVerdicts } from '../../src/apps/measuring/browser.js'
 import type { VerifiedReceipt } from '../../src/client/calls/verified-receipt.js'
-import type { ResultVerdicts } from '../../src/client/measuring/result-verdict.js'
 import type { Finding } from '../../src/contracts/measuring/evaluation.js'
 import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'

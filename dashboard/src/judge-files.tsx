@@ -1,16 +1,19 @@
-import { fuelEvidenceOf } from '../../src/apps/verify/fuel/evidence.js'
+import { fuelEvidenceOf } from '../../src/apps/fuel/browser.js'
+import { judgeResult } from '../../src/apps/measuring/browser.js'
+import {
+  approvalNotice,
+  instrumentStateKey,
+  judgeAnchored,
+  readBatchRecord,
+  readFleetRecord,
+  resultSigner,
+} from '../../src/apps/records/index.js'
 import { toHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { verifiedReceipt } from '../../src/client/calls/verified-receipt.js'
 import { LightClient } from '../../src/client/light-client.js'
-import { judgeResult } from '../../src/client/measuring/result-verdict.js'
 import { readStateFile } from '../../src/client/reads/state-file.js'
-import { judgeAnchored, resultSigner } from '../../src/client/records/anchored-key.js'
-import { readBatchRecord } from '../../src/client/records/batch-record.js'
-import { readFleetRecord } from '../../src/client/records/fleet-record.js'
-import { instrumentStateKey } from '../../src/client/records/pki.js'
-import { approvalNotice } from '../../src/client/records/type-approval.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../src/protocol/chain/index.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'

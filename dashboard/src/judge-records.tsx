@@ -1,11 +1,22 @@
-import { type ChargeDetailVerdict, compareChargeDetails } from '../../src/apps/verify/bill/charge-details.js'
-import { energiesIn, withoutMatch } from '../../src/apps/verify/bill/records-bill.js'
-import { billRows, findingRows, overall, partyRows, registerText } from '../../src/apps/verify/bill/report.js'
-import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
-import { type Checked, checkAll, fileKeysOf } from '../../src/apps/verify/signatures.js'
+import {
+  billRows,
+  type ChargeDetailVerdict,
+  compareBill,
+  compareChargeDetails,
+  energiesIn,
+  exactText,
+  findingRows,
+  overall,
+  ownZone,
+  parseBilled,
+  partyRows,
+  registerText,
+  total,
+  Wording,
+  withoutMatch,
+} from '../../src/apps/bills/index.js'
+import { type Checked, checkAll, fileKeysOf } from '../../src/apps/records/index.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
-import { compareBill, parseBilled, total } from '../../src/client/series/bill.js'
-import { exactText } from '../../src/client/series/values.js'
 import type { ChargeDetail } from '../../src/metrology/formats/containers/charge-detail.js'
 import { isProblem } from '../../src/metrology/formats/frozen/problem.js'
 import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'

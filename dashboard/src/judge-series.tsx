@@ -1,13 +1,19 @@
 import type { ComponentChildren } from 'preact'
-import { type BillReport, seriesReport, sumReport } from '../../src/apps/verify/bill/report.js'
-import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
+import type { SeriesFile } from '../../src/apps/bills/index.js'
+import {
+  type BillReport,
+  ownZone,
+  readSeries,
+  type SeriesOptions,
+  seriesReport,
+  sumReport,
+  sumSeries,
+  Wording,
+} from '../../src/apps/bills/index.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { withoutMark } from '../../src/base/file-text.js'
 import type { LightClient } from '../../src/client/light-client.js'
-import type { SeriesFile } from '../../src/client/series/file.js'
-import { sumSeries } from '../../src/client/series/sum.js'
-import { readSeries, type SeriesOptions } from '../../src/client/series/verdict.js'
 import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.js'
 import { type Origin, originOf } from './origin.js'
 import { type BillQuestion, choicesOf, type SessionChoice, selects } from './parts/bill-form.js'

@@ -1,8 +1,12 @@
-import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
-import type { Proofs } from '../../src/apps/verify/smart-meter/attestation.js'
-import { type Column, readProfiles } from '../../src/apps/verify/smart-meter/profile.js'
-import { smartMeterReport } from '../../src/apps/verify/smart-meter/report.js'
-import { verifySmartMeter } from '../../src/apps/verify/smart-meter/verdict.js'
+import type { Proofs } from '../../src/apps/bills/index.js'
+import {
+  type Column,
+  ownZone,
+  readProfiles,
+  smartMeterReport,
+  verifySmartMeter,
+  Wording,
+} from '../../src/apps/bills/index.js'
 import { toHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { EtalonError } from '../../src/base/errors.js'

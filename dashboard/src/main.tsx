@@ -1,5 +1,5 @@
 import { render } from 'preact'
-import { LOCALES } from '../../src/apps/verify/bill/languages.js'
+import { LOCALES } from '../../src/apps/bills/index.js'
 import { App } from './app.js'
 import './plain-text.js'
 import './style.css'

@@ -1,13 +1,13 @@
-import { provenFile } from '../../src/apps/measuring/proven-file.js'
+import type { ProgramOutcome } from '../../src/apps/measuring/browser.js'
+import { provenFile } from '../../src/apps/measuring/browser.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { EtalonClient } from '../../src/client/client.js'
+import type { CoreClient } from '../../src/client/client.js'
 import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import type { Json } from '../../src/contracts/engine/contract.js'
 import { type Evaluated, findingHash, findingWith } from '../../src/contracts/measuring/evaluation.js'
 import type { SoftwareRecord } from '../../src/contracts/measuring/records.js'
 import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.js'
 import { profileOf } from '../../src/contracts/measuring/v1-3/records.js'
-import type { ProgramOutcome } from '../../src/node/attestation/program.js'
 import type { Digest } from '../../src/protocol/types/index.js'
 import type { ProgramTask } from './program-worker.js'
 import { fetchEngine } from './sandbox.js'
@@ -30,7 +30,7 @@ interface ProgramRun {
  * @throws Error after a trap or a limit, because neither shows that the recorded result is wrong
  */
 export async function evaluateProgram(
-  client: EtalonClient,
+  client: CoreClient,
   record: SoftwareRecord,
   { kind, rawData, inputHash, signal, diagnose = false }: ProgramRun,
 ): Promise<Evaluated & { readonly sawNaN?: boolean | undefined }> {

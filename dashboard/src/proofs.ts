@@ -1,4 +1,4 @@
-import { EtalonClient } from '../../src/client/client.js'
+import { CoreClient } from '../../src/client/client.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { get } from './replica.js'
 import { BASE, READER } from './session.js'
@@ -6,15 +6,15 @@ import { BASE, READER } from './session.js'
 /** Returns the text of the genesis document of this replica. */
 export const genesisText = async (): Promise<string> => `${JSON.stringify(await get('genesis'), null, 2)}\n`
 
-let client: Promise<EtalonClient> | undefined
+let client: Promise<CoreClient> | undefined
 
 /**
  * Returns a client that verifies every answer in the browser. It trusts the genesis document of this replica, so the
  * pages show the id of the network for comparison. It accepts a stale replica's state, which every page marks as such.
  */
-export function verifyingClient(): Promise<EtalonClient> {
+export function verifyingClient(): Promise<CoreClient> {
   client ??= genesisText().then(
-    (genesis) => new EtalonClient({ genesis: parseGenesis(genesis), urls: [BASE], rejectStale: false, ...READER }),
+    (genesis) => new CoreClient({ genesis: parseGenesis(genesis), urls: [BASE], rejectStale: false, ...READER }),
   )
   client.catch(() => {
     client = undefined

@@ -1,10 +1,10 @@
-import { type ApprovalStatus, readApproval } from '../../src/apps/meters/type-approval.js'
+import { judgeResult, type ResultVerdicts } from '../../src/apps/measuring/browser.js'
+import { type ApprovalStatus, readApproval } from '../../src/apps/meters/browser.js'
+import { instrumentStateKey } from '../../src/apps/records/index.js'
 import { fromHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { fileText } from '../../src/base/file-text.js'
 import { KIB, MIB } from '../../src/base/units.js'
-import { judgeResult, type ResultVerdicts } from '../../src/client/measuring/result-verdict.js'
-import { instrumentStateKey } from '../../src/client/records/pki.js'
 import type { Json } from '../../src/contracts/engine/contract.js'
 import { parametersHash } from '../../src/contracts/engine/settings.js'
 import {

@@ -1,6 +1,6 @@
-import { provenCode } from '../../src/apps/code/proven-code.js'
+import { provenCode } from '../../src/apps/code/browser.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { EtalonClient } from '../../src/client/client.js'
+import type { CoreClient } from '../../src/client/client.js'
 import type { Evaluated } from '../../src/contracts/measuring/evaluation.js'
 import type { SoftwareRecord } from '../../src/contracts/measuring/records.js'
 import { evaluateCode } from '../../src/contracts/measuring/v1-1/run.js'
@@ -15,7 +15,7 @@ export async function fetchEngine(): Promise<Uint8Array> {
 
 /** Computes a finding with code from the ledger. This module and the sandbox engine are loaded on demand. */
 export async function evaluateInSandbox(
-  client: EtalonClient,
+  client: CoreClient,
   record: SoftwareRecord,
   inputs: object,
 ): Promise<Evaluated> {

@@ -1,4 +1,4 @@
-import { LANGUAGES, type Language } from '../../src/apps/verify/bill/languages.js'
+import { LANGUAGES, type Language } from '../../src/apps/bills/index.js'
 import { store, stored } from './stored.js'
 import { COMMON } from './texts/common.js'
 import { CONTRACTS } from './texts/contracts.js'

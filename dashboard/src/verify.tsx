@@ -1,16 +1,16 @@
 import { render } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import { LOCALES } from '../../src/apps/verify/bill/languages.js'
 import {
   isProfile,
   isSmartMeterExport,
   isTrudiExport,
+  LOCALES,
   profileText,
   ROOT_BYTES_MAX,
+  SERIES_LENGTH_MAX,
   SMART_METER_BYTES_MAX,
-} from '../../src/apps/verify/smart-meter/container.js'
+} from '../../src/apps/bills/index.js'
 import { fileText } from '../../src/base/file-text.js'
-import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { recordFileText } from '../../src/metrology/formats/containers/file-text.js'
 import { type Files, formatOf, type Judged, judgeFiles, type NamedFile, sumOfFiles } from './judge-files.js'
 import { hasRecords, recordsJudge } from './judge-records.js'

@@ -1,7 +1,7 @@
+import type { SignatureCheck } from '../../src/apps/bills/index.js'
 import { fromHex } from '../../src/base/bytes.js'
 import { compactSignature, curvePoint } from '../../src/base/crypto/ecdsa.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { SignatureCheck } from '../../src/client/series/records.js'
 import { type CryptographicVerdict, checkRecord } from '../../src/metrology/rules/pki/signed-record.js'
 
 /** Checks the signatures of a series. WebCrypto does that for P-256 many times faster than JavaScript. */

@@ -20,13 +20,6 @@ import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './calls/t
 import type { VerifiedReceipt } from './calls/verified-receipt.js'
 import type { ReportedStatus } from './generated/status.js'
 import { LightClient } from './light-client.js'
-import { Attesters } from './measuring/attestation.js'
-import {
-  type AttestedMeasurement,
-  type MeasureOptions,
-  measureProgram,
-  type ProgramMeasurement,
-} from './measuring/measure-program.js'
 import { BlockStream, type BlocksOptions } from './reads/block-stream.js'
 import { Blocks } from './reads/blocks.js'
 import { type ConfirmedQuery, Queries } from './reads/queries.js'
@@ -46,7 +39,7 @@ import type { Environment } from './transport/environment.js'
 import { dialersOf, inTurn } from './transport/failover.js'
 import { Requests, readJson } from './transport/requests.js'
 
-/** Options for {@link EtalonClient}. */
+/** Options for `EtalonClient`. */
 export interface ClientOptions extends Environment {
   readonly genesis: Genesis
   /**
@@ -102,19 +95,17 @@ export interface ClientOptions extends Environment {
  */
 const VALIDITY_MS = 45_000
 
-/**
- * A client that submits transactions and reads data through any replica. If a replica times out, the client sends the
- * same bytes to the next one.
- *
- * Receipts, blocks and state are verified against the genesis. Queries require f + 1 matching answers, unless the
- * client has a token or fewer addresses. `status` trusts a single replica.
- * @example
- * const identity = readMemberKey(await readFile('alice.key.json', 'utf8'))
- * const client = new EtalonClient({ genesis, urls: ['http://127.0.0.1:8080'], identity })
- * const receipt = await client.submit('logbook', 'record', { category: 'test', subject: 'scale-1', payload: 'ok' })
- * if (receipt.status === 'refused') console.error(receipt.code, receipt.detail)
- */
-export class EtalonClient {
+export interface ClientParts {
+  readonly identity: Identity | undefined
+  readonly suite: CryptoSuite
+  readonly requests: Requests
+  readonly blocks: Blocks
+  /** The height of the client's newest receipt, at the time of the call. */
+  readonly ownHeight: Height
+}
+
+/** The part of `EtalonClient` that knows no application. It has every member except `measure`. */
+export class CoreClient {
   readonly light: LightClient
   readonly #options: ClientOptions
   readonly #suite: CryptoSuite
@@ -123,7 +114,6 @@ export class EtalonClient {
   readonly #submissions: Submissions
   readonly #quorum: QuorumReads
   readonly #queries: Queries
-  readonly #attesters: Attesters
   /** The view and height of the newest receipt for this client's own transactions. */
   #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
 
@@ -136,7 +126,13 @@ export class EtalonClient {
     this.#submissions = new Submissions(this.#requests, this.#blocks, this.light, options.token !== undefined)
     this.#quorum = new QuorumReads(this.#requests, this.light, this.#suite.sha256)
     this.#queries = new Queries(this.#requests, options.onUnconfirmed)
-    this.#attesters = new Attesters(this.#requests, this.light, this.#suite)
+  }
+
+  /** Lets an application send its own requests through a client. @internal */
+  static partsOf(client: CoreClient): ClientParts {
+    const { identity } = client.#options
+    const [suite, requests, blocks] = [client.#suite, client.#requests, client.#blocks]
+    return { identity, suite, requests, blocks, ownHeight: client.#ownHeight }
   }
 
   /**
@@ -202,38 +198,6 @@ export class EtalonClient {
         ? this.#submissions.submit(transaction, false, signal)
         : this.#submissions.submitKeyed(transaction, signal)
     return this.#own(await cancellableCall(options, () => this.#encode(call, options), send))
-  }
-
-  /**
-   * Asks voters to run a measuring program on raw data, and records the result they attest. The raw data stays off the
-   * ledger. It is sent, in the order of `urls`, to as many voters as must sign: f + 1, or more if the setting
-   * `attestersMin` is higher. Another voter is asked only if one of those fails, disagrees or holds up the result. If
-   * possible, one of the voters belongs to neither the operator nor the software's manufacturer.
-   * @throws EtalonError `measuring/bad-input` if the program rejects the raw data, `measuring/not-calibrated`,
-   *   `measure/too-few-attesters`, and the errors of `submit`
-   * @example
-   * const { receipt, salt } = await client.measure({ system: 'flat-7', version: '1.0.0', rawData })
-   */
-  async measure(measurement: ProgramMeasurement, options: MeasureOptions = {}): Promise<AttestedMeasurement> {
-    const { identity } = this.#options
-    if (identity === undefined || !('signer' in identity)) {
-      const remedy = "Use a member's key. Only the organization's own replica knows a token."
-      throw new EtalonError('client/no-identity', 'a request for an attestation must be signed', { remedy })
-    }
-    return await measureProgram(
-      {
-        attesters: this.#attesters,
-        light: this.light,
-        suite: this.#suite,
-        refreshView: this.#requests.views.refresh,
-        newestHeight: async () => (await this.#blocks.newest())?.height ?? 0,
-        ownHeight: this.#ownHeight,
-        state: (key, minHeight) => this.state(key, { minHeight }),
-        submit: options.submit ?? ((args) => this.submit('measuring', 'measureAttested', args)),
-      },
-      measurement,
-      options,
-    )
   }
 
   /**

@@ -1,6 +1,6 @@
 import { nativeSuite } from '../base/crypto/native.js'
 import { EtalonError } from '../base/errors.js'
-import type { EtalonClient } from '../client/index.js'
+import type { CoreClient } from '../client/index.js'
 import { blockTimeOf } from '../client/reads/state-file.js'
 import type { TimeMs } from '../protocol/types/index.js'
 
@@ -11,7 +11,7 @@ const PROBED_KEY = 'governance/time'
  * Returns the time from which to count a deadline that a contract compares with block time: the later of this machine's
  * clock and block time. Block time comes from a certified header, so a lying replica cannot extend the deadline.
  */
-export async function contractTimeMs(client: Pick<EtalonClient, 'stateFile'>): Promise<TimeMs> {
+export async function contractTimeMs(client: Pick<CoreClient, 'stateFile'>): Promise<TimeMs> {
   try {
     const blockMs = blockTimeOf(nativeSuite.sha256, await client.stateFile(PROBED_KEY))
     return Math.max(Date.now(), blockMs)

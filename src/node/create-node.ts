@@ -4,9 +4,9 @@ import { claimLedger } from '../ledger/index.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { ReplicaInfo } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
+import type { Attester } from './api/attester.js'
 import { createApi } from './api/index.js'
 import { UNSET_READS } from './api/readers.js'
-import { AttestationService } from './attestation/service.js'
 import { unknownPeersText } from './checkup/unknown-peers.js'
 import type { NodeConfig } from './config/config.js'
 import { attestationOptions } from './config/config-defaults.js'
@@ -83,7 +83,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
   const { config, context, counters, openFiles, options, runtime } = running
   const { blocks, certificates, forwarder, growth, keyRing, ledger, live, replica, tip, transport, whereabouts } =
     running
-  const attester = new AttestationService(attestationOptions(config.attestation), context, {
+  const attester = options.createAttester?.(attestationOptions(config.attestation), context, {
     counters,
     keys: keyRing,
     ledger,
@@ -121,13 +121,13 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
 
 interface Services {
   readonly api: Closable
-  readonly attester: AttestationService
+  readonly attester: Attester | undefined
 }
 
 async function shutDown(running: Running, { api, attester }: Services, run: Run): Promise<void> {
   const { certificates, config, forwarder, growth, queryScheduler, replica, search, watchdog } = running
   queryScheduler.close()
-  attester.close()
+  attester?.close()
   certificates.stop()
   await Promise.all([search.stop(), api.close()]).finally(() => replica.stop().finally(() => watchdog.close()))
   forwarder.close()

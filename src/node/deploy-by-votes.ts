@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
 import type { VerifiedReceipt } from '../client/calls/verified-receipt.js'
-import type { EtalonClient } from '../client/index.js'
+import type { CoreClient } from '../client/index.js'
 import { uploadCalls } from '../contracts/code/store.js'
 import { type Change, GOVERNANCE } from '../contracts/governance/records.js'
 import type { ContractFile } from '../contracts/initial-state-check.js'
@@ -15,7 +15,7 @@ export type CodeChange = Extract<Change, { readonly kind: 'code' }>
 export type Admin = (method: 'upload' | 'propose' | 'vote', args: object) => Promise<VerifiedReceipt>
 
 export const adminOf =
-  (client: EtalonClient): Admin =>
+  (client: CoreClient): Admin =>
   (method, args) =>
     client.submit(GOVERNANCE as string, method as string, args)
 

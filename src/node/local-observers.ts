@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nativeSuite } from '../base/crypto/native.js'
 import { EtalonError } from '../base/errors.js'
-import { EtalonClient, type Identity, readMemberKey } from '../client/index.js'
+import { CoreClient, type Identity, readMemberKey } from '../client/index.js'
 import { CHANGES_MAX } from '../contracts/governance/methods/propose.js'
 import { GOVERNANCE } from '../contracts/governance/records.js'
 import { OBSERVERS_MAX } from '../contracts/governance/v2-5/observers.js'
@@ -79,9 +79,9 @@ export interface Admission {
  */
 export async function admitObservers({ genesis, urls, adminKeys, observers }: Admission): Promise<Height> {
   const clients = adminKeys.map(
-    (key) => new EtalonClient({ genesis, urls, identity: readMemberKey(key) as Identity, suite: nativeSuite }),
+    (key) => new CoreClient({ genesis, urls, identity: readMemberKey(key) as Identity, suite: nativeSuite }),
   )
-  const first = clients[0] as EtalonClient
+  const first = clients[0] as CoreClient
   const admitted = await first.query(GOVERNANCE, 'observers', {}).catch((error: unknown) => {
     if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
     const remedy = 'Start without observers and vote for `etalon org propose contract governance 2.5.0`, or start over.'

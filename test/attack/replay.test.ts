@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type EncodedTransaction, EtalonClient } from '../../src/client/index.js'
+import { type EncodedTransaction, EtalonClient } from '../../src/entries/client.js'
 import type { Outcome } from '../../src/replica/index.js'
 import { ByzantineMember } from '../support/byzantine.js'
 import { InProcessNetwork, until } from '../support/in-process.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { tableText } from '../../src/apps/readers/table/records.js'
+import { tableText } from '../../src/apps/common/table/records.js'
 import { recordFileText } from '../../src/metrology/formats/containers/file-text.js'
 
 /** Only bytes 0x80 to 0x9F distinguish Windows-1252 from Latin-1. */

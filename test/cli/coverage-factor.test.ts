@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { resultRows } from '../../src/apps/surveys/summary.js'
-import { errorText } from '../../src/apps/verify/fuel/dispenser-report.js'
-import { deviationText, FINDING_TITLES, RESULT_TITLES } from '../../src/apps/verify/fuel/phrases.js'
+import { errorText } from '../../src/apps/fuel/reports/dispenser-report.js'
+import { deviationText, FINDING_TITLES, RESULT_TITLES } from '../../src/apps/fuel/reports/phrases.js'
+import { resultRows } from '../../src/apps/fuel/surveys/summary.js'
 import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.js'
 import { quantityText } from '../../src/metrology/formats/quantity-text.js'
 

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { readCertificateFile, reportSignature } from '../../src/apps/verify/dcc/file.js'
-import type { SignatureReport } from '../../src/apps/verify/x509/report.js'
-import { readCertificates, readRevocationLists } from '../../src/apps/verify/x509/trust.js'
+import { readCertificateFile, reportSignature } from '../../src/apps/certificates/dcc/file.js'
+import type { SignatureReport } from '../../src/apps/common/x509/report.js'
+import { readCertificates, readRevocationLists } from '../../src/apps/common/x509/trust.js'
 import { signedContainer } from '../support/signed-container.js'
 import {
   FROM_MS,

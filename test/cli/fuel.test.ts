@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { readLevels } from '../../src/apps/readers/tank/levels.js'
+import { readLevels } from '../../src/apps/fuel/tank/levels.js'
 import { inProcess, temporaryFolder } from './support.js'
 
 /**

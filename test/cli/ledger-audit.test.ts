@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { LedgerAudit } from '../../src/apps/verify/ledger-audit.js'
+import { LedgerAudit } from '../../src/apps/evidence/ledger-audit.js'
 import { toHex } from '../../src/base/bytes.js'
 import { MerkleTree } from '../../src/base/crypto/merkle.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'

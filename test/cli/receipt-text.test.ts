@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { summarize } from '../../src/apps/verify/receipt-summary.js'
+import { summarize } from '../../src/apps/common/receipt-summary.js'
 import { receiptText } from '../../src/cli/text/receipt-text.js'
-import type { ProvenReceipt } from '../../src/client/index.js'
+import type { ProvenReceipt } from '../../src/entries/client.js'
 import type { ReplicaInfo } from '../../src/protocol/types/index.js'
 import { genesisOf } from '../contracts/support.js'
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/client/index.js'
 import { RETRY_MS } from '../../src/client/reads/block-stream.js'
 import { type ClientClock, machineClock } from '../../src/client/transport/environment.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { blockAt, GENESIS } from '../support/recorded.js'
 import { problem, recordedAnswer } from '../support/recorded-replica.js'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { EtalonClient } from '../../src/client/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { testGenesis } from '../support/in-process.js'
 
 const ANSWER = (): Response => Response.json({ height: 1, value: 7 })

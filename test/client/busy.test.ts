@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import { EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
+import { EtalonClient, OutcomeUnknownError } from '../../src/entries/client.js'
 import { testGenesis } from '../support/in-process.js'
 
 /** A server that tells the time, and answers submissions with these problems, in order. */

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type ClientOptions, EtalonClient, type ProvenReceipt, type Submitted } from '../../src/client/index.js'
+import { type ClientOptions, EtalonClient, type ProvenReceipt, type Submitted } from '../../src/entries/client.js'
 import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN } from '../support/in-process.js'
 import { problem } from '../support/stand-ins.js'
 

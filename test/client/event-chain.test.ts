@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type EtalonClient, eventsOfChain, measuringLog } from '../../src/client/index.js'
+import { type EtalonClient, eventsOfChain, measuringLog } from '../../src/entries/client.js'
 
 /**
  * docs/explanation/contracts/measuring.md, "Systems and their event log": a reader that goes backwards detects missing

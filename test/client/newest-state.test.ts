@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { judgeAnchored, LightClient, readLogExport, readStateFile } from '../../src/client/index.js'
 import { newestOf } from '../../src/client/reads/quorum-read.js'
+import { judgeAnchored, LightClient, readLogExport, readStateFile } from '../../src/entries/client.js'
 import { GENESIS, recorded } from '../support/recorded.js'
 
 /** A state that is proven but old hides later events, such as a revocation. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type ClientOptions, EtalonClient } from '../../src/client/index.js'
+import { type ClientOptions, EtalonClient } from '../../src/entries/client.js'
 import { testGenesis } from '../support/in-process.js'
 
 /** Stand-ins for replicas, and a clock that moves to the next timer whenever nothing else is left to do. */

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { EtalonClient } from '../../src/client/index.js'
+import type { EtalonClient } from '../../src/entries/client.js'
 import { viewLinks } from '../../src/replica/index.js'
 import { InProcessNetwork, PATIENT, testReplica, testSigner, until } from '../support/in-process.js'
 import { testRecovery } from '../support/recovery.js'

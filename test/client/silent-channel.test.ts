@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { EtalonClient, type WebSocketLike } from '../../src/client/index.js'
 import { CHANNEL_ANSWER_MS_MAX } from '../../src/client/transport/channel.js'
+import { EtalonClient, type WebSocketLike } from '../../src/entries/client.js'
 import { testGenesis } from '../support/in-process.js'
 
 const TIMEOUT_MS = 1_000

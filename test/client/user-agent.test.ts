@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { RELEASE } from '../../src/base/release.js'
-import { EtalonClient } from '../../src/client/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { testGenesis } from '../support/in-process.js'
 
 it("a channel's upgrade has a User-Agent", async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/client/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { networkIdOf } from '../../src/protocol/codec/genesis.js'
 import { decodeTransaction, isRefused } from '../../src/protocol/codec/transaction.js'
 import { testGenesis, testSigner } from '../support/in-process.js'

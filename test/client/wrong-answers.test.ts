@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
+import { EtalonClient, OutcomeUnknownError } from '../../src/entries/client.js'
 import { BLOCKS, blockAt, GENESIS, LINKS, recorded } from '../support/recorded.js'
 
 /** Replicas return genuine responses that belong to a different request. */

@@ -1,5 +1,5 @@
 import { fromDigits, toDigits } from '../../src/base/crypto/paillier.js'
-import { contributionStatement } from '../../src/client/index.js'
+import { contributionStatement } from '../../src/entries/client.js'
 import { activate, meterKey, OTHER_PUBLIC, Privacy, PUBLIC, SECRETS } from './privacy-support.js'
 import { type Chain, hashOf, transaction } from './support.js'
 

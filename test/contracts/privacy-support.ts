@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { fromDigits } from '../../src/base/crypto/paillier.js'
-import { contributionStatement, encryptReading, openProduct, paillierPublicPart } from '../../src/client/index.js'
+import { contributionStatement, encryptReading, openProduct, paillierPublicPart } from '../../src/entries/client.js'
 import { remembered } from '../support/remembered.js'
 import { newKey, type TestKey, testKey } from './pki-support.js'
 import { type Chain, hashOf, type Result } from './support.js'

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
 
-const ENTRIES = ['index', 'client/index', 'contracts/index'].map((name) => resolve(`dist/src/${name}.d.ts`))
+const ENTRIES = ['index', 'entries/client', 'contracts/index'].map((name) => resolve(`dist/src/${name}.d.ts`))
 
 /** Programs that use the package compile its declaration files. `npm run check` tests their documentation. */
 describe('the entry points of the package', () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { EtalonClient } from '../../src/client/index.js'
 import { defineContract } from '../../src/contracts/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { type Network, startNetwork } from '../../src/index.js'
 import { attributionAt } from '../../src/node/api/call-attribution.js'
 import { handWritten } from '../support/built-code.js'

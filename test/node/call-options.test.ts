@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient, encodeCall } from '../../src/client/index.js'
 import { Count, defineContract, Name, object, Type, table } from '../../src/contracts/index.js'
-import { type Network, startNetwork } from '../../src/node/embedded/start-network.js'
+import { EtalonClient, encodeCall } from '../../src/entries/client.js'
+import { type Network, startNetwork } from '../../src/index.js'
 
 const paid = table<number>('paid')
 const till = defineContract({

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { EtalonClient } from '../../src/client/index.js'
 import { defineContract } from '../../src/contracts/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { type Network, startNetwork } from '../../src/index.js'
 import { silent } from '../support/in-process.js'
 

@@ -10,9 +10,9 @@ import {
   type Schema,
 } from '../../src/contracts/index.js'
 import { TestNetwork } from '../../src/contracts/test-network.js'
+import { createNode } from '../../src/entries/node.js'
+import { startNetwork } from '../../src/index.js'
 import { type NodeConfig, readConfig } from '../../src/node/config/config.js'
-import { createNode } from '../../src/node/embed.js'
-import { startNetwork } from '../../src/node/embedded/start-network.js'
 import { inProcess, spawned, temporaryFolder } from '../cli/support.js'
 import { silent } from '../support/in-process.js'
 

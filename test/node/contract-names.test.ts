@@ -6,8 +6,8 @@ import { nextVersion } from '../../src/contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS, defineContract, foundingVersions } from '../../src/contracts/index.js'
 import { logbook } from '../../src/contracts/logbook/contract.js'
 import { TestNetwork } from '../../src/contracts/test-network.js'
+import { startNetwork } from '../../src/index.js'
 import { contractNameFindings } from '../../src/node/checkup/contract-names.js'
-import { startNetwork } from '../../src/node/embedded/start-network.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 
 const add = { handler: () => null }

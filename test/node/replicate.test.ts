@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, expectTypeOf, it, vi } from 'vitest'
-import { OutcomeUnknownError } from '../../src/client/index.js'
 import { defineContract, defineLog } from '../../src/contracts/index.js'
+import { OutcomeUnknownError } from '../../src/entries/client.js'
 import type { LogBlock } from '../../src/index.js'
 import { BUFFERED_BYTES_MAX } from '../../src/node/embedded/log/log-reader.js'
 import { COMMAND_BYTES_MAX } from '../../src/node/embedded/log/log-writer.js'

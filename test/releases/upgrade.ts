@@ -4,9 +4,9 @@ import { join, resolve } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { otherNode } from '../../scripts/other-node.mjs'
 import { RELEASE } from '../../src/base/release.js'
-import type * as Client from '../../src/client/index.js'
-import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import type * as Client from '../../src/entries/client.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import type * as Node from '../../src/index.js'
 import { lastJson, spawned } from '../cli/support.js'
 import { testKey } from '../contracts/pki-support.js'
@@ -97,7 +97,7 @@ async function replace(id: number, release: string): Promise<void> {
 /** A network that the previous release founds and runs, under a load from the client of that release. */
 async function found(): Promise<void> {
   const { LocalCluster } = await importReleased<typeof Node>(PREVIOUS, 'src/index.js')
-  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(PREVIOUS, 'src/client/index.js')
+  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(PREVIOUS, 'src/entries/client.js')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
   released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(PREVIOUS), 'dist/bundle/cli/main.js'), 'start'])

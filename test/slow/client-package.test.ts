@@ -9,7 +9,7 @@ import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.js'
 import { ERRORS } from '../../src/base/error-catalogue.js'
-import { p256Signer } from '../../src/client/index.js'
+import { p256Signer } from '../../src/entries/client.js'
 import { contentsOf, packagesLicensedIn, readBom } from '../support/bill-of-materials.js'
 import { installPackage } from '../support/install-package.js'
 import { soleNode } from '../support/real-network.js'
@@ -124,9 +124,7 @@ describe('the package etalon-client', () => {
     const code = readFileSync(path, 'utf8')
     expect(ts.preProcessFile(code, true, true).importedFiles).toEqual([])
     expect(gzipSync(code).length).toBeLessThan(BROWSER_BYTES_MAX)
-    const { parseGenesis } = (await import(
-      pathToFileURL(path).href
-    )) as typeof import('../../src/client/browser/index.js')
+    const { parseGenesis } = (await import(pathToFileURL(path).href)) as typeof import('../../src/entries/browser.js')
     const { remedy } = ERRORS['genesis/invalid']
     expect(() => parseGenesis('[]')).toThrow(expect.objectContaining({ code: 'genesis/invalid', remedy }))
   })

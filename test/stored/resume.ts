@@ -1,5 +1,5 @@
 import { expect, vi } from 'vitest'
-import type { EtalonClient } from '../../src/client/index.js'
+import type { EtalonClient } from '../../src/entries/client.js'
 import { RealNetwork } from '../support/real-network.js'
 import type { Place } from './support.js'
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { type ClientSigner, LightClient } from '../../src/client/index.js'
+import { type ClientSigner, LightClient } from '../../src/entries/client.js'
 import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
 import type { Genesis } from '../../src/protocol/types/index.js'
 

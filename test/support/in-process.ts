@@ -6,13 +6,6 @@ import { MemoryLevel } from 'memory-level'
 import { fromHex, toHex } from '../../src/base/bytes.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
-import {
-  type ClientSigner,
-  type EncodedTransaction,
-  EtalonClient,
-  encodeCall,
-  type Identity,
-} from '../../src/client/index.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../../src/consensus/index.js'
 import {
   BUILT_IN_CONTRACTS,
@@ -21,6 +14,13 @@ import {
   type ProposalRecord,
   type Runtime,
 } from '../../src/contracts/index.js'
+import {
+  type ClientSigner,
+  type EncodedTransaction,
+  EtalonClient,
+  encodeCall,
+  type Identity,
+} from '../../src/entries/client.js'
 import { type Database, openLedger, openWriteAheadLog } from '../../src/ledger/index.js'
 import { type Api, type ApiOptions, createApi } from '../../src/node/api/index.js'
 import { createSigner } from '../../src/node/keys/signer.js'

@@ -12,7 +12,7 @@ const CLIENT_OPTIONS = 'export interface ClientOptions extends Environment {'
 export const CHANGES: Readonly<Record<string, Plant>> = {
   'a removed type': ['index.d.ts', /\bLogFields,/, '', 'types etalon LogFields: is missing'],
   'a removed value': [
-    'client/index.js',
+    'entries/client.js',
     /\bparseReceiptCode\b/,
     'parseReceiptCode as parseCode',
     'values etalon/client functions: has lost .parseReceiptCode',

@@ -1,4 +1,4 @@
-import type { IntervalOptions } from '../../src/apps/readers/intervals/options.js'
+import type { IntervalOptions } from '../../src/apps/meters/readers/intervals/options.js'
 import { Random } from '../../src/base/random.js'
 import { LANGUAGES } from './interval-languages.js'
 

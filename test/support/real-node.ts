@@ -4,8 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { createAttester } from '../../src/apps/measuring/attestation/service.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { encodeCall } from '../../src/client/index.js'
+import { encodeCall } from '../../src/entries/client.js'
 import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
 import { LiveOptions } from '../../src/node/config/live-options.js'
 import { type NodeParts, startNode, type TunedOptions } from '../../src/node/create-node.js'
@@ -106,7 +107,7 @@ export class RealNode {
   async start(options: Partial<TunedOptions> = {}): Promise<NodeParts> {
     const config = readConfig(this.configPath)
     const live = new LiveOptions(config)
-    const parts = await startNode(config, { logger: this.#logger, live, ...options })
+    const parts = await startNode(config, { logger: this.#logger, live, createAttester, ...options })
     await this.#parts?.stop()
     this.#parts = parts
     this.#live = live

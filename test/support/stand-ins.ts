@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type ClientOptions, EtalonClient } from '../../src/client/index.js'
 import { HEIGHT_KEY } from '../../src/client/reads/quorum-read.js'
+import { type ClientOptions, EtalonClient } from '../../src/entries/client.js'
 import { type InProcessNetwork, testSigner } from './in-process.js'
 
 /** What a client finds behind its addresses: real replicas, or stand-ins that replay their earlier, signed answers. */

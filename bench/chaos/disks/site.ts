@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { readMemberKey } from '../../../src/client/index.js'
+import { readMemberKey } from '../../../src/entries/client.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { type ClusterReplica, LocalCluster } from '../../../src/node/local-cluster.js'
 import { Load } from '../clients.js'

@@ -16,7 +16,7 @@ async function throughNode(): Promise<Pay> {
 }
 
 async function throughClient(): Promise<Pay> {
-  const { EtalonClient, parseGenesis, readMemberKey } = await import('../../../src/client/index.js')
+  const { EtalonClient, parseGenesis, readMemberKey } = await import('../../../src/entries/client.js')
   const genesis = parseGenesis(readFileSync(genesisFile, 'utf8'))
   const client = new EtalonClient({ genesis, urls, identity: readMemberKey(readFileSync(keyFile, 'utf8')) })
   return ({ args, options }) => client.contract(invoices).pay(args, options)

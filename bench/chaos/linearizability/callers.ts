@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { EtalonError, OutcomeUnknownError } from '../../../src/client/index.js'
+import { EtalonError, OutcomeUnknownError } from '../../../src/entries/client.js'
 import { type Completion, type Invocation, nowUs, type Recorder } from './history.js'
 
 /** Shorter than many faults, so that calls are abandoned while their outcome is open, ms. */

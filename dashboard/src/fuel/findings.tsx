@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import { deviationOf, ODDS_MAX, type ResultStatus, roundedOdds } from '../../../src/apps/verify/fuel/figures.js'
+import { deviationOf, ODDS_MAX, type ResultStatus, roundedOdds } from '../../../src/apps/fuel/browser.js'
 import type {
   StationFinding,
   StationInspection,

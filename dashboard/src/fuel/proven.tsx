@@ -1,4 +1,4 @@
-import type { FuelEvidence } from '../../../src/apps/verify/fuel/evidence.js'
+import type { FuelEvidence } from '../../../src/apps/fuel/browser.js'
 import { Card } from '../parts/card.js'
 import { Value } from '../parts/value.js'
 import { Station } from './station.js'

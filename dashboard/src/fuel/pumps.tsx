@@ -1,10 +1,5 @@
-import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
-import {
-  flaggedPumps,
-  flaggedResults,
-  hiddenPumps,
-  type PumpResultWithStatus,
-} from '../../../src/apps/verify/fuel/figures.js'
+import type { StationWithResults } from '../../../src/apps/fuel/browser.js'
+import { flaggedPumps, flaggedResults, hiddenPumps, type PumpResultWithStatus } from '../../../src/apps/fuel/browser.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { JudgedPump } from '../../../src/contracts/fuel/v1-1/records.js'
 import { formatDate, withFuelCoverage } from '../format.js'

@@ -1,4 +1,4 @@
-import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
+import type { StationWithResults } from '../../../src/apps/fuel/browser.js'
 import {
   asOf,
   deviationOf,
@@ -7,7 +7,7 @@ import {
   holdsUntilMs,
   statusOf,
   worseLately,
-} from '../../../src/apps/verify/fuel/figures.js'
+} from '../../../src/apps/fuel/browser.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import { formatDate, formatPpm, formatTime, withFuelCoverage } from '../format.js'
 import { Card } from '../parts/card.js'

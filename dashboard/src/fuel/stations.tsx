@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks'
-import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
-import { deviationOf, flaggedPumps, isAlarming } from '../../../src/apps/verify/fuel/figures.js'
+import type { StationWithResults } from '../../../src/apps/fuel/browser.js'
+import { deviationOf, flaggedPumps, isAlarming } from '../../../src/apps/fuel/browser.js'
 import type { QueryResult } from '../../../src/client/calls/typed.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'

@@ -1,5 +1,9 @@
-import { type ApprovedInstrument, instrumentsOfApproval } from '../../../src/apps/meters/approval-instruments.js'
-import { approvalStateKey, approvalStatus } from '../../../src/apps/meters/type-approval.js'
+import {
+  type ApprovedInstrument,
+  approvalStateKey,
+  approvalStatus,
+  instrumentsOfApproval,
+} from '../../../src/apps/meters/browser.js'
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import { formatNumber } from '../format.js'
 import { useData } from '../live.js'

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import { type ApprovalStatus, readApproval } from '../../../src/apps/meters/type-approval.js'
-import { entitlementOf, instrumentStateKey } from '../../../src/client/records/pki.js'
+import { type ApprovalStatus, readApproval } from '../../../src/apps/meters/browser.js'
+import { entitlementOf, instrumentStateKey } from '../../../src/apps/records/index.js'
 import {
   type HistoryEntry,
   type InstrumentRecord,

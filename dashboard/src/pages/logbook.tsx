@@ -1,5 +1,5 @@
+import { listLog } from '../../../src/apps/logbook/index.js'
 import type { QueryResult } from '../../../src/client/calls/typed.js'
-import { listLog } from '../../../src/client/logbook.js'
 import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/records.js'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
 import { filtered, useAddress } from '../address.js'

@@ -1,4 +1,4 @@
-import { measuringLog } from '../../../src/client/measuring/measuring.js'
+import { measuringLog } from '../../../src/apps/measuring/browser.js'
 import { type ChainedEvent, eventsOfChain } from '../../../src/client/reads/event-chain.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
 import { isProgram } from '../../../src/contracts/measuring/v1-2/records.js'

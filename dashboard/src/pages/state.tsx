@@ -1,4 +1,4 @@
-import { fuelEvidenceOf } from '../../../src/apps/verify/fuel/evidence.js'
+import { fuelEvidenceOf } from '../../../src/apps/fuel/browser.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import { readStateFile } from '../../../src/client/reads/state-file.js'
 import { ProvenFuel } from '../fuel/proven.js'

@@ -1,11 +1,10 @@
-import { readApproval } from '../../../src/apps/meters/type-approval.js'
+import { judgeResult } from '../../../src/apps/measuring/browser.js'
+import { readApproval } from '../../../src/apps/meters/browser.js'
+import { currentVerdict, instrumentStateKey, judgeAnchored, resultSigner } from '../../../src/apps/records/index.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
-import type { EtalonClient } from '../../../src/client/client.js'
-import { judgeResult } from '../../../src/client/measuring/result-verdict.js'
+import type { CoreClient } from '../../../src/client/client.js'
 import { readStateFile } from '../../../src/client/reads/state-file.js'
-import { currentVerdict, judgeAnchored, resultSigner } from '../../../src/client/records/anchored-key.js'
-import { instrumentStateKey } from '../../../src/client/records/pki.js'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../../src/protocol/chain/index.js'
 import { useData } from '../live.js'
@@ -31,7 +30,7 @@ async function check(id: string): Promise<CheckedReceipt> {
 
 /** Judges the key of a reading by a state file, so that the reader can save what the verdict is based on. */
 async function judged(
-  client: EtalonClient,
+  client: CoreClient,
   receipt: VerifiedReceipt,
 ): Promise<Pick<CheckedReceipt, 'current' | 'signer' | 'state' | 'typeApproval'>> {
   const named = receipt.events.find(({ name }) => name === 'pki/anchored')?.data ?? resultSigner(receipt)

@@ -1,4 +1,4 @@
-import type { ApprovalStatus, CheckedApproval } from '../../../src/apps/meters/type-approval.js'
+import type { ApprovalStatus, CheckedApproval } from '../../../src/apps/meters/browser.js'
 import { formatTime } from '../format.js'
 import { nameOf } from '../names.js'
 import { t } from '../texts.js'

@@ -1,4 +1,4 @@
-import { type ListedArchive, listArchives, runsPki22 } from '../../../src/client/records/archive-list.js'
+import { type ListedArchive, listArchives, runsPki22 } from '../../../src/apps/records/index.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatTime } from '../format.js'
 import { useCurrent } from '../live.js'

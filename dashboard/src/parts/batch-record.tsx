@@ -1,7 +1,10 @@
-import { type BatchRecordVerdict, outcomeOf } from '../../../src/client/records/batch-record.js'
-import { readCorrectedRecord } from '../../../src/client/records/corrected-record.js'
-import type { FleetRecordVerdict } from '../../../src/client/records/fleet-record.js'
-import { signedTimeOfRecord } from '../../../src/client/records/signed-time.js'
+import type { FleetRecordVerdict } from '../../../src/apps/records/index.js'
+import {
+  type BatchRecordVerdict,
+  outcomeOf,
+  readCorrectedRecord,
+  signedTimeOfRecord,
+} from '../../../src/apps/records/index.js'
 import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'

@@ -1,9 +1,6 @@
 import { useCallback, useState } from 'preact/hooks'
-import type { Wording } from '../../../src/apps/verify/bill/wording.js'
-import { parseBilled } from '../../../src/client/series/bill.js'
-import type { SeriesCharge } from '../../../src/client/series/energy.js'
-import type { Period } from '../../../src/client/series/findings.js'
-import type { SeriesOptions } from '../../../src/client/series/verdict.js'
+import type { Period, SeriesCharge, SeriesOptions, Wording } from '../../../src/apps/bills/index.js'
+import { parseBilled } from '../../../src/apps/bills/index.js'
 import { withDecimalPoint } from '../amount.js'
 import { t } from '../verify-texts.js'
 

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { EtalonClient } from '../../../src/client/client.js'
+import type { CoreClient } from '../../../src/client/client.js'
 import type { ChainedEvent } from '../../../src/client/reads/event-chain.js'
 import { formatNumber } from '../format.js'
 import { verifyingClient } from '../proofs.js'
@@ -12,7 +12,7 @@ const PAGE = 10
 const PROGRESS_EVERY = 25
 
 interface Selection<Event> {
-  readonly source: (client: EtalonClient) => AsyncGenerator<Event>
+  readonly source: (client: CoreClient) => AsyncGenerator<Event>
   /** Describes the search, if there is one. Changing it restarts the search. */
   readonly filter?: string | undefined
   readonly isShown?: (event: Event) => boolean

@@ -1,4 +1,4 @@
-import { type CodeFile, provenCode } from '../../../src/apps/code/proven-code.js'
+import { type CodeFile, provenCode } from '../../../src/apps/code/browser.js'
 import type { DeclaredMethod } from '../../../src/contracts/code/code-file.js'
 import { formatNumber } from '../format.js'
 import { useData } from '../live.js'

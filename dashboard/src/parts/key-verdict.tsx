@@ -1,4 +1,4 @@
-import { keyReason } from '../../../src/client/records/key-reason.js'
+import { keyReason } from '../../../src/apps/records/index.js'
 import type { BatchLegalVerdict } from '../../../src/metrology/rules/pki/batch-verdict.js'
 import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
 import { formatTime } from '../format.js'

@@ -1,4 +1,4 @@
-import type { SignedTime } from '../../../src/client/records/signed-time.js'
+import type { SignedTime } from '../../../src/apps/records/index.js'
 import { type CsvFields, isoTime } from '../csv.js'
 import { formatLocalTime } from '../format.js'
 import { t } from '../texts.js'

@@ -1,8 +1,13 @@
 import { useState } from 'preact/hooks'
-import { describeProposal, type ProposalDescription } from '../../../src/apps/proposals/describe.js'
-import { PHRASES, type Phrase, phraseText } from '../../../src/apps/proposals/phrases.js'
-import { ProvenProposals } from '../../../src/apps/proposals/proven-proposals.js'
-import { LANGUAGES } from '../../../src/apps/verify/bill/languages.js'
+import { LANGUAGES } from '../../../src/apps/bills/index.js'
+import {
+  describeProposal,
+  PHRASES,
+  type Phrase,
+  type ProposalDescription,
+  ProvenProposals,
+  phraseText,
+} from '../../../src/apps/proposals/index.js'
 import { escaped } from '../../../src/base/visible-text.js'
 import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../../src/contracts/governance/records.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'

@@ -1,5 +1,5 @@
-import type { JudgedRecord } from '../../../src/client/records/anchored-key.js'
-import { isDated, signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
+import type { JudgedRecord } from '../../../src/apps/records/index.js'
+import { isDated, signedTimeOfReceipt } from '../../../src/apps/records/index.js'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
 import { onChosenClock } from '../format.js'
 import { formatQuantity } from '../quantity.js'

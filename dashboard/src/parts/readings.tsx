@@ -1,5 +1,10 @@
-import { type JudgedRecord, judgedRecords } from '../../../src/client/records/anchored-key.js'
-import { canBeWithin, isDated, signedTimeOfReceipt } from '../../../src/client/records/signed-time.js'
+import {
+  canBeWithin,
+  isDated,
+  type JudgedRecord,
+  judgedRecords,
+  signedTimeOfReceipt,
+} from '../../../src/apps/records/index.js'
 import { useAddress } from '../address.js'
 import { isoTime } from '../csv.js'
 import { formatNumber, timeOnDay } from '../format.js'

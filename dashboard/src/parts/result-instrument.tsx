@@ -1,4 +1,4 @@
-import type { ResultVerdicts } from '../../../src/client/measuring/result-verdict.js'
+import type { ResultVerdicts } from '../../../src/apps/measuring/browser.js'
 import { t } from '../texts.js'
 import { Findings } from './findings.js'
 import { KeyVerdict } from './key-verdict.js'

@@ -1,4 +1,4 @@
-import { runsPki22 } from '../../../src/client/records/archive-list.js'
+import { runsPki22 } from '../../../src/apps/records/index.js'
 import { defaultKey, type InstrumentRecord, standingOf } from '../../../src/metrology/rules/pki/key-status.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { useData } from '../live.js'

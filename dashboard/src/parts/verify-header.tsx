@@ -1,4 +1,4 @@
-import { LANGUAGES, type Language } from '../../../src/apps/verify/bill/languages.js'
+import { LANGUAGES, type Language } from '../../../src/apps/bills/index.js'
 import { chooseLanguageInAddress, currentLanguage } from '../texts.js'
 import { t } from '../verify-texts.js'
 

@@ -1,4 +1,4 @@
-import { KEY_REASONS } from '../../../src/client/records/key-reason.js'
+import { KEY_REASONS } from '../../../src/apps/records/index.js'
 
 /** Texts of instruments, their keys and their readings. */
 export const INSTRUMENTS = {

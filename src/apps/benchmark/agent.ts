@@ -10,7 +10,7 @@ import { compiledFile } from '../../base/compiled-file.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { RELEASE } from '../../base/release.js'
-import { EtalonClient, parseGenesis } from '../../client/index.js'
+import { CoreClient } from '../../client/index.js'
 import { askReplica } from '../../client/transport/ask.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
@@ -19,7 +19,8 @@ import { forkReplica } from '../../node/fork-replica.js'
 import { type Admission, admitObservers } from '../../node/local-observers.js'
 import { freePorts } from '../../node/local-ports.js'
 import { usableCores } from '../../node/machine/cgroup.js'
-import { type Comparison, compare } from '../operations/compare-replicas.js'
+import { parseGenesis } from '../../protocol/codec/genesis.js'
+import { type Comparison, compare } from '../operations/index.js'
 import { type Behaviour, CONTROL } from './behaviours.js'
 import { Links, type LinksOrder } from './links.js'
 import { Load, type MixedWorkload, type Step } from './load.js'
@@ -287,14 +288,13 @@ export class Agent {
     const { replicas, auth } = order
     const genesis = parseGenesis(order.genesis)
     const clients = replicas.map(
-      ({ url, token }) => new EtalonClient({ genesis, urls: [url], token, suite: nativeSuite }),
+      ({ url, token }) => new CoreClient({ genesis, urls: [url], token, suite: nativeSuite }),
     )
     const urls = replicas.map(({ url }) => url)
     const freshReaders = urls.map(
-      (_, home) =>
-        new EtalonClient({ genesis, urls: [...urls.slice(home), ...urls.slice(0, home)], suite: nativeSuite }),
+      (_, home) => new CoreClient({ genesis, urls: [...urls.slice(home), ...urls.slice(0, home)], suite: nativeSuite }),
     )
-    const { networkId } = (clients[0] as EtalonClient).light
+    const { networkId } = (clients[0] as CoreClient).light
     const senders = { networkId, organizations: replicas.map(({ organization }) => organization), auth }
     const workload = await this.workloadOf(senders, order)
     this.#load = await Load.connect(clients, workload, order.firstClient, freshReaders)

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { toHex } from '../../base/bytes.js'
 import { CURVES } from '../../base/crypto/curves.js'
 import { possessionStatement, timedRecordStatement } from '../../metrology/rules/pki/statements.js'
-import { energyReading, ocmfRecord } from '../demo/ocmf.js'
+import { energyReading, ocmfRecord } from '../demo/index.js'
 
 /** The curves that real meters use, with their names in OpenSSL and in OCMF. */
 export const FLEET_CURVES = {

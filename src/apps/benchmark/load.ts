@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
-import type { Channel, EncodedTransaction, EtalonClient, Submitted } from '../../client/index.js'
+import type { Channel, CoreClient, EncodedTransaction, Submitted } from '../../client/index.js'
 import { pollUntil } from '../../platform/timers.js'
 import { type LoadResult, Measurement } from './measurement.js'
 
@@ -85,8 +85,8 @@ interface Pending {
  * latency of every transaction that it delays.
  */
 export class Load {
-  readonly #replicas: readonly EtalonClient[]
-  readonly #freshReaders: readonly EtalonClient[]
+  readonly #replicas: readonly CoreClient[]
+  readonly #freshReaders: readonly CoreClient[]
   readonly #workload: MixedWorkload
   readonly #channels = new Map<number, Channel>()
   readonly #pending = new Set<Pending>()
@@ -106,10 +106,10 @@ export class Load {
   #failure: Error | undefined
 
   private constructor(
-    replicas: readonly EtalonClient[],
+    replicas: readonly CoreClient[],
     workload: MixedWorkload,
     firstClient: number,
-    freshReaders: readonly EtalonClient[],
+    freshReaders: readonly CoreClient[],
   ) {
     this.#freshReaders = freshReaders
     this.#firstClient = firstClient
@@ -124,7 +124,7 @@ export class Load {
    * @throws EtalonError `client/unreachable`
    */
   static async connect(
-    replicas: readonly EtalonClient[],
+    replicas: readonly CoreClient[],
     workload: MixedWorkload,
     firstClient = 0,
     freshReaders = replicas,
@@ -222,7 +222,7 @@ export class Load {
   }
 
   async #connect(replica: number): Promise<void> {
-    const channel = await (this.#replicas[replica] as EtalonClient).channel()
+    const channel = await (this.#replicas[replica] as CoreClient).channel()
     if (this.#isClosed) return channel.close()
     this.#channels.set(replica, channel)
     void channel.closed.then(() => {
@@ -292,7 +292,7 @@ export class Load {
   async #query(pending: Pending, { home, contract, query, args, fresh = false }: NextQuery): Promise<void> {
     pending.isQuery = true
     try {
-      const client = (fresh ? this.#freshReaders : this.#replicas)[home] as EtalonClient
+      const client = (fresh ? this.#freshReaders : this.#replicas)[home] as CoreClient
       await client.query(contract, query, args as never, { fresh })
       this.finalized += 1
       this.#measurement?.queried(pending.dueMs)

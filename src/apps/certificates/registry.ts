@@ -1,8 +1,8 @@
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { DCC_ITEMS_MAX, type DccRecord, type DccStatus, dccStatus, logbookKeys } from '../../contracts/index.js'
-import type { Say } from '../progress.js'
-import type { Certificate } from '../verify/dcc/certificate.js'
-import type { SignatureReport } from '../verify/x509/report.js'
+import type { Say } from '../common/progress.js'
+import type { SignatureReport } from '../common/x509/report.js'
+import type { Certificate } from './dcc/certificate.js'
 
 /**
  * Maximum total length of the certificate items in one transaction, in characters of JSON. This leaves room for the
@@ -51,7 +51,7 @@ interface Found {
  * lists them, but each record is verified by a proof, so a lying replica can only hide a record.
  */
 export async function findRecord(
-  client: EtalonClient,
+  client: CoreClient,
   { identifier, hash, laboratory }: Certificate,
   issuer: string | undefined,
 ): Promise<Found> {

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { GOVERNANCE } from '../../contracts/governance/records.js'
 import { assertInitialState, runsGenesis } from '../../contracts/initial-state-check.js'
 import { SandboxFailed } from '../../contracts/sandbox/faults.js'
@@ -28,7 +28,7 @@ export function sampleGenesisWarnings({ text, declaration }: CodeFile): readonly
  * it. Returns warnings.
  * @throws EtalonError `code/invalid` if the contract would start without its initial state
  */
-export async function checkInitialState(client: EtalonClient, file: CodeFile): Promise<readonly string[]> {
+export async function checkInitialState(client: CoreClient, file: CodeFile): Promise<readonly string[]> {
   const { declaration } = file
   if (declaration.kind !== 'contract' || !declaration.genesis) return []
   const { name, version } = declaration

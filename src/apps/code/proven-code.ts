@@ -1,6 +1,6 @@
 import { nobleSuite } from '../../base/crypto/noble.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { type Declaration, readCodeFile } from '../../contracts/code/code-file.js'
 import { type CodeRecord, codeFiles, codeParts } from '../../contracts/code/store.js'
 import { hashText } from '../../contracts/engine/text.js'
@@ -20,7 +20,7 @@ export interface CodeFile<K = Declaration['kind']> {
  * @throws EtalonError `code/unknown` if its parts do not form a valid code file with this hash, for example because it
  * is removed while it is being read
  */
-export async function provenCode(client: EtalonClient, contract: string, hash: Digest): Promise<CodeFile | undefined> {
+export async function provenCode(client: CoreClient, contract: string, hash: Digest): Promise<CodeFile | undefined> {
   const { value, height } = await client.state(`${contract}/${codeFiles.key(hash)}`)
   if (value === undefined) return undefined
   const keys = Array.from({ length: (value as CodeRecord).parts }, (_, part) => codeParts.key([hash, part]))

@@ -4,9 +4,10 @@ import { toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import type { Random } from '../../base/random.js'
-import { commitArguments, commitReading, type MemberKey, revealArguments } from '../../client/index.js'
+import { type MemberKey } from '../../client/index.js'
 import { createSigner } from '../../node/keys/signer.js'
-import type { Scene, Stage } from './stage.js'
+import type { Scene, Stage } from '../common/stage.js'
+import { commitArguments, commitReading, revealArguments } from '../fuel/index.js'
 
 /** The stations of the analysed region, and those of a second region where an inspection found under-delivery. */
 const STATIONS = ['airport', 'bridge', 'harbour', 'market']

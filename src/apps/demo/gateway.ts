@@ -2,10 +2,10 @@ import { join } from 'node:path'
 import { destination, pino } from 'pino'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { DAY_MS } from '../../base/units.js'
-import { EtalonClient } from '../../client/index.js'
+import { CoreClient } from '../../client/index.js'
 import type { LocalCluster } from '../../node/local-cluster.js'
 import { claimPorts } from '../../node/local-ports.js'
-import { type Gateway, startGateway } from '../gateway/gateway.js'
+import { type Gateway, startGateway } from '../gateway/index.js'
 import { HOUSEHOLD_OPERATOR as organization } from './households.js'
 import { adminIdentity } from './world.js'
 
@@ -19,7 +19,7 @@ const PORT = 8_099
 export async function startDemoGateway(cluster: LocalCluster, hasUsualPort: boolean): Promise<Gateway> {
   const urls = cluster.running().map(({ url }) => url)
   const identity = adminIdentity(cluster, organization)
-  const client = new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
+  const client = new CoreClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
   const http = { host: '127.0.0.1', port: hasUsualPort && (await claimPorts(PORT, 1)) ? PORT : 0, tokens: {} }
   const settings = {
     mode: 'batch',

@@ -4,10 +4,11 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { Random } from '../../base/random.js'
-import { EtalonClient, type Identity, type VerifiedReceipt } from '../../client/index.js'
+import { CoreClient, type Identity, type VerifiedReceipt } from '../../client/index.js'
 import type { Entries } from '../../node/api/responses.js'
 import { createSigner } from '../../node/keys/signer.js'
 import type { LocalCluster } from '../../node/local-cluster.js'
+import type { Scene, Stage, Submit } from '../common/stage.js'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
 import { fuelScene } from './fuel.js'
 import { governanceScene } from './governance.js'
@@ -18,7 +19,6 @@ import { measuringScene } from './measuring.js'
 import { privacyScene } from './privacy.js'
 import { recallScene } from './recall.js'
 import { downloadFromSmartMeter } from './smart-meter.js'
-import type { Scene, Stage, Submit } from './stage.js'
 import { chargeAtStation, saveSession } from './station.js'
 
 const PAUSE_MS = 200
@@ -37,7 +37,7 @@ export class DemoWorld {
   readonly #say: (problem: string) => void
   readonly #journal: Journal
   readonly #scenes: readonly Scene[]
-  readonly #clients = new Map<string, EtalonClient>()
+  readonly #clients = new Map<string, CoreClient>()
   #running = true
   #done: Promise<unknown> = Promise.resolve()
   /** Number of transactions that this run has executed. */
@@ -167,12 +167,12 @@ export class DemoWorld {
   }
 
   /** Returns the client of an organization, which prefers the organization's own replica. */
-  #clientOf(organization: string): EtalonClient {
+  #clientOf(organization: string): CoreClient {
     const known = this.#clients.get(organization)
     if (known !== undefined) return known
     const own = this.#cluster.running().filter((replica) => replica.organization === organization)
     const others = this.#cluster.running().filter((replica) => replica.organization !== organization)
-    const client = new EtalonClient({
+    const client = new CoreClient({
       genesis: this.#cluster.genesis,
       urls: [...own, ...others].map(({ url }) => url),
       identity: adminIdentity(this.#cluster, organization),

@@ -1,14 +1,14 @@
 import { type FileHandle, open, truncate } from 'node:fs/promises'
 import { encodingOf, textLines } from '../../base/file-text.js'
-import type { ViewLinkDocument } from '../../client/index.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import { unfinishedFile } from '../../node/files/unfinished-file.js'
 import { OWNER_ONLY } from '../../platform/private-files.js'
+import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Height, ViewId } from '../../protocol/types/index.js'
-import type { StateLine, UnprovenLine } from '../ledger-format-2/index.js'
-import type { BlockRange } from '../operations/block-reader.js'
-import { atMostEvery, type Say } from '../progress.js'
-import { type BlockLine, EXPORT_LINE_LENGTH_MAX, type LinkLine, lineTooLong } from '../verify/block-export.js'
+import type { StateLine, UnprovenLine } from '../common/ledger-format-2/index.js'
+import { atMostEvery, type Say } from '../common/progress.js'
+import { type BlockLine, EXPORT_LINE_LENGTH_MAX, type LinkLine, lineTooLong } from '../evidence/index.js'
+import type { BlockRange } from '../operations/index.js'
 
 /** Writes and reads the JSON lines of `etalon export`. */
 

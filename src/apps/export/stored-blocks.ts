@@ -10,9 +10,9 @@ import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { viewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Ledger } from '../../protocol/ports.js'
 import { loadFinalBlock, ViewSchedule, viewLinks } from '../../replica/index.js'
-import { lostBlocks, readWitness } from '../operations/ledger-log.js'
-import type { DataFolder } from '../operations/stopped-ledger.js'
-import type { Say } from '../progress.js'
+import type { Say } from '../common/progress.js'
+import type { DataFolder } from '../operations/index.js'
+import { lostBlocks, readWitness } from '../operations/index.js'
 import type { BlockSource } from './file.js'
 
 const { sha256 } = nativeSuite
@@ -27,7 +27,8 @@ export async function withStoredBlocks<T>(
   task: (source: BlockSource) => Promise<T>,
 ): Promise<T> {
   const { data, ledger: path, genesis } = folder
-  if (isFormat2(genesis)) return await (await import('../ledger-format-2/index.js')).withArchive(path, genesis, task)
+  if (isFormat2(genesis))
+    return await (await import('../common/ledger-format-2/index.js')).withArchive(path, genesis, task)
   const light = new LightClient(genesis, nativeSuite)
   const witness = await readWitness(data, genesis.parameters.window)
   const ledger = await openLedgerCopy({ path, networkId: toHex(light.networkId), suite: nativeSuite })

@@ -1,6 +1,6 @@
-import { energyValuesOf, exactText } from '../../client/series/values.js'
 import { compareDecimals, parseDecimal } from '../../metrology/formats/frozen/decimal.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
+import { energyValuesOf, exactText } from '../bills/index.js'
 import { isWithin, plausibleTimeOf, type Selection, timeOf } from './archive/archive-store.js'
 import { KEYS, type Key } from './store/keys.js'
 import {

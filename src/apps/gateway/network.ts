@@ -1,12 +1,12 @@
 import { nativeSuite } from '../../base/crypto/native.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { NetworkClock } from '../../client/transport/network-clock.js'
 import { ViewDiscovery } from '../../client/views/view-discovery.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 
 /** A gateway's connection to the network. */
 export interface Network {
-  readonly client: EtalonClient
+  readonly client: CoreClient
   /** The organization on whose behalf the client submits transactions. */
   readonly organization: string
   /** The client's distinct replica URLs, without trailing slashes. */

@@ -1,6 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import { evictOldest } from '../../base/evict-oldest.js'
-import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../../client/index.js'
+import { type CoreClient } from '../../client/index.js'
+import { fleetRecordFile, instrumentStateKey } from '../records/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
 import { type ArchivedRecord, hasContent } from './archive/archive-store.js'
 import type { Recoveries } from './recovery/recoveries.js'
@@ -41,7 +42,7 @@ const notAnchored = ({ id }: Accepted): EtalonError =>
 /** Finds accepted records, and writes their proofs. */
 export class Proofs {
   readonly #store: Store
-  readonly #client: EtalonClient
+  readonly #client: CoreClient
   readonly #recoveries: Recoveries
   /** Cached trees, keyed by first page and root, oldest first. */
   readonly #trees = new Map<string, PagedTree>()
@@ -50,7 +51,7 @@ export class Proofs {
    */
   #page: readonly (Accepted | null)[] = []
 
-  constructor(store: Store, client: EtalonClient, recoveries: Recoveries) {
+  constructor(store: Store, client: CoreClient, recoveries: Recoveries) {
     this.#store = store
     this.#client = client
     this.#recoveries = recoveries

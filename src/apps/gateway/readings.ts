@@ -1,6 +1,4 @@
 import { hash } from 'node:crypto'
-import { readCorrectedRecord } from '../../client/records/corrected-record.js'
-import type { Period } from '../../client/series/findings.js'
 import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/verdicts.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { judgeInAllZones } from '../../metrology/rules/pki/batch-verdict.js'
@@ -8,6 +6,8 @@ import { assess, type SeriesState } from '../../metrology/rules/pki/findings/fin
 import { withVerification } from '../../metrology/rules/pki/findings/verification.js'
 import { type InstrumentRecord, keyOf } from '../../metrology/rules/pki/key-status.js'
 import { judgedTime, judgeKey } from '../../metrology/rules/pki/record-verdict.js'
+import type { Period } from '../bills/index.js'
+import { readCorrectedRecord } from '../records/index.js'
 import {
   type ArchivedRecord,
   type ArchiveStore,

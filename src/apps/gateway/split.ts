@@ -17,7 +17,7 @@ import { xmlRecords } from '../../metrology/formats/containers/xml.js'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
-import { formatOf } from '../verify/signatures.js'
+import { formatOf } from '../records/index.js'
 
 /** Splits a text that is too large for `readContainer` into pieces that can be parsed independently. */
 

@@ -1,4 +1,3 @@
-import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
 import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { isUnsignedOcpp } from '../../metrology/formats/containers/text.js'
@@ -6,7 +5,7 @@ import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.
 import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
-import { formatOf } from '../verify/signatures.js'
+import { formatOf, readCorrectedRecord } from '../records/index.js'
 import { jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
 

@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import { type EtalonClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.js'
+import { type CoreClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.js'
 import type { Finding } from '../../contracts/measuring/evaluation.js'
 import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.js'
 import { readTextFile } from '../../node/files/whole-file.js'
@@ -38,6 +38,6 @@ export function readApproval(light: LightClient, path: string, finding: Finding)
  * Fetches the proven approval from a replica. Returns `undefined` if the version is missing or not approved in that
  * replica's state, or if its code hash differs from the finding's.
  */
-export async function fetchApproval(client: EtalonClient, finding: Finding): Promise<ProvenApproval | undefined> {
+export async function fetchApproval(client: CoreClient, finding: Finding): Promise<ProvenApproval | undefined> {
   return approvalIn(await client.state(measuringKeys.software(finding.software, finding.version)), finding)
 }

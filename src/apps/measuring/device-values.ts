@@ -1,4 +1,4 @@
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import type { Json, StateView } from '../../contracts/engine/contract.js'
 import { makers, type SoftwareRecord, type SystemRecord } from '../../contracts/measuring/records.js'
 import { lastCounters } from '../../contracts/measuring/v1-1/systems.js'
@@ -25,7 +25,7 @@ interface Searched<T> {
   readonly isComplete: boolean
 }
 
-export async function entriesUnder(client: EtalonClient, prefix: string, minHeight: Height) {
+export async function entriesUnder(client: CoreClient, prefix: string, minHeight: Height) {
   const found: { readonly key: string; readonly value: unknown }[] = []
   while (found.length < SEARCHED_MAX) {
     const page = await client.entries(`measuring/${prefix}`, found.at(-1)?.key, { minHeight })
@@ -36,7 +36,7 @@ export async function entriesUnder(client: EtalonClient, prefix: string, minHeig
 }
 
 /** Evaluates one of the contract's rules on proven state, fetching each key that the rule turns out to read. */
-async function onProvenState<T>(client: EtalonClient, minHeight: Height, rule: (state: StateView) => T): Promise<T> {
+async function onProvenState<T>(client: CoreClient, minHeight: Height, rule: (state: StateView) => T): Promise<T> {
   const known = new Map<string, unknown>()
   for (;;) {
     const missing = new Set<string>()
@@ -52,7 +52,7 @@ async function onProvenState<T>(client: EtalonClient, minHeight: Height, rule: (
 }
 
 /** Returns the stored values that a version would ignore in the next block, although it does not retire them. */
-export const ignoredValues = (client: EtalonClient, system: SystemRecord, used: SoftwareRecord, height: Height) =>
+export const ignoredValues = (client: CoreClient, system: SystemRecord, used: SoftwareRecord, height: Height) =>
   onProvenState(client, height, (state) => ignoredValuesAt(state, system, used, height + 1))
 
 /** A device value with the calibration that set it. */
@@ -60,7 +60,7 @@ export type CalibratedValue = Revision & { readonly name: string; readonly value
 
 /** Returns the values that now apply to a result's counter, if they differ from those that it was computed with. */
 export async function correctedValues(
-  client: EtalonClient,
+  client: CoreClient,
   system: SystemRecord,
   used: SoftwareRecord,
   result: { readonly counter: number; readonly values: DeviceValues },
@@ -73,7 +73,7 @@ export async function correctedValues(
 }
 
 /** Returns the highest counter of an instrument's results, or `undefined` if it has none. */
-export const highestCounter = (client: EtalonClient, instrument: string, minHeight: Height) =>
+export const highestCounter = (client: CoreClient, instrument: string, minHeight: Height) =>
   onProvenState(client, minHeight, (state) => lastCounters.get(state, instrument))
 
 /**
@@ -81,7 +81,7 @@ export const highestCounter = (client: EtalonClient, instrument: string, minHeig
  * list of software names is not.
  */
 export async function calibrationsOf(
-  client: EtalonClient,
+  client: CoreClient,
   instrument: string,
   minHeight: Height,
 ): Promise<Searched<CalibratedValue & { readonly software: string }>> {

@@ -1,7 +1,7 @@
 import { toHex } from '../../base/bytes.js'
 import { nobleSuite } from '../../base/crypto/noble.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { joinParts } from '../../contracts/measuring/v1-2/files.js'
 import { type FileRecord, fileParts, files, partCount } from '../../contracts/measuring/v1-2/records.js'
 import type { Digest } from '../../protocol/types/index.js'
@@ -13,7 +13,7 @@ export const PARTS_AT_ONCE = 16
  * Reads a manufacturer's program or test vector from the state, and checks its hash. The dashboard uses this too.
  * @throws EtalonError `measure/other-code`
  */
-export async function provenFile(client: EtalonClient, organization: string, hash: Digest): Promise<Uint8Array> {
+export async function provenFile(client: CoreClient, organization: string, hash: Digest): Promise<Uint8Array> {
   const { value, height } = await client.state(`measuring/${files.key([organization, hash])}`)
   const count = value === undefined ? 0 : partCount((value as FileRecord).bytes)
   const keys = Array.from({ length: count }, (_, part) => `measuring/${fileParts.key([organization, hash, part])}`)

@@ -1,6 +1,6 @@
 import { encodeCanonical } from '../../contracts/engine/canonical.js'
 import type { DeviceParameter } from '../../contracts/measuring/v1-3/records.js'
-import type { ProgramRun } from '../../node/attestation/program-process.js'
+import type { ProgramRun } from './attestation/program-process.js'
 import { type ProgramFile, parametersArgument, runProgram } from './programs.js'
 import type { Vector } from './vectors.js'
 

@@ -2,9 +2,8 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/client.js'
+import type { CoreClient } from '../../client/client.js'
 import type { LightClient } from '../../client/index.js'
-import type { AnchoringReceipt } from '../../client/records/anchored-key.js'
 import type { Json } from '../../contracts/engine/contract.js'
 import { parametersHash } from '../../contracts/engine/settings.js'
 import { hashText } from '../../contracts/engine/text.js'
@@ -17,8 +16,9 @@ import type { Attestation } from '../../contracts/measuring/v1-2/records.js'
 import type { Calibration } from '../../contracts/measuring/v1-3/records.js'
 import { readTextFile } from '../../node/files/whole-file.js'
 import type { Seal } from '../../sealed/seals.js'
-import { provenCode } from '../code/proven-code.js'
-import { summarize } from '../verify/receipt-summary.js'
+import { provenCode } from '../code/index.js'
+import { summarize } from '../common/receipt-summary.js'
+import type { AnchoringReceipt } from '../records/index.js'
 
 /** The result of a measurement. */
 export interface Measured extends Partial<Origin> {
@@ -55,7 +55,7 @@ export interface Software {
 }
 
 /** Reads a version with its proof. @throws EtalonError `measure/unknown-version` */
-export async function readVersion(client: EtalonClient, software: string, version: string): Promise<SoftwareRecord> {
+export async function readVersion(client: CoreClient, software: string, version: string): Promise<SoftwareRecord> {
   const { value } = await client.state(measuringKeys.software(software, version))
   if (value === undefined) throw new EtalonError('measure/unknown-version', `${software} has no version ${version}`)
   return value as SoftwareRecord
@@ -66,7 +66,7 @@ export async function readVersion(client: EtalonClient, software: string, versio
  * @returns `undefined` if the version does not use a custom algorithm
  * @throws EtalonError `measure/other-code`
  */
-export async function readAlgorithm(client: EtalonClient, record: SoftwareRecord): Promise<string | undefined> {
+export async function readAlgorithm(client: CoreClient, record: SoftwareRecord): Promise<string | undefined> {
   if (!isCode(record)) return undefined
   const file = await provenCode(client, 'measuring', record.codeHash)
   if (file !== undefined) return file.text

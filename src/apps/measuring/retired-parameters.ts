@@ -1,9 +1,9 @@
 import { EtalonError, usage } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { type SoftwareRecord, softwareVersions } from '../../contracts/measuring/records.js'
 import { deviceParametersOf } from '../../contracts/measuring/v1-3/records.js'
 import { retiredParametersOf } from '../../contracts/measuring/v1-5/records.js'
-import type { Say } from '../progress.js'
+import type { Say } from '../common/progress.js'
 import { entriesUnder, SEARCHED_MAX } from './device-values.js'
 
 /** Keeps a new software version from dropping a device parameter by mistake, whichever contract version is in force. */
@@ -19,7 +19,7 @@ export interface NewVersion {
 
 /** Returns the other versions of a software for which instruments can have values, in the order of their approval. */
 export async function earlierVersions(
-  client: EtalonClient,
+  client: CoreClient,
   { software, version, supersedes }: NewVersion,
   say: Say,
 ): Promise<readonly SoftwareRecord[]> {

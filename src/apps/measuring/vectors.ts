@@ -1,8 +1,8 @@
 import { EtalonError } from '../../base/errors.js'
 import { encodeCanonical } from '../../contracts/engine/canonical.js'
-import type { ProgramRun } from '../../node/attestation/program-process.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import type { Say } from '../progress.js'
+import type { Say } from '../common/progress.js'
+import type { ProgramRun } from './attestation/program-process.js'
 import { type ProgramFile, parametersArgument, resultOf, runProgram, sayDiagnostics, warnOfLimits } from './programs.js'
 
 export interface Vector {

@@ -1,6 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient, JudgedRecord } from '../../client/index.js'
-import { readCorrectedRecord } from '../../client/records/corrected-record.js'
+import type { CoreClient } from '../../client/index.js'
 import {
   changesInSignedOrder,
   FIRMWARE_FORMATS,
@@ -9,6 +8,8 @@ import {
 } from '../../metrology/formats/firmware.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
+import type { JudgedRecord } from '../records/index.js'
+import { readCorrectedRecord } from '../records/index.js'
 
 /** Compares the firmware versions in anchored records. Only a transaction's content has them, not its receipt. */
 
@@ -25,7 +26,7 @@ type Anchored = FirmwareRecord & { readonly transaction: string }
 
 /** @param records records of the instrument, newest first */
 export async function anchoredFirmware(
-  client: EtalonClient,
+  client: CoreClient,
   instrument: string,
   records: readonly JudgedRecord[],
 ): Promise<AnchoredFirmware> {
@@ -46,7 +47,7 @@ export async function anchoredFirmware(
 }
 
 async function readAnchored(
-  client: EtalonClient,
+  client: CoreClient,
   instrument: string,
   { data, receipt: { transaction } }: JudgedRecord,
 ): Promise<Anchored | undefined> {

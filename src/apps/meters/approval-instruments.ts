@@ -1,6 +1,6 @@
 import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
 import type { ApprovalRecord } from '../../contracts/pki/records.js'
 import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.js'
@@ -33,7 +33,7 @@ type PageReader = (after: string | undefined) => Promise<Page>
 
 /** @param minHeight minimum height of every read, so that a lagging replica cannot leave out instruments */
 export async function instrumentsOfApproval(
-  client: EtalonClient,
+  client: CoreClient,
   record: ApprovalRecord,
   minHeight: Height,
 ): Promise<ApprovedInstruments> {
@@ -62,11 +62,7 @@ async function allPages(read: PageReader): Promise<ApprovedInstruments> {
 }
 
 /** Builds the pages from older queries, because versions before 2.3.0 lack `byApproval`. */
-function scanning(
-  client: EtalonClient,
-  { approval, type, manufacturer }: ApprovalRecord,
-  minHeight: Height,
-): PageReader {
+function scanning(client: CoreClient, { approval, type, manufacturer }: ApprovalRecord, minHeight: Height): PageReader {
   const registry = new Registry(client, minHeight, new AbortController().signal)
   return async (after) => {
     const page = await client.query('pki', 'instruments', { limit: PAGE_MAX, ...defined({ after }) }, { minHeight })

@@ -3,8 +3,7 @@ import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { textLines } from '../../base/file-text.js'
-import type { LightClient, ProvenReceipt } from '../../client/index.js'
-import { readCorrectedRecord } from '../../client/records/corrected-record.js'
+import type { LightClient } from '../../client/index.js'
 import { CONTAINER_LENGTH_MAX } from '../../metrology/formats/containers/found.js'
 import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
@@ -14,6 +13,8 @@ import { judgeRecord } from '../../metrology/rules/pki/record-verdict.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { BatchStatement } from '../../metrology/rules/pki/statements.js'
 import { readTextFile } from '../../node/files/whole-file.js'
+import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
+import { readCorrectedRecord } from '../records/index.js'
 
 /**
  * Maximum number of lines in a file with the records of a batch. The largest batch may have an empty line after each.

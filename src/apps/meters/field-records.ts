@@ -1,9 +1,8 @@
 import { EtalonError } from '../../base/errors.js'
-import { readCorrectedRecord } from '../../client/records/corrected-record.js'
 import { readContainer } from '../../metrology/formats/containers/container.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
-import { formatOf } from '../verify/signatures.js'
+import { formatOf, readCorrectedRecord } from '../records/index.js'
 
 /** Reads records that contain their own signature, for the commands that submit them to a network. */
 

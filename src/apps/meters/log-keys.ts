@@ -1,9 +1,7 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import type { PublicKey } from '../../metrology/formats/frozen/public-key.js'
 import { csvLine } from '../../metrology/formats/spreadsheet.js'
-import { GivenKeys } from '../verify/given-keys.js'
-import { parseKey } from '../verify/loose-keys.js'
-import { type Checked, check, checkAll, isContainer } from '../verify/signatures.js'
+import { type Checked, check, checkAll, GivenKeys, isContainer, parseKey } from '../records/index.js'
 import { connectorIn, entriesOf, type LogEntry } from './log-entries.js'
 
 /** Extracts meters' public keys from an OCPP backend's log. A log cannot prove that a key really belongs to a meter. */

@@ -1,9 +1,9 @@
 import { EtalonError } from '../../base/errors.js'
 import { timeText } from '../../base/time-text.js'
-import type { EtalonClient } from '../../client/index.js'
-import type { UncheckedApproval } from '../../client/records/type-approval.js'
+import type { CoreClient } from '../../client/index.js'
 import type { ApprovalRecord } from '../../contracts/pki/records.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
+import type { UncheckedApproval } from '../records/index.js'
 
 /** Reads the status of a type approval. It is only a notice, because installed instruments stay valid. */
 
@@ -43,7 +43,7 @@ export function approvalStatus(
  * because a notice must not make a command fail.
  */
 export async function readApproval(
-  client: Pick<EtalonClient, 'state'>,
+  client: Pick<CoreClient, 'state'>,
   approval: string | null | undefined,
   question: ApprovalQuestion = {},
 ): Promise<ApprovalStatus | undefined> {

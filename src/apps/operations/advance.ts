@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import type { Height } from '../../protocol/types/index.js'
 import { isDeployed, type Missing, missingIn, missingText } from './versions.js'
@@ -36,7 +36,7 @@ export function refuseStop(switches: readonly Missing[]): void {
  * @returns the new final height
  */
 export async function advance(
-  admin: EtalonClient,
+  admin: CoreClient,
   { from, to }: Readonly<Record<'from' | 'to', Height>>,
   onHeight: (height: Height) => void,
 ): Promise<Height> {

@@ -1,14 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import { LightClient, type ViewLinkDocument } from '../../client/index.js'
+import { LightClient } from '../../client/index.js'
 import { BlockStream, type BlocksOptions, LIMITED_MS_MAX, RETRY_MS } from '../../client/reads/block-stream.js'
 import { Blocks, type Tip } from '../../client/reads/blocks.js'
 import { type FailedAttempt, lackedTokenNote } from '../../client/transport/attempts.js'
 import { gather } from '../../client/transport/gather.js'
 import { type RequestOptions, Requests } from '../../client/transport/requests.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { viewLinkDocument } from '../../protocol/codec/view-links.js'
+import { type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Genesis, Height, HeightRanges, ViewId } from '../../protocol/types/index.js'
 
 /** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */

@@ -1,13 +1,12 @@
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { compareVersions } from '../../contracts/engine/next-version.js'
 import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.js'
 import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.js'
 import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/deploy-by-votes.js'
 import type { Digest } from '../../protocol/types/index.js'
-import { checkInitialState } from '../code/initial-state.js'
-import { type CodeFile, provenCode } from '../code/proven-code.js'
-import type { Say } from '../progress.js'
+import { type CodeFile, checkInitialState, provenCode } from '../code/index.js'
+import type { Say } from '../common/progress.js'
 
 /** Deploys contracts to the ledger, and reads them back. */
 
@@ -15,7 +14,7 @@ import type { Say } from '../progress.js'
  * Returns the latest deployment or retirement of a contract, without verifying a proof.
  * @throws EtalonError `code/needs-governance`
  */
-export async function lastDeployment(client: EtalonClient, contract: string): Promise<Deployment | undefined> {
+export async function lastDeployment(client: CoreClient, contract: string): Promise<Deployment | undefined> {
   try {
     return (await client.query(GOVERNANCE, 'deployments', { contract })).at(-1)
   } catch (error) {
@@ -28,12 +27,12 @@ export async function lastDeployment(client: EtalonClient, contract: string): Pr
  * Checks a file against the network before it is proposed or approved, and returns warnings.
  * @throws EtalonError `code/invalid` if its `genesis` would fail
  */
-export async function checkDeployment(client: EtalonClient, file: CodeFile): Promise<readonly string[]> {
+export async function checkDeployment(client: CoreClient, file: CodeFile): Promise<readonly string[]> {
   return [...(await checkInitialState(client, file)), ...(await costWarnings(client, file))]
 }
 
 /** Returns a warning for each method whose cost exceeds the network's limit per block. */
-async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Promise<readonly string[]> {
+async function costWarnings(client: CoreClient, { declaration }: CodeFile): Promise<readonly string[]> {
   const { costMax } = (await client.query(GOVERNANCE, 'view', {})).bounds
   const methods = declaration.kind === 'contract' ? declaration.methods : []
   const remedy = `the block limit is ${costMax}. It cannot be called until the limit is raised with \`etalon org propose bounds --cost-max\``
@@ -41,7 +40,7 @@ async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Pr
 }
 
 /** Checks and uploads a contract, and returns the change that deploys it. */
-export async function uploadContract(client: EtalonClient, file: CodeFile<'contract'>, say: Say): Promise<CodeChange> {
+export async function uploadContract(client: CoreClient, file: CodeFile<'contract'>, say: Say): Promise<CodeChange> {
   await lastDeployment(client, file.declaration.name)
   for (const warning of await checkDeployment(client, file)) say(warning)
   return upload(adminOf(client), file)
@@ -51,12 +50,8 @@ export async function uploadContract(client: EtalonClient, file: CodeFile<'contr
  * Deploys a contract unless that version or a later one is deployed, and returns a one-line summary.
  * @param admins one client for each voting organization
  */
-export async function deployWith(
-  admins: readonly EtalonClient[],
-  file: CodeFile<'contract'>,
-  say: Say,
-): Promise<string> {
-  const proposer = admins[0] as EtalonClient
+export async function deployWith(admins: readonly CoreClient[], file: CodeFile<'contract'>, say: Say): Promise<string> {
+  const proposer = admins[0] as CoreClient
   const { name, version } = file.declaration
   const deployed = `${name} ${version}, deployed with the hash ${file.hash}`
   const last = await lastDeployment(proposer, name)
@@ -71,7 +66,7 @@ export async function deployWith(
 }
 
 /** Returns the code files that these changes would deploy, except those that are no longer in the state. */
-export async function proposedCode(client: EtalonClient, changes: readonly Change[]): Promise<readonly CodeFile[]> {
+export async function proposedCode(client: CoreClient, changes: readonly Change[]): Promise<readonly CodeFile[]> {
   const hashes = changes.flatMap((change) => (change.kind === 'code' ? [change.code] : []))
   const files = await Promise.all(hashes.map((hash) => provenCode(client, GOVERNANCE, hash)))
   return files.filter((file) => file !== undefined)
@@ -82,14 +77,14 @@ export async function proposedCode(client: EtalonClient, changes: readonly Chang
  * @param wanted a name or a hash. With `proposal`, it is needed only if the proposal deploys several contracts
  * @throws EtalonError `code/unknown`
  */
-export async function findCode(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<CodeFile> {
+export async function findCode(client: CoreClient, wanted: string | undefined, proposal?: number): Promise<CodeFile> {
   const hash = await hashOf(client, wanted, proposal)
   const file = (await provenCode(client, GOVERNANCE, hash)) ?? (await provenCode(client, 'measuring', hash))
   if (file === undefined) throw new EtalonError('code/unknown', `the state has no file with the hash ${hash}`)
   return file
 }
 
-async function hashOf(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<Digest> {
+async function hashOf(client: CoreClient, wanted: string | undefined, proposal?: number): Promise<Digest> {
   if (proposal === undefined && /^[0-9a-f]{64}$/.test(wanted ?? '')) return wanted as Digest
   // Require the current height, because a proof alone would let a replica return code that has since been replaced.
   const newest = { minHeight: await client.height() }

@@ -1,4 +1,4 @@
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
 import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../contracts/governance/records.js'
 import { isInForce } from '../../contracts/governance/version-in-force.js'
@@ -21,12 +21,12 @@ export async function allPages<T, K>(
 }
 
 /** Maps each organization to the id of its replica in the newest view. */
-export async function replicasOf(client: EtalonClient): Promise<ReadonlyMap<string, number>> {
+export async function replicasOf(client: CoreClient): Promise<ReadonlyMap<string, number>> {
   const { replicas } = await client.query('governance', 'view', {})
   return new Map(replicas.map(({ organization, id }) => [organization, id]))
 }
 
-export const membersOf = (client: EtalonClient, organization: string): Promise<readonly MemberRecord[]> =>
+export const membersOf = (client: CoreClient, organization: string): Promise<readonly MemberRecord[]> =>
   allPages<MemberRecord, string>(
     (page) => client.query('identity', 'members', { organization, ...page }),
     ({ name }) => name,
@@ -36,7 +36,7 @@ const LISTS = ['verificationMethod', 'authentication', 'assertionMethod'] as con
 type DidDocument = Record<(typeof LISTS)[number], readonly unknown[]>
 
 /** Resolves a DID document, merging the keys from all its pages. */
-export async function resolveDid(client: EtalonClient, id: string) {
+export async function resolveDid(client: CoreClient, id: string) {
   const first = await client.query('identity', 'did', { id })
   let { next } = first
   const document = { ...(first.didDocument as DidDocument) }
@@ -49,11 +49,11 @@ export async function resolveDid(client: EtalonClient, id: string) {
   return { document, didDocumentMetadata: first.didDocumentMetadata }
 }
 
-export const runsGovernance = (client: EtalonClient, least: string): Promise<boolean> =>
+export const runsGovernance = (client: CoreClient, least: string): Promise<boolean> =>
   runsVersion(client, GOVERNANCE, least)
 
 /** Returns whether the next block runs this version of a contract, or a later one. */
-export async function runsVersion(client: EtalonClient, contract: string, least: string): Promise<boolean> {
+export async function runsVersion(client: CoreClient, contract: string, least: string): Promise<boolean> {
   const { genesis } = client.light
   const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(contract)}`)
   return isInForce({ genesis, switches: value as VersionsRecord, height: height + 1 }, contract, least)

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { EtalonError, usage } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import type { ViewRecord } from '../../contracts/governance/records.js'
 import { type ObserverRecord, observerProposal } from '../../contracts/governance/v2-5/records.js'
 import { observerId } from '../../protocol/types/observer.js'
@@ -11,7 +11,7 @@ import { allPages, runsGovernance } from './governance.js'
 /** Builds the changes that admit and remove observers. */
 
 /** Returns the observers with their replica ids. A network has none before governance 2.5.0. */
-export async function observersOf(client: EtalonClient): Promise<readonly (ObserverRecord & { replica: number })[]> {
+export async function observersOf(client: CoreClient): Promise<readonly (ObserverRecord & { replica: number })[]> {
   if (!(await runsGovernance(client, '2.5.0'))) return []
   const listed = await client.query('governance', 'observers', {})
   const replicas = listed.length === 0 ? [] : await allReplicas(client)
@@ -20,7 +20,7 @@ export async function observersOf(client: EtalonClient): Promise<readonly (Obser
   return listed.map((observer) => ({ replica: numberOf(observer.peerId), ...observer }))
 }
 
-async function allReplicas(client: EtalonClient): Promise<ViewRecord['replicas']> {
+async function allReplicas(client: CoreClient): Promise<ViewRecord['replicas']> {
   const views = await allPages<ViewRecord, number>(
     (page) => client.query('governance', 'views', page),
     ({ id }) => id,
@@ -28,7 +28,7 @@ async function allReplicas(client: EtalonClient): Promise<ViewRecord['replicas']
   return views.flatMap(({ replicas }) => replicas)
 }
 
-async function needObservers(client: EtalonClient): Promise<void> {
+async function needObservers(client: CoreClient): Promise<void> {
   if (await runsGovernance(client, '2.5.0')) return
   const remedy = 'Upgrade all replicas, and then run `etalon org propose contract governance 2.5.0`.'
   throw new EtalonError('org/needs-governance', 'observers need governance 2.5.0', { remedy })
@@ -38,7 +38,7 @@ async function needObservers(client: EtalonClient): Promise<void> {
  * Builds the changes that add an observer.
  * @param given the path of a public key file, or the number of a replica, which is demoted if it is still a voter
  */
-export async function observerAddition(client: EtalonClient, given: string): Promise<readonly ProposedChange[]> {
+export async function observerAddition(client: CoreClient, given: string): Promise<readonly ProposedChange[]> {
   const { organization, peerId } = await identify(client, given)
   const { replicas } = await client.query('governance', 'view', {})
   const removals = replicas
@@ -51,12 +51,12 @@ export async function observerAddition(client: EtalonClient, given: string): Pro
  * Builds the change that removes an observer.
  * @param given the path of a public key file, or the number of an observer or a former voter
  */
-export async function observerRemoval(client: EtalonClient, given: string): Promise<ProposedChange> {
+export async function observerRemoval(client: CoreClient, given: string): Promise<ProposedChange> {
   const { peerId } = await identify(client, given)
   return observerProposal({ removeObserver: { peerId } })
 }
 
-async function identify(client: EtalonClient, given: string): Promise<Omit<ReplicaPart, 'consensusKey'>> {
+async function identify(client: CoreClient, given: string): Promise<Omit<ReplicaPart, 'consensusKey'>> {
   const part = /^[0-9]+$/.test(given) && !existsSync(given) ? undefined : readReplicaPart(given)
   await needObservers(client)
   const found =

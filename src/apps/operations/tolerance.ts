@@ -1,10 +1,9 @@
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import type { Change, ReplicaRecord } from '../../contracts/governance/records.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
-import type { Say } from '../progress.js'
-import { fewerFaults } from '../proposals/describe.js'
-import { phraseText } from '../proposals/phrases.js'
+import type { Say } from '../common/progress.js'
+import { fewerFaults, phraseText } from '../proposals/index.js'
 import type { ProposedChange } from './founding/admission.js'
 import { reportedReleases } from './versions.js'
 
@@ -64,7 +63,7 @@ export async function reportedStalls(
 }
 
 export async function sayTolerance(
-  client: EtalonClient,
+  client: CoreClient,
   changes: Changes,
   urls: readonly string[],
   say: Say,

@@ -1,13 +1,13 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { type Change, GOVERNANCE, type ProposalRecord } from '../../contracts/governance/records.js'
 import { versionsBefore } from '../../contracts/governance/switches.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../contracts/index.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
 import type { LackingMember, MissingVersion, Releases } from '../../replica/common/status-types.js'
-import type { Say } from '../progress.js'
+import type { Say } from '../common/progress.js'
 import { runsGovernance } from './governance.js'
 import { statesIn, statusOf } from './replica-states.js'
 
@@ -110,7 +110,7 @@ export function pendingTexts(reports: readonly NodeStatus[]): readonly string[] 
 
 /** Returns notes on a proposed switch: how far away it is, and how it affects the contract's pending switches. */
 export async function switchNotes(
-  client: EtalonClient,
+  client: CoreClient,
   change: Extract<Change, { readonly kind: 'contract' }>,
   reports: readonly NodeStatus[],
 ): Promise<readonly string[]> {

@@ -1,16 +1,16 @@
 import { EtalonError } from '../../base/errors.js'
 import { parseFileJson } from '../../base/file-json.js'
-import type { EtalonClient } from '../../client/client.js'
+import type { CoreClient } from '../../client/client.js'
+import { privacyKeys, type RecipientRecord } from '../../contracts/index.js'
+import { readTextFile } from '../../node/files/whole-file.js'
+import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
 import {
   type Disclosure,
   generateRecipientKey,
   type OpenedDocument,
   openEnvelope,
   type Recipient,
-} from '../../client/index.js'
-import { privacyKeys, type RecipientRecord } from '../../contracts/index.js'
-import { readTextFile } from '../../node/files/whole-file.js'
-import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
+} from './confidential.js'
 
 const FORMAT = 'etalon-recipient-1'
 
@@ -22,7 +22,7 @@ export function createSecret(path: string): string {
 }
 
 /** Looks up the recipients' registered keys. @param names each as `organization/member` */
-export async function recipientsOf(client: EtalonClient, names: readonly string[]): Promise<readonly Recipient[]> {
+export async function recipientsOf(client: CoreClient, names: readonly string[]): Promise<readonly Recipient[]> {
   const recipients: Recipient[] = []
   for (const name of names) {
     const [organization = '', member = ''] = name.split('/')

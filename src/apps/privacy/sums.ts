@@ -1,10 +1,11 @@
 import { fromDigits, type PaillierSecret } from '../../base/crypto/paillier.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/client.js'
-import { instrumentStateKey, openProduct } from '../../client/index.js'
+import type { CoreClient } from '../../client/client.js'
 import { type CohortRecord, type PaillierKeyRecord, privacyKeys } from '../../contracts/index.js'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
 import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
+import { instrumentStateKey } from '../records/index.js'
+import { openProduct } from './paillier.js'
 
 const FORMAT = 'etalon-paillier-1'
 
@@ -21,7 +22,7 @@ export function readSecret(path: string): PaillierSecret {
 }
 
 export async function readCohort(
-  client: EtalonClient,
+  client: CoreClient,
   name: string,
 ): Promise<{ readonly cohort: CohortRecord; readonly key: PaillierKeyRecord; readonly height: number }> {
   const { value, height } = await client.state(privacyKeys.cohort(name))
@@ -50,7 +51,7 @@ export const MEMBERS_NAMED_MAX = 10_000
  * @throws EtalonError `client/unproven`
  */
 export async function membersOf(
-  client: EtalonClient,
+  client: CoreClient,
   { cohort, contributions }: CohortRecord,
   minHeight: number,
 ): Promise<readonly CohortMember[]> {
@@ -75,11 +76,7 @@ export async function membersOf(
 }
 
 /** Decrypts the sum of a cohort with the key in a file. @throws EtalonError `keys/invalid`, `sums/unknown-cohort` */
-export async function openSum(
-  client: EtalonClient,
-  name: string,
-  path: string,
-): Promise<ReturnType<typeof openProduct>> {
+export async function openSum(client: CoreClient, name: string, path: string): Promise<ReturnType<typeof openProduct>> {
   const { cohort, key } = await readCohort(client, name)
   const secret = readSecret(path)
   if (secret.p * secret.q === fromDigits(key.n)) return openProduct(secret, cohort.product)

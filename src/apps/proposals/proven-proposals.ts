@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import type { EtalonClient } from '../../client/client.js'
+import type { CoreClient } from '../../client/client.js'
 import {
   type Change,
   contractSettings,
@@ -19,7 +19,7 @@ import type { Height } from '../../protocol/types/index.js'
 import type { ContractFacts, Facts } from './facts.js'
 import { isKnownChange } from './summary.js'
 
-type Client = Pick<EtalonClient, 'height' | 'light' | 'state'>
+type Client = Pick<CoreClient, 'height' | 'light' | 'state'>
 
 /** Number of proposals that are requested at once. */
 const READS_AT_ONCE = 8

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { EtalonError, usage } from '../../base/errors.js'
 import { replaceFile } from '../../platform/replace-file.js'
 import type { Digest, Height } from '../../protocol/types/index.js'
-import { encodeRecord } from '../verify/age/record.js'
+import { encodeRecord } from './age/record.js'
 import type { StampFolder } from './folder.js'
 import { recordsOf } from './rounds.js'
 

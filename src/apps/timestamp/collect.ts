@@ -3,7 +3,7 @@ import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { Height, ViewId } from '../../protocol/types/index.js'
-import { type FinalHeader, finalHeader, readFinal } from '../verify/age/stamped-file.js'
+import { type FinalHeader, finalHeader, readFinal } from './age/stamped-file.js'
 import type { StampFolder } from './folder.js'
 
 /**

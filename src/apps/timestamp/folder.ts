@@ -8,8 +8,8 @@ import { replaceFile } from '../../platform/replace-file.js'
 import { canonicalText, parseGenesis } from '../../protocol/codec/genesis.js'
 import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Genesis, Height } from '../../protocol/types/index.js'
-import type { HashName } from '../verify/age/hash-tree.js'
-import type { FinalHeader } from '../verify/age/stamped-file.js'
+import type { HashName } from './age/hash-tree.js'
+import type { FinalHeader } from './age/stamped-file.js'
 
 /**
  * The data folder of `etalon timestamp`. Each file is replaced atomically and is valid on its own, so a kill loses at

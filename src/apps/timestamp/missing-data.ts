@@ -1,4 +1,4 @@
-import type { TrustStore } from '../verify/x509/trust.js'
+import type { TrustStore } from '../common/x509/trust.js'
 import { missingDataInToken } from './embed.js'
 import type { StampFolder, StoredStamp } from './folder.js'
 import { decoded, stampsOf } from './rounds.js'

@@ -1,6 +1,6 @@
-import { type HashName, HashTree } from '../verify/age/hash-tree.js'
-import { leafOf, reducedTree, renewedHashes, type StampChain } from '../verify/age/record.js'
-import { stampedFile } from '../verify/age/stamped-file.js'
+import { type HashName, HashTree } from './age/hash-tree.js'
+import { leafOf, reducedTree, renewedHashes, type StampChain } from './age/record.js'
+import { stampedFile } from './age/stamped-file.js'
 import { damaged, type Round, type Segment, type StoredStamp } from './folder.js'
 
 /**

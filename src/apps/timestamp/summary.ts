@@ -1,5 +1,5 @@
 import type { Height } from '../../protocol/types/index.js'
-import type { HashName } from '../verify/age/hash-tree.js'
+import type { HashName } from './age/hash-tree.js'
 import type { Round, StampFolder, StoredStamp } from './folder.js'
 import { halfLifeMs } from './renew.js'
 import { newestStamp, stampsOf } from './rounds.js'

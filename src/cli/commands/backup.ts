@@ -1,6 +1,4 @@
-import { writeBackup } from '../../apps/operations/backup/folder.js'
-import { copyReplica, REPLICA_FILES } from '../../apps/operations/backup/replica.js'
-import { requireLedger } from '../../apps/operations/stopped-ledger.js'
+import { copyReplica, REPLICA_FILES, requireLedger, writeBackup } from '../../apps/operations/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { readConfig } from '../../node/config/config.js'
 import { type HeightRange, rangesText } from '../../protocol/types/index.js'

@@ -1,7 +1,13 @@
-import { readBuiltFile } from '../../apps/code/built-file.js'
-import type { CodeFile } from '../../apps/code/proven-code.js'
-import { readSourceMap } from '../../apps/code/source-map-file.js'
-import { callsIn, type TrialOutcome, tryAlgorithm, tryContract } from '../../apps/code/try-code.js'
+import type { CodeFile } from '../../apps/code/index.js'
+import {
+  callsIn,
+  readBuiltFile,
+  readSourceMap,
+  type TrialOutcome,
+  tryAlgorithm,
+  tryContract,
+} from '../../apps/code/index.js'
+import type { ProgramRun } from '../../apps/measuring/index.js'
 import {
   checkProgram,
   defaultProfile,
@@ -13,12 +19,11 @@ import {
   runProgram,
   sayDiagnostics,
   warnOfLimits,
-} from '../../apps/measuring/programs.js'
+} from '../../apps/measuring/index.js'
 import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
 import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
-import type { ProgramRun } from '../../node/attestation/program-process.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
 import { command } from '../command.js'
 import { readJsonOrFile } from '../options/arguments.js'

@@ -1,4 +1,4 @@
-import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../apps/operations/diff.js'
+import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../apps/operations/index.js'
 import { command } from '../command.js'
 import { askingAs } from '../connect/read-access.js'
 import { urlsOf } from '../network.js'

@@ -1,4 +1,4 @@
-import { runningFindings } from '../../apps/operations/running-checkup.js'
+import { runningFindings } from '../../apps/operations/index.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import { checkMachine, checkStart } from '../../node/checkup/checkup.js'
 import type { Finding } from '../../node/checkup/finding.js'

@@ -1,7 +1,7 @@
-import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../apps/export/file.js'
-import type { FileFormat } from '../../apps/export/tables/manifest.js'
-import { BlockReader } from '../../apps/operations/block-reader.js'
-import { verifyExport } from '../../apps/verify/block-export.js'
+import { verifyExport } from '../../apps/evidence/index.js'
+import type { FileFormat } from '../../apps/export/index.js'
+import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../apps/export/index.js'
+import { BlockReader } from '../../apps/operations/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { refuseExisting } from '../../node/files/new-file.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
@@ -70,17 +70,8 @@ export const exportBlocks = declared
     }
     if (url !== undefined) throw usage('cannot export from both a replica and a data folder', 'Use only one of them.')
     // Imported lazily, because exporting from a network does not need LevelDB.
-    const { dataFolderOf } = await import('../files/data-folder.js')
-    const { withStoredBlocks } = await import('../../apps/export/stored-blocks.js')
-    const folder = await dataFolderOf(options)
-    const { backupDamage, missingManifest } = await import('../../apps/operations/backup/manifest-check.js')
-    const { error } = backupDamage(folder.data, 'ledger/') ?? {}
-    // Reject a damaged backup unless `--to` is given, because the export could otherwise silently lack the newest
-    // blocks.
-    if (error !== undefined && options.to === undefined) throw error
-    const warning = error ?? missingManifest(folder.data)?.error
-    if (warning !== undefined) say(`warning: ${warning.message}`)
-    await withStoredBlocks(folder, say, (source) => write(source, folder.genesis))
+    const { exportStored } = await import('../files/export-stored.js')
+    await exportStored(options, write)
   })
   .addCommand(verify)
 

@@ -1,5 +1,4 @@
-import { Feed } from '../../apps/export/feed/feed.js'
-import { FEED_METRICS, healthOf } from '../../apps/export/feed/metrics.js'
+import { FEED_METRICS, Feed, healthOf } from '../../apps/export/index.js'
 import { networkOf } from '../../node/config/network-id.js'
 import { createLogger } from '../../node/monitoring/logger.js'
 import { registryOfFamilies } from '../../node/monitoring/metric-families.js'

@@ -1,4 +1,4 @@
-import { type CurrentKey, currentKey } from '../../apps/operations/stopped-ledger.js'
+import { type CurrentKey, currentKey } from '../../apps/operations/index.js'
 import { toHex } from '../../base/bytes.js'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { type NodeConfig, readConfig } from '../../node/config/config.js'

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { publicPart } from '../../apps/operations/founding/public-part.js'
+import { publicPart } from '../../apps/operations/index.js'
 import { toHex, utf8 } from '../../base/bytes.js'
-import { type MemberKey, readMemberKey } from '../../client/index.js'
+import { type MemberKey, readMemberKey } from '../../entries/client.js'
 import { generateMemberKey, tokenHash } from '../../node/config/network-files.js'
 import { refuseExisting, writeNewJson } from '../../node/files/new-file.js'
 import {

@@ -1,4 +1,4 @@
-import { importLedger } from '../../apps/operations/import-ledger.js'
+import { importLedger } from '../../apps/operations/index.js'
 import { readConfig } from '../../node/config/config.js'
 import { countHeights, rangesText } from '../../protocol/types/index.js'
 import { command } from '../command.js'

@@ -1,5 +1,4 @@
-import { pruneStopped } from '../../apps/operations/prune-stopped.js'
-import { requireLedger } from '../../apps/operations/stopped-ledger.js'
+import { pruneStopped, requireLedger } from '../../apps/operations/index.js'
 import { MIB } from '../../base/units.js'
 import { readConfig } from '../../node/config/config.js'
 import { diskOf } from '../../node/machine/disk.js'

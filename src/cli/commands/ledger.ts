@@ -1,9 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { auditLedger, progress, type Report } from '../../apps/operations/audit-ledger.js'
-import { BACKUP } from '../../apps/operations/backup/files.js'
-import type { LogWitness } from '../../apps/operations/ledger-log.js'
-import type { DataFolder } from '../../apps/operations/stopped-ledger.js'
+import type { DataFolder, LogWitness } from '../../apps/operations/index.js'
+import { auditLedger, BACKUP, progress, type Report } from '../../apps/operations/index.js'
 import { markDamage } from '../../ledger/index.js'
 import { refuseUnreadable } from '../../node/startup/run-note.js'
 import { isFormat2 } from '../../protocol/codec/format-2.js'
@@ -61,7 +59,7 @@ async function verifyFormat2(
   more: More,
 ): Promise<void> {
   say(`checking ${ledger}`)
-  const report = await (await import('../../apps/ledger-format-2/index.js')).verifyLedger(
+  const report = await (await import('../../apps/common/ledger-format-2/index.js')).verifyLedger(
     ledger,
     genesis,
     progress(say),

@@ -1,4 +1,4 @@
-import { restoreReplica } from '../../apps/operations/backup/replica.js'
+import { restoreReplica } from '../../apps/operations/index.js'
 import { readConfig } from '../../node/config/config.js'
 import { command } from '../command.js'
 import { printResult, say } from '../output.js'

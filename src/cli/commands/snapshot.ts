@@ -1,4 +1,4 @@
-import { installSnapshot, writeSnapshot } from '../../apps/operations/snapshot-file.js'
+import { installSnapshot, writeSnapshot } from '../../apps/operations/index.js'
 import { timeText } from '../../base/time-text.js'
 import { askReplica } from '../../client/transport/ask.js'
 import type { Snapshots } from '../../node/api/responses.js'

@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
+import { createAttester } from '../../apps/measuring/index.js'
 import { readConfig } from '../../node/config/config.js'
 import { DEFAULTS } from '../../node/config/config-defaults.js'
 import { LiveOptions } from '../../node/config/live-options.js'
@@ -47,6 +48,7 @@ export const start = command('start')
       logger,
       live,
       onHalt,
+      createAttester,
       ...(abandonHeader === undefined ? {} : { abandonedHeader: abandonHeader }),
     })
     const stopped = whenStopped()

@@ -1,4 +1,4 @@
-import type { EtalonClient } from '../../client/index.js'
+import type { EtalonClient } from '../../entries/client.js'
 import { writeNewFile } from '../../node/files/new-file.js'
 import { reading } from '../command.js'
 import { readHeight } from '../options/arguments.js'

@@ -1,14 +1,17 @@
 import { existsSync, openSync, realpathSync, rmSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { isBuiltFile, readBuiltFile } from '../../apps/code/built-file.js'
-import type { CodeFile } from '../../apps/code/proven-code.js'
-import { startDemoGateway } from '../../apps/demo/gateway.js'
-import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../apps/demo/households.js'
-import { SMART_METER_FILE } from '../../apps/demo/smart-meter.js'
-import { SESSION_FILE } from '../../apps/demo/station.js'
-import { DemoWorld } from '../../apps/demo/world.js'
-import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/compare-replicas.js'
-import { DEMO_CLUB, DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../apps/surveys/demo.js'
+import type { CodeFile } from '../../apps/code/index.js'
+import { isBuiltFile, readBuiltFile } from '../../apps/code/index.js'
+import {
+  DemoWorld,
+  HOUSEHOLD_OPERATOR,
+  SERIES_FILE,
+  SESSION_FILE,
+  SMART_METER_FILE,
+  startDemoGateway,
+} from '../../apps/demo/index.js'
+import { DEMO_CLUB, DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../apps/fuel/index.js'
+import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/index.js'
 import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.js'
 import { readGenesisFile } from '../../node/files/whole-file.js'
 import { type ClusterReplica, LocalCluster } from '../../node/local-cluster.js'

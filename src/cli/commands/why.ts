@@ -1,4 +1,4 @@
-import { statusOf } from '../../apps/operations/replica-states.js'
+import { statusOf } from '../../apps/operations/index.js'
 import { contacting } from '../command.js'
 import { endpointsOf } from '../network.js'
 import { failUnless, printResult } from '../output.js'

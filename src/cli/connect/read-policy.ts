@@ -1,6 +1,6 @@
-import { BlockReader } from '../../apps/operations/block-reader.js'
+import { BlockReader } from '../../apps/operations/index.js'
 import { nativeSuite } from '../../base/crypto/native.js'
-import type { ClientOptions } from '../../client/index.js'
+import type { ClientOptions } from '../../entries/client.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import type { NetworkOptions } from '../command.js'
 import { urlsOf } from '../network.js'

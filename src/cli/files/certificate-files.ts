@@ -1,5 +1,5 @@
-import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../../apps/verify/dcc/size.js'
-import type { NamedBytes } from '../../apps/verify/x509/trust.js'
+import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../../apps/certificates/index.js'
+import type { NamedBytes } from '../../apps/common/x509/trust.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
 import { readUnwrapped } from './wrapped-file.js'
 

@@ -1,4 +1,4 @@
-import { checkedFolder, type DataFolder } from '../../apps/operations/stopped-ledger.js'
+import { checkedFolder, type DataFolder } from '../../apps/operations/index.js'
 import { readStoredConfig } from '../../node/config/config.js'
 import type { NetworkOptions } from '../command.js'
 import { genesisOf } from '../network.js'

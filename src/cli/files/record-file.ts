@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { formatOf } from '../../apps/verify/signatures.js'
+import { formatOf } from '../../apps/records/index.js'
 import { fromUtf8, toHex } from '../../base/bytes.js'
 import { readContainer } from '../../metrology/formats/containers/container.js'
 import { recordFileText } from '../../metrology/formats/containers/file-text.js'

@@ -1,4 +1,4 @@
-import type { BlockRange } from '../../apps/operations/block-reader.js'
+import type { BlockRange } from '../../apps/operations/index.js'
 import { say } from '../output.js'
 
 /**

@@ -1,11 +1,9 @@
-import { expandedDate } from '../../apps/readers/lists/times.js'
-import { instantsOf, zoneNamed } from '../../apps/readers/table/zones.js'
-import type { Language } from '../../apps/verify/bill/languages.js'
-import { type LocalZone, ownZone, Wording } from '../../apps/verify/bill/wording.js'
+import type { Language, SeriesOptions } from '../../apps/bills/index.js'
+import { type LocalZone, ownZone, SERIES_TIME_MS_MAX, Wording } from '../../apps/bills/index.js'
+import { instantsOf, zoneNamed } from '../../apps/common/table/zones.js'
+import { expandedDate } from '../../apps/meters/index.js'
 import { parseTime } from '../../base/time-text.js'
 import { DAY_MS } from '../../base/units.js'
-import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
-import type { SeriesOptions } from '../../client/series/verdict.js'
 import { usage } from '../output.js'
 
 /**

@@ -1,5 +1,5 @@
-import { tlsWarningOf } from '../../apps/postgres/credentials.js'
-import { type Settings, settingsOf } from '../../apps/postgres/settings.js'
+import { tlsWarningOf } from '../../apps/common/postgres/credentials.js'
+import { type Settings, settingsOf } from '../../apps/common/postgres/settings.js'
 import { say, usage } from '../output.js'
 
 /**

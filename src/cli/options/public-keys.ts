@@ -1,5 +1,5 @@
-import { readInstrumentPublicKey } from '../../apps/readers/instrument-key.js'
-import { GivenKeys, type KeySource, parseKeyList } from '../../apps/verify/given-keys.js'
+import { readInstrumentPublicKey } from '../../apps/meters/index.js'
+import { GivenKeys, type KeySource, parseKeyList } from '../../apps/records/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { recordFileText } from '../../metrology/formats/containers/file-text.js'
 import { KEY_CURVES } from '../../metrology/formats/frozen/public-key.js'

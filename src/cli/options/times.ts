@@ -1,4 +1,4 @@
-import { expandedDate } from '../../apps/readers/lists/times.js'
+import { expandedDate } from '../../apps/meters/index.js'
 import { parseTime } from '../../base/time-text.js'
 import { usage } from '../output.js'
 

@@ -1,6 +1,12 @@
 import { setTimeout } from 'node:timers/promises'
-import { areHealthy, type Row, rowDocument, statusOf } from '../../apps/operations/replica-states.js'
-import { StopCheck, type StopVerdict } from '../../apps/operations/stop-check.js'
+import {
+  areHealthy,
+  type Row,
+  rowDocument,
+  StopCheck,
+  type StopVerdict,
+  statusOf,
+} from '../../apps/operations/index.js'
 import { shownAddress } from '../../client/transport/connections.js'
 import { failUnless, printResult, WaitText } from '../output.js'
 

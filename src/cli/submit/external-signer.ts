@@ -2,8 +2,8 @@ import { exec } from 'node:child_process'
 import { fromHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import type { ClientSigner } from '../../client/index.js'
 import { withLowS } from '../../client/sign-with.js'
+import type { ClientSigner } from '../../entries/client.js'
 import type { KeyType } from '../../protocol/types/index.js'
 
 /**

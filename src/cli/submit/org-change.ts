@@ -1,6 +1,5 @@
-import type { ProposedChange } from '../../apps/operations/founding/admission.js'
-import { phrase, phraseText } from '../../apps/proposals/phrases.js'
-import { summaryOf } from '../../apps/proposals/summary.js'
+import type { ProposedChange } from '../../apps/operations/index.js'
+import { phrase, phraseText, summaryOf } from '../../apps/proposals/index.js'
 import { timeText } from '../../base/time-text.js'
 import type { Takeover } from '../../contracts/governance/v2-4/records.js'
 import { boundsText } from '../text/bounds-text.js'

@@ -1,4 +1,4 @@
-import type { CodeFile } from '../../apps/code/proven-code.js'
+import type { CodeFile } from '../../apps/code/index.js'
 import type { Declaration, DeclaredMethod } from '../../contracts/code/code-file.js'
 import { quantityText } from '../../metrology/formats/quantity-text.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'

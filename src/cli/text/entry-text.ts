@@ -1,4 +1,4 @@
-import type { ReceiptSummary } from '../../apps/verify/receipt-summary.js'
+import type { ReceiptSummary } from '../../apps/common/receipt-summary.js'
 import { valueRows } from './value-text.js'
 
 type Row = readonly [string, string]

@@ -1,4 +1,4 @@
-import { type FuelReport, type Row, tablesOf } from '../../apps/verify/fuel/report.js'
+import { type FuelReport, type Row, tablesOf } from '../../apps/fuel/index.js'
 import { columns, indent, wrap } from '../table.js'
 
 /** Wraps each long text over several rows. Only the first of those rows has the label. */

@@ -1,5 +1,5 @@
-import type { Measured } from '../../apps/measuring/results.js'
-import type { ReceiptSummary } from '../../apps/verify/receipt-summary.js'
+import type { ReceiptSummary } from '../../apps/common/receipt-summary.js'
+import type { Measured } from '../../apps/measuring/index.js'
 import { refusalText } from '../../base/time-text.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Origin } from '../../contracts/index.js'

@@ -1,7 +1,7 @@
-import { type ApprovalStatus, approvalRows } from '../../apps/meters/type-approval.js'
+import { type ApprovalStatus, approvalRows } from '../../apps/meters/index.js'
+import type { SignedTime } from '../../apps/records/index.js'
+import { keyReason, keyReasonText } from '../../apps/records/index.js'
 import { timeText } from '../../base/time-text.js'
-import { keyReason, keyReasonText } from '../../client/records/key-reason.js'
-import type { SignedTime } from '../../client/records/signed-time.js'
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 import { RECORD_FINDINGS, type RecordFinding } from '../../metrology/rules/pki/findings/findings.js'
 

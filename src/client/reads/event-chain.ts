@@ -1,6 +1,6 @@
 import type { Digest } from '../../protocol/types/index.js'
 import type { VerifiedReceipt } from '../calls/verified-receipt.js'
-import type { EtalonClient } from '../client.js'
+import type { CoreClient } from '../client.js'
 import { unproven } from './state-answer.js'
 
 /**
@@ -42,7 +42,7 @@ export interface ChainEnd {
  * @example
  * const { counter } = await endOfChain(client, measuringLog('brake-tester-3'))
  */
-export async function endOfChain(client: EtalonClient, { key }: EventChain): Promise<ChainEnd> {
+export async function endOfChain(client: CoreClient, { key }: EventChain): Promise<ChainEnd> {
   return readChainEnd((await client.state(key)).value)
 }
 
@@ -61,7 +61,7 @@ export function readChainEnd(value: unknown): ChainEnd {
  * for await (const { name, data } of eventsOfChain(client, measuringLog('brake-tester-3'))) console.log(name, data)
  */
 export async function* eventsOfChain(
-  client: EtalonClient,
+  client: CoreClient,
   chain: EventChain,
   from?: ChainEnd,
 ): AsyncGenerator<ChainedEvent> {

@@ -1,5 +1,34 @@
+import { MIB } from '../../base/units.js'
 import type { Digest } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../../replica/index.js'
 import type { AttestationAnswer, NodeStatus } from './responses.js'
+
+export interface ProgramLimits {
+  /** Time limit for compiling and running a program, excluding process startup. */
+  readonly timeMsMax: number
+  /** Limit on the resident memory of the whole child process. */
+  readonly memoryBytesMax: number
+}
+
+export interface AttestationOptions extends ProgramLimits {
+  readonly enabled: boolean
+  readonly processes: number
+}
+
+export const ATTESTATION_DEFAULTS: AttestationOptions = {
+  enabled: true,
+  processes: 2,
+  /**
+   * Default time limit for compiling and running a measuring program.
+   * @limit ms. Beyond the limit: `measure/program-failed`
+   */
+  timeMsMax: 10_000,
+  /**
+   * Default memory limit for a process that runs measuring programs, on a replica with at least 2 GiB.
+   * @limit bytes. Beyond the limit: `measure/program-failed`
+   */
+  memoryBytesMax: 512 * MIB,
+}
 
 export interface AttestationRequest {
   /** The organization of the authenticated sender. */
@@ -13,11 +42,20 @@ export interface AttestationRequest {
   readonly signal: AbortSignal
 }
 
-/** The interface through which the API uses the attestation service. */
+/** Runs programs for the API's callers, and signs their results. The entry points supply it. */
 export interface Attester {
   status(): NodeStatus['attestation']
   /** Reserves room for a request, and returns a function that releases it. @throws ProblemError */
   admit(organization: string, bytes: number): () => void
   /** @throws ProblemError */
   attest(request: AttestationRequest): Promise<AttestationAnswer>
+  close(): void
 }
+
+export type AttesterModules = Pick<ReplicaModules, 'counters' | 'keys' | 'ledger' | 'logger'>
+
+export type CreateAttester = (
+  options: AttestationOptions,
+  context: ReplicaContext,
+  modules: AttesterModules,
+) => Attester

@@ -40,7 +40,7 @@ export interface ApiModules {
   readonly runtime: Runtime
   readonly logger: Logger
   /** Runs measuring programs. Without it, the API attests nothing. */
-  readonly attester?: Attester
+  readonly attester?: Attester | undefined
   /** All counters by name. */
   readonly counters: () => Iterable<readonly [string, number]>
   /** Returns the client name that a bearer token belongs to. */

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { FREE_BYTES_MIN, PRUNE_WAIT_MS, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
+import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../api/attester.js'
 import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
-import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../attestation/service.js'
 import { usableCores } from '../machine/cgroup.js'
 import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
 import { type NodeConfig, type NodeConfigFile, PROGRAM_MEMORY_BYTES_MIN } from './config.js'

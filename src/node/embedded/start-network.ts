@@ -12,6 +12,7 @@ import { BUILT_IN_CONTRACTS, type Contract } from '../../contracts/index.js'
 import { pollUntil } from '../../platform/timers.js'
 import type { Logger } from '../../protocol/ports.js'
 import { type Genesis, LIMITS } from '../../protocol/types/index.js'
+import type { CreateAttester } from '../api/attester.js'
 import { readConfig } from '../config/config.js'
 import { type NodeParts, startNode } from '../create-node.js'
 import type { Node } from '../interface.js'
@@ -20,7 +21,7 @@ import { checkObserverCount } from '../local-observers.js'
 import { createLogger } from '../monitoring/logger.js'
 import { contractFileOf, deployOnNodes, reached } from './built-contracts.js'
 
-/** Options for {@link startNetwork}. */
+/** Options for `startNetwork`. */
 export interface NetworkOptions extends Pick<ClusterOptions, 'config' | 'parameters'> {
   /**
    * Number of replicas. Default: 4. Their organizations are the same as in `etalon up`: `nmi`, `notified`, `maker`,
@@ -74,20 +75,8 @@ const ORGANIZATIONS_MIN = 4
 const CONNECT_MS_MAX = 120_000
 const POLL_MS = 20
 
-/**
- * Starts a network in this process, for tests and experiments. It runs real replicas, with libp2p over loopback and
- * LevelDB storage. Resolves once they are connected and all code files are deployed.
- *
- * Like `etalon up`, it checks that calls to trusted modules are deterministic, unless `config.checkContracts` is
- * `false`.
- * @throws EtalonError in the same cases as `createNode`, or `cluster/other-size` if the folder holds a network with a
- *   different number of replicas. For a code file, `code/invalid` or a `governance` refusal code.
- * @example
- * const { nodes: [node], stop } = await startNetwork({ replicas: 4, contracts: [counter] })
- * const receipt = await node.contract(counter).add({ by: 1 })
- * await stop()
- */
-export async function startNetwork(options: NetworkOptions = {}): Promise<Network> {
+/** Implements `startNetwork`. */
+export async function startReplicas(options: NetworkOptions, createAttester: CreateAttester): Promise<Network> {
   const { replicas = 4, contracts: given = [], parameters = {}, config } = options
   if (!Number.isInteger(replicas) || replicas < 1 || replicas > LIMITS.replicasMax) {
     const remedy = `Pass a whole number from 1 to ${LIMITS.replicasMax}.`
@@ -124,7 +113,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
     prepared = cluster
     const { genesis } = cluster
     const start = (id: number, configPath: string): Promise<NodeParts> =>
-      startNode(readConfig(configPath), { logger: options.logger ?? quietLogger(id), contracts })
+      startNode(readConfig(configPath), { logger: options.logger ?? quietLogger(id), contracts, createAttester })
     const starts = genesis.replicas.map(async ({ id, organization }) => {
       nodes[id] = await start(id, join(folder, organization, 'config.json'))
     })

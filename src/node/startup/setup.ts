@@ -13,6 +13,7 @@ import {
   type PeerBudgetOptions,
   type ReplicaContext,
 } from '../../replica/index.js'
+import type { CreateAttester } from '../api/attester.js'
 import { warnOfDeployment } from '../checkup/deployment-checkup.js'
 import { sandboxProblem, sandboxProblemText } from '../checkup/sandbox-test.js'
 import { selfTest, slowCurvesText } from '../checkup/self-test.js'
@@ -44,6 +45,8 @@ export interface TunedOptions extends NodeOptions {
   readonly live?: LiveOptions
   /** Called when the ledger has a damaged table that a restart would repair. */
   readonly onDamagedTable?: () => void
+  /** Without it, the replica attests nothing. */
+  readonly createAttester?: CreateAttester
   /** Wraps the transport of the replica. */
   readonly wrapTransport?: (transport: Transport, context: ReplicaContext, keys: KeyRing) => Transport
 }

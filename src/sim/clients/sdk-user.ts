@@ -2,7 +2,7 @@ import { EtalonError } from '../../base/errors.js'
 import { OutcomeUnknownError } from '../../client/calls/outcome-unknown.js'
 import type { EncodedTransaction } from '../../client/calls/transaction.js'
 import type { VerifiedReceipt } from '../../client/calls/verified-receipt.js'
-import { EtalonClient } from '../../client/client.js'
+import { CoreClient } from '../../client/client.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../contracts/index.js'
 import type { Digest, ViewLink } from '../../protocol/types/index.js'
 import { simApi } from '../adapters/api.js'
@@ -27,7 +27,7 @@ export class SdkUser {
   readonly denied: Digest[] = []
   readonly #world: World
   readonly #agreement: Agreement
-  readonly #client: EtalonClient
+  readonly #client: CoreClient
   readonly #maker: TransactionMaker
 
   /** @param machines in order of preference */
@@ -37,7 +37,7 @@ export class SdkUser {
     this.#world = world
     this.#agreement = agreement
     this.#maker = new TransactionMaker(crypto, genesis, random)
-    this.#client = new EtalonClient({
+    this.#client = new CoreClient({
       genesis,
       urls: machines.map(({ address }) => `http://replica-${address}`),
       suite: crypto.suite,

@@ -8,13 +8,14 @@ import {
   DuckDBTimestampTZValue,
   type DuckDBValue,
 } from '@duckdb/node-api'
+import type { Submit } from '../../../src/apps/common/stage.js'
 import { type Meter, makeMeter, proposal, signText } from '../../../src/apps/demo/meter.js'
-import type { Submit } from '../../../src/apps/demo/stage.js'
 import type { Row } from '../../../src/apps/export/tables/rows.js'
 import { TABLE_NAMES, TABLES, type TableName } from '../../../src/apps/export/tables/schema.js'
 import { toHex } from '../../../src/base/bytes.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.js'
+import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
 import {
   commitArguments,
   commitReading,
@@ -23,8 +24,7 @@ import {
   revealArguments,
   rotationStatement,
   timedRecordStatement,
-} from '../../../src/client/index.js'
-import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
+} from '../../../src/entries/client.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
 import { eventually, WAIT_MS_MAX } from '../../support/eventually.js'
 import type { RealNetwork } from '../../support/real-network.js'

@@ -6,7 +6,6 @@ import { Postgres } from '../../../bench/feed/postgres.js'
 import { type Gateway, type GatewayOptions, startGateway } from '../../../src/apps/gateway/gateway.js'
 import { TokenFile } from '../../../src/apps/gateway/http/token-file.js'
 import type { Outcome } from '../../../src/apps/gateway/sorting/placer.js'
-import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import {
   type ClientOptions,
@@ -15,7 +14,8 @@ import {
   readSeries,
   type SeriesVerdict,
   type VerifiedReceipt,
-} from '../../../src/client/index.js'
+} from '../../../src/entries/client.js'
+import { verifyEvidence } from '../../../src/entries/verify.js'
 import type { Logger } from '../../../src/protocol/ports.js'
 import { inProcess } from '../../cli/support.js'
 import { ocmfOf, type TestKey, testKey } from '../../contracts/pki-support.js'

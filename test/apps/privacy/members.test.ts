@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { membersOf } from '../../../src/apps/privacy/sums.js'
-import type { EtalonClient } from '../../../src/client/index.js'
 import type { CohortRecord } from '../../../src/contracts/index.js'
+import type { EtalonClient } from '../../../src/entries/client.js'
 
 const keyOf = (meter: string): string => `privacy/contributions/c/${meter}`
 const STATE = new Map<string, object>([

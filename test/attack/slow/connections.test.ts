@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../src/client/index.js'
+import { EtalonClient } from '../../../src/entries/client.js'
 import { EVENT_STREAMS_MAX } from '../../../src/node/api/events.js'
 import { eventually } from '../../support/eventually.js'
 import { expectProblem } from '../../support/http.js'

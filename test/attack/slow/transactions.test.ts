@@ -3,7 +3,13 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { concatBytes, fromHex, toHex, utf8 } from '../../../src/base/bytes.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { Random } from '../../../src/base/random.js'
-import { type Channel, type ClientSigner, EtalonClient, type Identity, p256Signer } from '../../../src/client/index.js'
+import {
+  type Channel,
+  type ClientSigner,
+  EtalonClient,
+  type Identity,
+  p256Signer,
+} from '../../../src/entries/client.js'
 import { transactionId, transactionStatement } from '../../../src/protocol/codec/statements.js'
 import {
   encodeTransaction,

@@ -8,7 +8,7 @@ import {
   type EtalonClient,
   OutcomeUnknownError,
   type VerifiedReceipt,
-} from '../../../src/client/index.js'
+} from '../../../src/entries/client.js'
 import { temporaryFolder } from '../support.js'
 
 vi.mock('node:fs', async (original) => {

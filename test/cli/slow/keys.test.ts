@@ -1,7 +1,7 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { describe, expect, it, vi } from 'vitest'
 import { toHex } from '../../../src/base/bytes.js'
-import { readMemberKey } from '../../../src/client/index.js'
+import { readMemberKey } from '../../../src/entries/client.js'
 import { tokenHash } from '../../../src/node/config/network-files.js'
 import { decryptSecret, encryptSecret } from '../../../src/node/keys/encrypted-secret.js'
 import { FileKeyRing } from '../../../src/node/keys/key-ring.js'

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { recipientsOf } from '../../../src/apps/privacy/documents.js'
 import { toHex } from '../../../src/base/bytes.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient, sealDocument } from '../../../src/client/index.js'
+import { EtalonClient, sealDocument } from '../../../src/entries/client.js'
 import { RealNetwork } from '../../support/real-network.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 

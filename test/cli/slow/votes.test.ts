@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { EtalonClient } from '../../../src/client/index.js'
 import { governanceKeys } from '../../../src/contracts/governance/records.js'
-import { type Network, startNetwork } from '../../../src/node/embedded/start-network.js'
+import { EtalonClient } from '../../../src/entries/client.js'
+import { type Network, startNetwork } from '../../../src/index.js'
 import { BUILT, inProcess, lastJson } from '../support.js'
 
 /** How a voter learns of a proposal and reads it. The network has the voters nmi and notified, and needs both. */

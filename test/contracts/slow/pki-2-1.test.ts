@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { instrumentStateKey, judgeAnchored } from '../../../src/client/index.js'
 import { BUILT_IN_CONTRACTS } from '../../../src/contracts/index.js'
+import { instrumentStateKey, judgeAnchored } from '../../../src/entries/client.js'
 import {
   alfenRecord,
   edl40Sml,

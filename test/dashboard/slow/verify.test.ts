@@ -17,10 +17,10 @@ import {
   instrumentStateKey,
   recordStatement,
   timedRecordStatement,
-} from '../../../dist/src/client/index.js'
+} from '../../../dist/src/entries/client.js'
 import type { BareRecord } from '../../../dist/src/metrology/rules/pki/signed-record.js'
 import { batchStatement } from '../../../dist/src/metrology/rules/pki/statements.js'
-import { recoveryFiles } from '../../apps/verify/proofs/make-recovery.js'
+import { recoveryFiles } from '../../apps/evidence/proofs/make-recovery.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, launchFullBrowser, violations } from '../../support/browser.js'
 import { RealNetwork } from '../../support/real-network.js'
@@ -248,7 +248,7 @@ test.skipIf(!isInstalled)(
 test.skipIf(!isInstalled)(
   'the verification page warns, like `etalon verify`, if only one organization certified a block',
   async () => {
-    for (const line of readFileSync('test/apps/verify/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
+    for (const line of readFileSync('test/apps/evidence/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
       const { name, expected, genesis, receipt } = JSON.parse(line)
       writeFileSync(path('sole-genesis'), JSON.stringify(genesis))
       writeFileSync(path('sole-receipt'), JSON.stringify(receipt))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { verifyEvidence } from '../../../src/apps/verify/index.js'
+import { verifyEvidence } from '../../../src/entries/verify.js'
 import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.js'
 import { key, START_MS, StationChain, stationRecord } from '../../contracts/pki-station.js'
 

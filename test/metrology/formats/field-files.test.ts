@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { verifyContainer } from '../../../src/apps/verify/records.js'
-import { formatOf } from '../../../src/apps/verify/signatures.js'
+import { verifyContainer } from '../../../src/apps/evidence/records.js'
+import { formatOf } from '../../../src/apps/records/offline/signatures.js'
 import { toBase64, toHex, utf8 } from '../../../src/base/bytes.js'
 import {
   CONTAINER_DEPTH_MAX,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { verifyEvidence } from '../../../src/apps/verify/index.js'
+import { verifyEvidence } from '../../../src/entries/verify.js'
 import { BEGIN, END, key, stationRecord } from '../../contracts/pki-station.js'
 import { testKey } from '../../contracts/pki-support.js'
 import { spkiOf } from '../../support/field-files.js'

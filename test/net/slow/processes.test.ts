@@ -50,7 +50,7 @@ async function run(code: string): Promise<{ readonly printed: string; readonly a
 function clientOf(names: readonly string[]): string {
   const genesis = readFileSync(new URL('../../fixtures/f2da1a4/network/genesis.json', import.meta.url), 'utf8')
   return `
-    import { EtalonClient, parseGenesis } from '${built('client/index')}'
+    import { EtalonClient, parseGenesis } from '${built('entries/client')}'
     const genesis = parseGenesis(${JSON.stringify(genesis)})
     const client = new EtalonClient({ genesis, urls: ${JSON.stringify(names.map(at))}, timeoutMs: 900_000 })`
 }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient } from '../../../src/client/index.js'
+import { LightClient } from '../../../src/entries/client.js'
 import { expectProblem, post } from '../../support/http.js'
 import { InProcessNetwork, TEST_TOKEN } from '../../support/in-process.js'
 

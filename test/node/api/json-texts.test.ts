@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { EtalonClient } from '../../../src/client/index.js'
+import type { EtalonClient } from '../../../src/entries/client.js'
 import { post } from '../../support/http.js'
 import { InProcessNetwork } from '../../support/in-process.js'
 

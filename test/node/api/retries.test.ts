@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient, encodeCall, LightClient } from '../../../src/client/index.js'
+import { EtalonClient, encodeCall, LightClient } from '../../../src/entries/client.js'
 import { encodeVouched } from '../../../src/node/api/retries/keyed-calls.js'
 import { post } from '../../support/http.js'
 import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.js'

@@ -1,9 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { toBase64 } from '../../../src/base/bytes.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { type ClientSigner, EtalonClient, ed25519Signer, LightClient, parseGenesis } from '../../../src/client/index.js'
 import { readContent } from '../../../src/client/reads/transaction-content.js'
 import { refusals } from '../../../src/contracts/privacy/refusals.js'
+import {
+  type ClientSigner,
+  EtalonClient,
+  ed25519Signer,
+  LightClient,
+  parseGenesis,
+} from '../../../src/entries/client.js'
 import { readProvenBlock } from '../../../src/protocol/codec/proven-block.js'
 import { formatSignedRead, readStatement } from '../../../src/protocol/codec/signed-read.js'
 import { expectProblem, post } from '../../support/http.js'

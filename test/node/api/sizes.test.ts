@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import type { EtalonClient } from '../../../src/client/index.js'
 import { TestNetwork } from '../../../src/contracts/index.js'
+import type { EtalonClient } from '../../../src/entries/client.js'
 import type { NodeParts } from '../../../src/node/create-node.js'
 import { expectProblem, post } from '../../support/http.js'
 import { soleNode } from '../../support/real-network.js'

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../src/client/index.js'
+import { EtalonClient } from '../../../src/entries/client.js'
 import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
 import { expectProblem } from '../../support/http.js'
 import { InProcessNetwork } from '../../support/in-process.js'

@@ -1,8 +1,8 @@
 import { getEventListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ContractHandle, OutcomeUnknownError } from '../../../src/client/index.js'
 import { Count, cell, defineContract } from '../../../src/contracts/index.js'
+import { type ContractHandle, OutcomeUnknownError } from '../../../src/entries/client.js'
 import { type CallOptions, type Network, type QueryOptions, startNetwork } from '../../../src/index.js'
 import { silent } from '../../support/in-process.js'
 

@@ -11,7 +11,7 @@ import {
   fleetLeaf,
   fleetRecordFile,
   instrumentStateKey,
-} from '../../../src/client/index.js'
+} from '../../../src/entries/client.js'
 import type { BareRecord } from '../../../src/metrology/rules/pki/signed-record.js'
 import { type Database, openExport, questions } from '../../apps/export/support.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from '../../cli/support.js'

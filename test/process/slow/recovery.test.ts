@@ -2,7 +2,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient } from '../../../src/client/index.js'
+import { LightClient } from '../../../src/entries/client.js'
 import { inProcess, lastJson, type Outcome } from '../../cli/support.js'
 import { eventually } from '../../support/eventually.js'
 import { changeView, inView } from '../../support/govern.js'

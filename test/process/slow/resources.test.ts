@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { EtalonClient } from '../../../src/client/index.js'
+import type { EtalonClient } from '../../../src/entries/client.js'
 import { eventually } from '../../support/eventually.js'
 import { RealNetwork } from '../../support/real-network.js'
 import { etalonStart, type RealNode } from '../../support/real-node.js'

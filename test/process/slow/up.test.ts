@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient, parseGenesis, readSeries } from '../../../src/client/index.js'
+import { LightClient, parseGenesis, readSeries } from '../../../src/entries/client.js'
 import { followPage } from '../../support/pages.js'
 import { Terminal } from '../../support/terminal.js'
 

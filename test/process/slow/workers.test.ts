@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { encodeCall } from '../../../src/client/index.js'
+import { encodeCall } from '../../../src/entries/client.js'
 import { RealNetwork } from '../../support/real-network.js'
 
 let network: RealNetwork

@@ -1,12 +1,12 @@
 import { Random } from '../../../src/base/random.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
 import {
   type ClientClock,
   type EncodedTransaction,
   EtalonClient,
   EtalonError,
   OutcomeUnknownError,
-} from '../../../src/client/index.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
+} from '../../../src/entries/client.js'
 import { type SimAnswer, type SimRequest, simApi } from '../../../src/sim/adapters/api.js'
 import { memberKeyName, organizationName } from '../../../src/sim/genesis.js'
 import type { Machine, Running } from '../../../src/sim/machine.js'

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/verify/ledger-audit.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
 import { DeploymentHistory } from '../../../src/contracts/governance/deployment-history.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
 import { Memory } from '../../../src/contracts/sandbox/memory.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type EncodedTransaction, EtalonClient, type EtalonError } from '../../../src/client/index.js'
+import { type EncodedTransaction, EtalonClient, type EtalonError } from '../../../src/entries/client.js'
 import { isLong, shortOrLong } from '../../support/search.js'
 import { SdkHistory, type SdkResult } from '../sdk/history.js'
 

@@ -11,7 +11,7 @@ import {
   readLogExport,
   readMemberKey,
   readStateFile,
-} from '../../../src/client/index.js'
+} from '../../../src/entries/client.js'
 import { readStoredConfig } from '../../../src/node/config/config.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'

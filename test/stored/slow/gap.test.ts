@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
-import { EtalonClient } from '../../../src/client/index.js'
+import { EtalonClient } from '../../../src/entries/client.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { eventually } from '../../support/eventually.js'
 import { isLong } from '../../support/search.js'

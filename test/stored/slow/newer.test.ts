@@ -16,7 +16,7 @@ import {
   readLogExport,
   readMemberKey,
   readStateFile,
-} from '../../../src/client/index.js'
+} from '../../../src/entries/client.js'
 import { changeJson, etalon, fixtureCopies, forgeRow, textOf } from '../support.js'
 
 const copy = fixtureCopies()

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
-import { profileProblem } from '../../../src/node/attestation/profile.js'
+import { profileProblem } from '../../../src/apps/measuring/attestation/profile.js'
 import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { changeJson, etalon, fixtureCopies, jsonOf, judgedOffline, ORGANIZATIONS } from '../support.js'

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
-import { keepReport, readReportFile } from '../../../src/apps/surveys/report-file.js'
+import { keepReport, readReportFile } from '../../../src/apps/fuel/surveys/report-file.js'
 import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'

@@ -11,7 +11,7 @@ from client_support import is_submission, note, problem, raises
 
 from etalon import AsyncClient, Token, to_json
 
-CLIENT = (Path(__file__).parents[4] / "dist/src/client/index.js").as_uri()
+CLIENT = (Path(__file__).parents[4] / "dist/src/entries/client.js").as_uri()
 # A keyed call that reaches no replica throws an error with its transaction.
 ENCODE = """
 import { readFileSync } from 'node:fs'

@@ -1,9 +1,9 @@
-import { readCorrectedRecord } from '../../../client/records/corrected-record.js'
-import type { Period } from '../../../client/series/findings.js'
-import { isPlausible, statedTimeOf } from '../../../client/series/uncertain-time.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
+import type { Period } from '../../bills/index.js'
+import { isPlausible, statedTimeOf } from '../../bills/index.js'
+import { readCorrectedRecord } from '../../records/index.js'
 
 /** The storage interface of an archive. Every implementation must pass test/apps/gateway/slow/archive-store.test.ts. */
 

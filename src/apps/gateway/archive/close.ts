@@ -2,8 +2,8 @@ import { toHex } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../../../base/errors.js'
-import { fleetLeaf } from '../../../client/index.js'
-import { entryHash, hashBytes, nextLink } from '../../../client/series/chain.js'
+import { entryHash, hashBytes, nextLink } from '../../bills/index.js'
+import { fleetLeaf } from '../../records/index.js'
 import {
   type ArchivedRecord,
   type ArchiveStore,

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { EtalonError } from '../../../base/errors.js'
 import type { VerifiedReceipt } from '../../../client/index.js'
-import { archiveStateKey, closingStateKey } from '../../../client/series/chain.js'
 import { type ArchiveRecord, type ClosingRecord, NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
 import { isSameJson } from '../../../protocol/codec/same-json.js'
 import type { Height } from '../../../protocol/types/index.js'
+import { archiveStateKey, closingStateKey } from '../../bills/index.js'
 import type { Network } from '../network.js'
 import type { ArchiveState, ArchiveStore } from './archive-store.js'
 

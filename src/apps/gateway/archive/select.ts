@@ -1,9 +1,9 @@
-import { byCounter, isNextCharge } from '../../../client/series/counters.js'
-import type { Period } from '../../../client/series/findings.js'
 import { type Reading, reportsError } from '../../../metrology/formats/frozen/reading.js'
 import { namesUser, sessionOf } from '../../../metrology/formats/user.js'
 import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
+import type { Period } from '../../bills/index.js'
+import { byCounter, isNextCharge } from '../../bills/index.js'
 import {
   type ArchivedRecord,
   dateOf,

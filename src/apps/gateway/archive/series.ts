@@ -3,9 +3,11 @@ import { nativeSuite } from '../../../base/crypto/native.js'
 import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../../../base/errors.js'
 import { HOUR_MS } from '../../../base/units.js'
-import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
-import { closingStateKey, entryHash } from '../../../client/series/chain.js'
+import { type CoreClient } from '../../../client/index.js'
+import { NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
 import {
+  closingStateKey,
+  entryHash,
   SERIES_CLOSINGS_MAX,
   SERIES_ENTRIES_MAX,
   SERIES_LENGTH_MAX,
@@ -13,8 +15,8 @@ import {
   type SeriesEntry,
   type SeriesFile,
   tooLarge,
-} from '../../../client/series/file.js'
-import { NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
+} from '../../bills/index.js'
+import { instrumentStateKey } from '../../records/index.js'
 import {
   type ArchivedRecord,
   type ArchiveStore,
@@ -195,7 +197,7 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
  */
 export async function writeSeries(
   store: ArchiveStore,
-  client: Pick<EtalonClient, 'stateFile'>,
+  client: Pick<CoreClient, 'stateFile'>,
   selection: Selection,
   only?: (archived: ArchivedRecord) => boolean,
 ): Promise<string> {
@@ -249,7 +251,7 @@ export async function writeSeries(
 }
 
 async function statesOf(
-  client: Pick<EtalonClient, 'stateFile'>,
+  client: Pick<CoreClient, 'stateFile'>,
   instrument: string,
   { closing, final }: Final,
 ): Promise<SeriesFile['states']> {

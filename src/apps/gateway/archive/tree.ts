@@ -8,8 +8,8 @@ import {
   stateNodeHash,
   stateValueHash,
 } from '../../../base/crypto/sparse-merkle.js'
-import { chainValue } from '../../../client/series/chain.js'
-import type { SeriesClosing } from '../../../client/series/file.js'
+import type { SeriesClosing } from '../../bills/index.js'
+import { chainValue } from '../../bills/index.js'
 import type { Bucket } from './archive-store.js'
 
 /**

@@ -1,7 +1,7 @@
 import { parseJws } from '../../../metrology/formats/frozen/jws.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { statedKey } from '../../verify/signatures.js'
+import { statedKey } from '../../records/index.js'
 import { KEYS } from '../store/keys.js'
 import type { Delivery } from '../store/rows.js'
 import type { Change, Rows } from '../store/store.js'

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { DAY_MS } from '../../../base/units.js'
-import type { EtalonClient } from '../../../client/index.js'
+import type { CoreClient } from '../../../client/index.js'
 import { isOfUser } from '../../../metrology/formats/user.js'
 import type { ArchivedRecord, ArchiveStore, Closing, Selection } from '../archive/archive-store.js'
 import { writeSeries } from '../archive/series.js'
@@ -22,7 +22,7 @@ const ERASED_AHEAD_MS_MAX = DAY_MS
 export interface ArchiveModules {
   readonly archive: ArchiveStore
   readonly ask: AskLeader
-  readonly client: EtalonClient
+  readonly client: CoreClient
   readonly knows: (instrument: string) => Promise<boolean>
 }
 

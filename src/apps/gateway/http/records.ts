@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
-import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
+import { SERIES_TIME_MS_MAX } from '../../bills/index.js'
 import type { ArchivedRecord, ArchiveStore } from '../archive/archive-store.js'
 import { listRecords } from '../archive/list.js'
 import type { Found, Proofs } from '../proofs.js'

@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 import { parseTime } from '../../../base/time-text.js'
-import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
+import { SERIES_TIME_MS_MAX } from '../../bills/index.js'
 import type { Selection } from '../archive/archive-store.js'
 
 /** Parses a non-negative integer from a path or query. @throws EtalonError `gateway/invalid-request` */

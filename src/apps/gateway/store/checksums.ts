@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
 import { nativeSuite } from '../../../base/crypto/native.js'
-import { fleetLeaf } from '../../../client/index.js'
+import { fleetLeaf } from '../../records/index.js'
 import type { Accepted, Anchored, PageLeaves, Single } from './rows.js'
 
 /**

@@ -1,8 +1,8 @@
 import { toHex } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
-import { chainTimeOf } from '../../../client/series/chain.js'
-import type { Period } from '../../../client/series/findings.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import type { Period } from '../../bills/index.js'
+import { chainTimeOf } from '../../bills/index.js'
 import {
   type ArchivedRecord,
   covers,

@@ -1,6 +1,6 @@
-import type { Period } from '../../../client/series/findings.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
+import type { Period } from '../../bills/index.js'
 import type { Bucket, Closing, Run, Selection } from '../archive/archive-store.js'
 import type { Counts } from './counts.js'
 import {

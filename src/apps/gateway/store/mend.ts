@@ -1,5 +1,5 @@
 import { nativeSuite } from '../../../base/crypto/native.js'
-import { fleetLeaf } from '../../../client/index.js'
+import { fleetLeaf } from '../../records/index.js'
 import { type ArchivedRecord, hasContent } from '../archive/archive-store.js'
 import { CHECKSUM_BYTES, checksumOf, LEAF_BYTES, matchesSingle, type PageHashes, unlessMalformed } from './checksums.js'
 import { recheck } from './damage.js'

@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { chainTimeOf } from '../../../client/series/chain.js'
+import { chainTimeOf } from '../../bills/index.js'
 import { hasContent, hasPlausibleTime, type Run, signedOf } from '../archive/archive-store.js'
 import { FindingTracker, trackedFactsOf } from '../findings.js'
 import { type Key, RANGES, rangeAfter, runOfKey } from './keys.js'

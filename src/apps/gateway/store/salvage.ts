@@ -1,5 +1,5 @@
-import type { Period } from '../../../client/series/findings.js'
 import { rowsOf } from '../../../ledger/level/log-records.js'
+import type { Period } from '../../bills/index.js'
 import { hasContent, type Selection } from '../archive/archive-store.js'
 import { buildClosing } from '../archive/close.js'
 import { deliveryOf, enqueue, GROUP_SIZE } from '../inbox.js'

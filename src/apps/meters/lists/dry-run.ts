@@ -2,7 +2,7 @@ import { utf8 } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { Delivery } from '../../../client/calls/sender.js'
-import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import { type CoreClient } from '../../../client/index.js'
 import { createRuntime } from '../../../contracts/built-in.js'
 import { canonicalBytes } from '../../../contracts/engine/canonical.js'
 import type { Json } from '../../../contracts/engine/contract.js'
@@ -13,7 +13,8 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.j
 import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.js'
 import type { StateReader } from '../../../protocol/ports.js'
 import type { Genesis } from '../../../protocol/types/index.js'
-import { DRY_RUN_KEYS_MAX } from '../../readers/lists/list-file.js'
+import { instrumentStateKey } from '../../records/index.js'
+import { DRY_RUN_KEYS_MAX } from '../readers/lists/list-file.js'
 import type { Registry } from './registry.js'
 
 /** Number of rows that fetch their state concurrently. */
@@ -46,7 +47,7 @@ export class DryRun {
   }
 
   /** Creates a dry run. @param client the submitter's client */
-  static async of(client: EtalonClient, genesis: Genesis, method: string, registry: Registry): Promise<DryRun> {
+  static async of(client: CoreClient, genesis: Genesis, method: string, registry: Registry): Promise<DryRun> {
     // With a validity period of 0, the transaction's expiry is the current network time.
     const { bytes, validUntilMs: timeMs } = await client.encode('pki', method, {}, 0)
     const call = decodeTransaction({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, bytes)

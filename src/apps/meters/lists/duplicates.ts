@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { nativeSuite } from '../../../base/crypto/native.js'
-import { LIST_ROWS_MAX } from '../../readers/lists/list-file.js'
+import { LIST_ROWS_MAX } from '../readers/lists/list-file.js'
 import type { Refusal, Request } from './action.js'
 
 /**

@@ -7,8 +7,8 @@ import {
   keyOf,
   standingOf,
 } from '../../../metrology/rules/pki/key-status.js'
-import type { Cells } from '../../readers/lists/cells.js'
-import { conversionOf } from '../../readers/lists/damage.js'
+import type { Cells } from '../readers/lists/cells.js'
+import { conversionOf } from '../readers/lists/damage.js'
 import { type Action, conflict, type Plan, type Refusal, type Request, type Submitter } from './action.js'
 
 /**

@@ -4,9 +4,9 @@ import { timeText } from '../../../base/time-text.js'
 import { mayNameUser } from '../../../metrology/formats/user.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
-import { BadRow, type Cells } from '../../readers/lists/cells.js'
-import { type ListedMeter, METER_FIELDS, meterOf } from '../../readers/lists/meter.js'
 import { fieldRecords } from '../field-records.js'
+import { BadRow, type Cells } from '../readers/lists/cells.js'
+import { type ListedMeter, METER_FIELDS, meterOf } from '../readers/lists/meter.js'
 import { type Action, conflict, type Refusal, type Request } from './action.js'
 
 export interface Registration extends ListedMeter {

@@ -1,8 +1,9 @@
 import { EtalonError } from '../../../base/errors.js'
-import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import { type CoreClient } from '../../../client/index.js'
 import { isPassing, waitToRetry } from '../../../client/transport/busy-retry.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
+import { instrumentStateKey } from '../../records/index.js'
 import { approvalStateKey } from '../type-approval.js'
 import type { Refusal } from './action.js'
 
@@ -15,7 +16,7 @@ const REMEMBERED_MAX = 1_024
 
 /** Reads the ledger state that a list's rows refer to. */
 export class Registry {
-  readonly #client: EtalonClient
+  readonly #client: CoreClient
   readonly #height: Height
   readonly #signal: AbortSignal
   readonly #exists = new Map<string, Promise<boolean>>()
@@ -27,7 +28,7 @@ export class Registry {
    * done
    * @param signal stops the retries
    */
-  constructor(client: EtalonClient, height: Height, signal: AbortSignal) {
+  constructor(client: CoreClient, height: Height, signal: AbortSignal) {
     this.#client = client
     this.#height = height
     this.#signal = signal

@@ -1,8 +1,8 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { csvLine } from '../../../metrology/formats/spreadsheet.js'
 import { OWNER_ONLY } from '../../../platform/private-files.js'
-import type { ListFile } from '../../readers/lists/list-file.js'
-import type { Row } from '../../readers/table/records.js'
+import type { Row } from '../../common/table/records.js'
+import type { ListFile } from '../readers/lists/list-file.js'
 import type { Refusal } from './action.js'
 
 /** The titles of the columns that a report adds in front of the list's own columns. */

@@ -1,5 +1,5 @@
-import type { DroppedLines } from '../../readers/table/dropped.js'
-import type { Dropped } from '../../readers/table/table.js'
+import type { DroppedLines } from '../../common/table/dropped.js'
+import type { Dropped } from '../../common/table/table.js'
 import type { Refusal } from './action.js'
 
 /** Counts the outcomes of a list run. */

@@ -4,16 +4,18 @@ import { EtalonError } from '../../../base/errors.js'
 import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
-import { checkRecords, damageText } from '../../gateway/store/damage.js'
+import type { Address } from '../../gateway/index.js'
 import {
+  checkRecords,
   copyDataFolder,
   DAMAGE_NOTE,
   type DataFolder,
+  damageText,
+  loadDatabaseCopy,
   MARKER_FILE,
   openStore,
   STORE_FOLDER,
-} from '../../gateway/store/open-store.js'
-import type { Address } from '../../gateway/store/postgres/database.js'
+} from '../../gateway/index.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
 
 const FORMAT = 'etalon-gateway-backup-1'
@@ -29,7 +31,7 @@ interface GatewayManifest extends Pick<Manifest, 'network' | 'time' | 'files'> {
 /** Copies an archive into a new data folder. Its gateways may keep running. @returns the id of its network */
 export async function copyArchive(from: Address | string, folder: string): Promise<string> {
   if (typeof from === 'string') return copyDataFolder(from, folder)
-  return await (await import('../../gateway/store/postgres/copy.js')).copyDatabase(from, folder)
+  return await (await loadDatabaseCopy()).copyDatabase(from, folder)
 }
 
 /**
@@ -43,7 +45,7 @@ export async function checkCopy(from: Address | string, { store, tables }: DataF
   const damage = damageText(damaged) ?? tables.damage
   if (damage === undefined) return undefined
   try {
-    if (typeof from !== 'string') await (await import('../../gateway/store/postgres/copy.js')).noteDamage(from, damaged)
+    if (typeof from !== 'string') await (await loadDatabaseCopy()).noteDamage(from, damaged)
     else if (!existsSync(join(from, BACKUP.manifest))) writeFileSync(join(from, DAMAGE_NOTE), '')
     return damage
   } catch (error) {

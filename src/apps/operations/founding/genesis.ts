@@ -5,7 +5,7 @@ import { warningText } from '../../../contracts/taken-names.js'
 import { refuseReplicaIds } from '../../../node/checkup/replica-ids.js'
 import { parseGenesis } from '../../../protocol/codec/genesis.js'
 import type { Genesis } from '../../../protocol/types/index.js'
-import type { Say } from '../../progress.js'
+import type { Say } from '../../common/progress.js'
 import type { Founder } from './founder.js'
 
 /** Builds the genesis for these founders. The result does not depend on their order. */

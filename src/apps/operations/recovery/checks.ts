@@ -11,7 +11,7 @@ import { encodeViewLinks } from '../../../protocol/codec/view-links.js'
 import { decodeLogRecord } from '../../../protocol/codec/wal.js'
 import type { Ledger } from '../../../protocol/ports.js'
 import { leftBehindError } from '../../../replica/index.js'
-import type { Say } from '../../progress.js'
+import type { Say } from '../../common/progress.js'
 import type { Statement } from './statement.js'
 
 /** The checks that a stopped replica runs before it applies a recovery. */

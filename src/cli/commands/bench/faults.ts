@@ -1,6 +1,5 @@
-import { BEHAVIOURS, CONTROL, faultyOf } from '../../../apps/benchmark/behaviours.js'
-import { parseFault, scheduleOf, scheduleText } from '../../../apps/benchmark/fault-schedule.js'
-import type { Settings } from '../../../apps/benchmark/results.js'
+import type { Settings } from '../../../apps/benchmark/index.js'
+import { BEHAVIOURS, CONTROL, faultyOf, parseFault, scheduleOf, scheduleText } from '../../../apps/benchmark/index.js'
 import { readDuration, usage } from '../../output.js'
 
 /** Parses the `--byzantine` and `--fault` options of `etalon bench run`. */

@@ -1,6 +1,12 @@
-import { CONTROL } from '../../../apps/benchmark/behaviours.js'
-import { marksOf } from '../../../apps/benchmark/marks.js'
-import { type Figures, hasFaults, type Run, round, servedPercentOf } from '../../../apps/benchmark/results.js'
+import {
+  CONTROL,
+  type Figures,
+  hasFaults,
+  marksOf,
+  type Run,
+  round,
+  servedPercentOf,
+} from '../../../apps/benchmark/index.js'
 
 /** Builds the summary and remarks that `etalon bench run` prints for a run. */
 

@@ -2,16 +2,24 @@ import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { basename, resolve } from 'node:path'
 import { Option } from '@commander-js/extra-typings'
-import { overloadWarnings } from '../../../apps/benchmark/capacity.js'
-import type { Place } from '../../../apps/benchmark/host.js'
-import { USUAL_CLIENTS } from '../../../apps/benchmark/load.js'
-import { readWorkload } from '../../../apps/benchmark/own-workload.js'
-import { ResultFolder } from '../../../apps/benchmark/result-folder.js'
-import { type Run, rowOf, type Settings } from '../../../apps/benchmark/results.js'
-import type { Placement } from '../../../apps/benchmark/run.js'
-import { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from '../../../apps/benchmark/sweep.js'
-import { labelOf, varyingIn } from '../../../apps/benchmark/sweep-plots.js'
-import { WORKLOADS } from '../../../apps/benchmark/workloads.js'
+import type { Place, Placement } from '../../../apps/benchmark/index.js'
+import {
+  canFinish,
+  combinationsOf,
+  labelOf,
+  overloadWarnings,
+  type Progress,
+  ResultFolder,
+  type Run,
+  readWorkload,
+  rowOf,
+  runSweep,
+  type Settings,
+  type Sweep,
+  USUAL_CLIENTS,
+  varyingIn,
+  WORKLOADS,
+} from '../../../apps/benchmark/index.js'
 import { DAY_MS } from '../../../base/units.js'
 import { OBSERVERS_MAX } from '../../../contracts/governance/v2-5/observers.js'
 import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'

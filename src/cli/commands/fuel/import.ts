@@ -1,10 +1,17 @@
-import { atMostEvery } from '../../../apps/progress.js'
-import { REGISTER_COLUMNS, readRegister } from '../../../apps/readers/fuel/register.js'
-import { featuresOf, listStations, planImport, readListings, surveyRules } from '../../../apps/surveys/listings.js'
-import { fileRows } from '../../../apps/surveys/summary.js'
+import { atMostEvery } from '../../../apps/common/progress.js'
+import {
+  featuresOf,
+  fileRows,
+  listStations,
+  planImport,
+  REGISTER_COLUMNS,
+  readListings,
+  readRegister,
+  surveyRules,
+} from '../../../apps/fuel/index.js'
 import { EtalonError } from '../../../base/errors.js'
-import type { EtalonClient } from '../../../client/index.js'
 import type { StationListing } from '../../../contracts/index.js'
+import type { EtalonClient } from '../../../entries/client.js'
 import { collect, submittingAs } from '../../command.js'
 import { printResult, say } from '../../output.js'
 import { readerOf, submittingClient } from '../../submit/submit-call.js'

@@ -1,8 +1,13 @@
-import { LOCATED_COLUMNS, readLocatedStations } from '../../../apps/readers/fuel/register.js'
-import { poolText, readPool } from '../../../apps/surveys/pool/pool.js'
-import { memberSummary, unmatchedNames } from '../../../apps/surveys/pool/summary.js'
-import { sumOf } from '../../../apps/surveys/statistics.js'
-import { counted } from '../../../apps/verify/fuel/report.js'
+import {
+  counted,
+  LOCATED_COLUMNS,
+  memberSummary,
+  poolText,
+  readLocatedStations,
+  readPool,
+  sumOf,
+  unmatchedNames,
+} from '../../../apps/fuel/index.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { collect, command } from '../../command.js'
 import { printResult, say } from '../../output.js'

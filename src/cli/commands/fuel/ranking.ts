@@ -1,15 +1,21 @@
-import { percent, readingsText } from '../../../apps/verify/fuel/dispenser-report.js'
-import { flaggedPumps, hiddenPumps } from '../../../apps/verify/fuel/figures.js'
 import {
   accuserText,
+  counted,
+  earlierText,
   FINDING_TITLES,
+  failedText,
   findingCells,
+  flaggedPumps,
+  formerText,
+  hiddenPumps,
   latelyText,
+  listingText,
+  notesOnPump,
+  percent,
+  readingsText,
   uncreditedText,
-} from '../../../apps/verify/fuel/phrases.js'
-import { notesOnPump } from '../../../apps/verify/fuel/pump-report.js'
-import { counted, withCoverage } from '../../../apps/verify/fuel/report.js'
-import { earlierText, failedText, formerText, listingText } from '../../../apps/verify/fuel/station-report.js'
+  withCoverage,
+} from '../../../apps/fuel/index.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { QueryResult } from '../../../client/calls/typed.js'

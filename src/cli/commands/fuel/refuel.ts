@@ -1,8 +1,6 @@
-import { signDer } from '../../../apps/readers/instrument-key.js'
-import { readTableText } from '../../../apps/readers/table/records.js'
-import { badLevels } from '../../../apps/readers/tank/json-levels.js'
-import { readLevels, toPpmOfTank } from '../../../apps/readers/tank/levels.js'
-import { ageWarnings, countingWarnings } from '../../../apps/readers/tank/warnings.js'
+import { readTableText } from '../../../apps/common/table/records.js'
+import { ageWarnings, badLevels, countingWarnings, readLevels, toPpmOfTank } from '../../../apps/fuel/index.js'
+import { signDer } from '../../../apps/meters/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import {
@@ -12,7 +10,7 @@ import {
   measuredVolume,
   type RefuelOpening,
   revealArguments,
-} from '../../../client/index.js'
+} from '../../../entries/client.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.js'
 import { submitting } from '../../command.js'

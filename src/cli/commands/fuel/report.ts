@@ -1,18 +1,26 @@
-import { atMostEvery } from '../../../apps/progress.js'
-import { fileName } from '../../../apps/readers/fuel/refuel.js'
-import { type Computed, prepareReport, repeatReport, submitReport } from '../../../apps/surveys/report.js'
+import { atMostEvery } from '../../../apps/common/progress.js'
 import {
+  type Computed,
+  counted,
+  DEVIATION_TITLE,
   defaultPathOf,
+  deviationCell,
+  deviationOf,
+  deviationText,
+  fileName,
+  filesJson,
   keepReport,
+  listingText,
+  placeText,
+  prepareReport,
   type ReportFile,
   readReportFile,
+  repeatReport,
+  resultJson,
+  submitReport,
   surveyIdOf,
-} from '../../../apps/surveys/report-file.js'
-import { filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
-import { deviationOf } from '../../../apps/verify/fuel/figures.js'
-import { DEVIATION_TITLE, deviationCell, deviationText } from '../../../apps/verify/fuel/phrases.js'
-import { counted, withCoverage } from '../../../apps/verify/fuel/report.js'
-import { listingText } from '../../../apps/verify/fuel/station-report.js'
+  withCoverage,
+} from '../../../apps/fuel/index.js'
 import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.js'
 import { reading, submittingAs } from '../../command.js'
 import { CheckFailed, failUnless, printResult, say } from '../../output.js'

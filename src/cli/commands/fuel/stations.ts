@@ -1,6 +1,5 @@
-import { pumpOf } from '../../../apps/readers/fuel/pumps.js'
-import { readDate } from '../../../apps/readers/table/dates.js'
-import { featuresOf } from '../../../apps/surveys/listings.js'
+import { readDate } from '../../../apps/common/table/dates.js'
+import { featuresOf, pumpOf } from '../../../apps/fuel/index.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { MethodResult } from '../../../client/calls/typed.js'

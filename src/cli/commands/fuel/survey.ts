@@ -1,23 +1,27 @@
-import { fileName } from '../../../apps/readers/fuel/refuel.js'
-import { readStatement, type StatementOptions } from '../../../apps/readers/fuel/statement.js'
-import { STATEMENT_COLUMNS } from '../../../apps/readers/fuel/statement-columns.js'
-import { surveyPage } from '../../../apps/surveys/page.js'
-import { type PeriodOptions, periodOf } from '../../../apps/surveys/period.js'
-import { isAccused } from '../../../apps/surveys/station-result.js'
 import {
   balanceTexts,
+  CURRENT_CALCULATION,
+  calculationsFor,
   contrastTexts,
+  fileName,
   fileRows,
   filesJson,
   headline,
+  isAccused,
   notProven,
+  type PeriodOptions,
+  periodOf,
+  readStatement,
   resultJson,
   resultRows,
+  STATEMENT_COLUMNS,
+  type StatementOptions,
   sensitivityOf,
   summaryRows,
+  surveyPage,
+  surveyRefuels,
   withLeadPumps,
-} from '../../../apps/surveys/summary.js'
-import { CURRENT_CALCULATION, calculationsFor, surveyRefuels } from '../../../apps/surveys/survey.js'
+} from '../../../apps/fuel/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { addingOptions, collect, command } from '../../command.js'

@@ -1,6 +1,5 @@
-import { isDatabase } from '../../../apps/gateway/store/open-store.js'
-import { writeBackup } from '../../../apps/operations/backup/folder.js'
-import { copyGateway, GATEWAY_FILES, restoreGateway } from '../../../apps/operations/backup/gateway.js'
+import { isDatabase } from '../../../apps/gateway/index.js'
+import { copyGateway, GATEWAY_FILES, restoreGateway, writeBackup } from '../../../apps/operations/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'

@@ -1,6 +1,6 @@
-import { isDatabase } from '../../../apps/gateway/store/open-store.js'
-import type { Address } from '../../../apps/gateway/store/postgres/database.js'
-import { backupDamage } from '../../../apps/operations/backup/manifest-check.js'
+import type { Address } from '../../../apps/gateway/index.js'
+import { isDatabase } from '../../../apps/gateway/index.js'
+import { backupDamage } from '../../../apps/operations/index.js'
 import { checkDatabase } from '../../options/database-options.js'
 import { say, usage } from '../../output.js'
 

@@ -1,5 +1,5 @@
-import { isDatabase } from '../../../apps/gateway/store/open-store.js'
-import { atMostEvery } from '../../../apps/progress.js'
+import { atMostEvery } from '../../../apps/common/progress.js'
+import { isDatabase, loadDatabaseCopy } from '../../../apps/gateway/index.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
@@ -21,7 +21,7 @@ export const move = command('move')
       throw usage('--data must be a folder, and --to the URL of a database', remedy)
     }
     warnOfDamagedBackup(data)
-    const { moveToDatabase } = await import('../../../apps/gateway/store/postgres/copy.js')
+    const { moveToDatabase } = await loadDatabaseCopy()
     const report = atMostEvery(REPORT_MS, say)
     const moved = await moveToDatabase(data, address, (rows) => report(`copied ${rows} rows`))
     printResult(json, moved, `moved the archive with ${moved.closings} closings in ${moved.rows} rows`)

@@ -1,11 +1,15 @@
 import { resolve } from 'node:path'
-import { type GatewayOptions, startGateway } from '../../../apps/gateway/gateway.js'
-import { ownTokenPath } from '../../../apps/gateway/http/access.js'
-import { TokenFile } from '../../../apps/gateway/http/token-file.js'
-import { Topics } from '../../../apps/gateway/inputs/topics.js'
-import { GATEWAY_KEY_BYTES_MAX } from '../../../apps/gateway/sorting/judge-pool.js'
-import { isDatabase } from '../../../apps/gateway/store/open-store.js'
-import { USUAL_WORKERS, usualWorkers } from '../../../apps/gateway/workers.js'
+import {
+  GATEWAY_KEY_BYTES_MAX,
+  type GatewayOptions,
+  isDatabase,
+  ownTokenPath,
+  startGateway,
+  TokenFile,
+  Topics,
+  USUAL_WORKERS,
+  usualWorkers,
+} from '../../../apps/gateway/index.js'
 import { resizeKeyCache } from '../../../base/crypto/native.js'
 import { defined } from '../../../base/defined.js'
 import { DAY_MS } from '../../../base/units.js'

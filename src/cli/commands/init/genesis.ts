@@ -1,5 +1,4 @@
-import { readFounder } from '../../../apps/operations/founding/founder.js'
-import { assemble, checkGenesis } from '../../../apps/operations/founding/genesis.js'
+import { assemble, checkGenesis, readFounder } from '../../../apps/operations/index.js'
 import { defined } from '../../../base/defined.js'
 import { parseTime } from '../../../base/time-text.js'
 import { foundingVersions } from '../../../contracts/index.js'

@@ -1,5 +1,11 @@
-import { ADDRESS_EXAMPLE, addressProblem, givenAddresses } from '../../../apps/operations/founding/founder.js'
-import { createOrganization, type FounderFiles, type Settings } from '../../../apps/operations/founding/organization.js'
+import {
+  ADDRESS_EXAMPLE,
+  addressProblem,
+  createOrganization,
+  type FounderFiles,
+  givenAddresses,
+  type Settings,
+} from '../../../apps/operations/index.js'
 import { webSocketAddress } from '../../../net/peer-address.js'
 import { refuseReplicaIds } from '../../../node/checkup/replica-ids.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'

@@ -1,10 +1,15 @@
 import { basename } from 'node:path'
-import { findRecord, fitting, flawOf } from '../../../apps/certificates/registry.js'
-import type { Certificate } from '../../../apps/verify/dcc/certificate.js'
-import { readCertificateFile, reportSignature } from '../../../apps/verify/dcc/file.js'
-import { schemaProblem } from '../../../apps/verify/dcc/schema.js'
-import type { SignatureReport } from '../../../apps/verify/x509/report.js'
-import { trustStoreOf } from '../../../apps/verify/x509/trust.js'
+import type { Certificate } from '../../../apps/certificates/index.js'
+import {
+  findRecord,
+  fitting,
+  flawOf,
+  readCertificateFile,
+  reportSignature,
+  schemaProblem,
+} from '../../../apps/certificates/index.js'
+import type { SignatureReport } from '../../../apps/common/x509/report.js'
+import { trustStoreOf } from '../../../apps/common/x509/trust.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { DccRecord, DccSignatureState } from '../../../contracts/index.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'

@@ -1,4 +1,4 @@
-import { verifyLogExport } from '../../../apps/verify/log-export.js'
+import { verifyLogExport } from '../../../apps/evidence/index.js'
 import { defined } from '../../../base/defined.js'
 import { timeText } from '../../../base/time-text.js'
 import {
@@ -8,7 +8,7 @@ import {
   type LogExport,
   type LogFilter,
   listLog,
-} from '../../../client/index.js'
+} from '../../../entries/client.js'
 import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'
 import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { hashOf } from '../../../apps/measuring/results.js'
+import { hashOf } from '../../../apps/measuring/index.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import { SEALS } from '../../../sealed/seals.js'
 import { command } from '../../command.js'

@@ -1,3 +1,4 @@
+import type { MeasuredReceipt } from '../../../apps/measuring/index.js'
 import {
   type CalibratedValue,
   calibrationsOf,
@@ -5,14 +6,13 @@ import {
   highestCounter,
   ignoredValues,
   SEARCHED_MAX,
-} from '../../../apps/measuring/device-values.js'
-import type { MeasuredReceipt } from '../../../apps/measuring/results.js'
+} from '../../../apps/measuring/index.js'
 import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
-import type { EtalonClient } from '../../../client/index.js'
 import { versionProblem } from '../../../contracts/measuring/evaluation.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import type { DeviceValues } from '../../../contracts/measuring/v1-3/records.js'
+import type { EtalonClient } from '../../../entries/client.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { say } from '../../output.js'
 import { columns, indent } from '../../table.js'

@@ -1,19 +1,24 @@
 import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
-import { type DisputeFiles, DisputeFolder, parseSalt } from '../../../apps/measuring/dispute-folder.js'
-import { parametersArgument, sha256Of } from '../../../apps/measuring/programs.js'
-import { provenFile } from '../../../apps/measuring/proven-file.js'
-import type { Measured } from '../../../apps/measuring/results.js'
+import type { Measured } from '../../../apps/measuring/index.js'
+import {
+  type DisputeFiles,
+  DisputeFolder,
+  parametersArgument,
+  parseSalt,
+  provenFile,
+  sha256Of,
+} from '../../../apps/measuring/index.js'
 import { equalBytes, toHex } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
-import type { EtalonClient, VerifiedReceipt } from '../../../client/index.js'
 import { shownAddress } from '../../../client/transport/connections.js'
 import { versionProblem } from '../../../contracts/measuring/evaluation.js'
 import { measuringKeys, type SoftwareRecord } from '../../../contracts/measuring/records.js'
 import { programKind } from '../../../contracts/measuring/v1-2/records.js'
 import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.js'
+import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.js'
 import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import type { Digest, Height } from '../../../protocol/types/index.js'

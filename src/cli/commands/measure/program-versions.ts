@@ -1,23 +1,26 @@
-import { demandExpected, type ExpectedResult } from '../../../apps/measuring/expected-result.js'
 import {
   checkProgram,
   defaultProfile,
+  demandExpected,
+  type ExpectedResult,
+  PARTS_AT_ONCE,
   type ProgramFile,
+  provenFile,
+  rangeWarnings,
   readProgramFile,
+  runVector,
   sha256Of,
-} from '../../../apps/measuring/programs.js'
-import { PARTS_AT_ONCE, provenFile } from '../../../apps/measuring/proven-file.js'
-import { rangeWarnings } from '../../../apps/measuring/ranges.js'
-import { runVector, type Vector } from '../../../apps/measuring/vectors.js'
-import { runsVersion } from '../../../apps/operations/governance.js'
+  type Vector,
+} from '../../../apps/measuring/index.js'
+import { runsVersion } from '../../../apps/operations/index.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
-import type { EtalonClient, MethodArgs, VerifiedReceipt } from '../../../client/index.js'
 import { uploadFileCalls } from '../../../contracts/measuring/v1-2/files.js'
 import { type FileRecord, files, PROGRAM_BYTES_MAX } from '../../../contracts/measuring/v1-2/records.js'
 import { VECTORS_MAX } from '../../../contracts/measuring/v1-2/software.js'
 import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.js'
 import type { DeviceValues, ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
+import type { EtalonClient, MethodArgs, VerifiedReceipt } from '../../../entries/client.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.js'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'

@@ -1,15 +1,20 @@
 import { existsSync } from 'node:fs'
-import { DisputeFolder, parseSalt } from '../../../apps/measuring/dispute-folder.js'
+import type { ProgramRun } from '../../../apps/measuring/index.js'
 import {
+  DisputeFolder,
+  demandHash,
+  type Measured,
   type ProgramFile,
   parametersArgument,
+  parseSalt,
+  profileProblem,
+  provenFile,
   readProgramFile,
+  readVersion,
   resultOf,
   runProgram,
   sayDiagnostics,
-} from '../../../apps/measuring/programs.js'
-import { provenFile } from '../../../apps/measuring/proven-file.js'
-import { demandHash, type Measured, readVersion } from '../../../apps/measuring/results.js'
+} from '../../../apps/measuring/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import { encodeCanonical } from '../../../contracts/engine/canonical.js'
@@ -20,8 +25,6 @@ import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
 import type { ProgramKind } from '../../../contracts/measuring/v1-2/records.js'
 import { NEWEST_PROFILE, type Profile, profileOf } from '../../../contracts/measuring/v1-3/records.js'
 import { saltedInputHash } from '../../../metrology/rules/attestation.js'
-import { profileProblem } from '../../../node/attestation/profile.js'
-import type { ProgramRun } from '../../../node/attestation/program-process.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import type { NetworkOptions } from '../../command.js'
 import { parseArguments } from '../../options/arguments.js'

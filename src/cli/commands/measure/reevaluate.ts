@@ -1,21 +1,23 @@
 import { existsSync } from 'node:fs'
-import { readSavedCode } from '../../../apps/code/built-file.js'
-import { fetchApproval, type ProvenApproval, readApproval } from '../../../apps/measuring/approval.js'
-import { DisputeFolder } from '../../../apps/measuring/dispute-folder.js'
+import { readSavedCode } from '../../../apps/code/index.js'
 import {
+  DisputeFolder,
   evaluateAgain,
+  fetchApproval,
   type Measured,
   measuredReceipt,
+  type ProvenApproval,
   readAlgorithm,
+  readApproval,
   readVersion,
-} from '../../../apps/measuring/results.js'
+} from '../../../apps/measuring/index.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
-import type { EtalonClient } from '../../../client/index.js'
 import type { Evaluated, Finding } from '../../../contracts/measuring/evaluation.js'
 import { programKind } from '../../../contracts/measuring/v1-2/records.js'
 import { profileOf } from '../../../contracts/measuring/v1-3/records.js'
+import type { EtalonClient } from '../../../entries/client.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { lightOf } from '../../check.js'
 import { type NetworkOptions, reading } from '../../command.js'

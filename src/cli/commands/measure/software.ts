@@ -1,12 +1,17 @@
-import { readBuiltFile } from '../../../apps/code/built-file.js'
-import type { CodeFile } from '../../../apps/code/proven-code.js'
-import { checkParameters } from '../../../apps/measuring/parameters.js'
-import { isBinaryFile } from '../../../apps/measuring/programs.js'
-import { provenFile } from '../../../apps/measuring/proven-file.js'
-import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
-import { earlierVersions, refuseDropping } from '../../../apps/measuring/retired-parameters.js'
-import { readApproval } from '../../../apps/meters/type-approval.js'
-import { warnOfMissingSandbox } from '../../../apps/operations/versions.js'
+import type { CodeFile } from '../../../apps/code/index.js'
+import { readBuiltFile } from '../../../apps/code/index.js'
+import {
+  checkParameters,
+  demandCode,
+  earlierVersions,
+  isBinaryFile,
+  provenFile,
+  readAlgorithm,
+  readVersion,
+  refuseDropping,
+} from '../../../apps/measuring/index.js'
+import { readApproval } from '../../../apps/meters/index.js'
+import { warnOfMissingSandbox } from '../../../apps/operations/index.js'
 import { defined } from '../../../base/defined.js'
 import { uploadCalls } from '../../../contracts/code/store.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'

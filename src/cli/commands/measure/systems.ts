@@ -1,21 +1,20 @@
-import type { Measured } from '../../../apps/measuring/results.js'
-import { runsVersion } from '../../../apps/operations/governance.js'
-import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
+import type { Measured, ResultVerdicts } from '../../../apps/measuring/index.js'
+import { readInstrumentSigner } from '../../../apps/meters/index.js'
+import { runsVersion } from '../../../apps/operations/index.js'
 import { toHex } from '../../../base/bytes.js'
 import { defined } from '../../../base/defined.js'
+import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
+import { explain } from '../../../contracts/engine/schema.js'
+import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
+import { Inputs } from '../../../contracts/measuring/schemas.js'
+import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.js'
 import {
   type EtalonClient,
   inputHashStatement,
   rawDataStatement,
   type VerifiedReceipt,
   type VerifiedState,
-} from '../../../client/index.js'
-import type { ResultVerdicts } from '../../../client/measuring/result-verdict.js'
-import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
-import { explain } from '../../../contracts/engine/schema.js'
-import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
-import { Inputs } from '../../../contracts/measuring/schemas.js'
-import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.js'
+} from '../../../entries/client.js'
 import { submitting } from '../../command.js'
 import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { usage, wholeNumber } from '../../output.js'

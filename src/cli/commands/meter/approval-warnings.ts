@@ -1,11 +1,6 @@
-import {
-  type ApprovalQuestion,
-  type ApprovalStatus,
-  approvalText,
-  readApproval,
-} from '../../../apps/meters/type-approval.js'
+import { type ApprovalQuestion, type ApprovalStatus, approvalText, readApproval } from '../../../apps/meters/index.js'
 import { EtalonError } from '../../../base/errors.js'
-import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import { type EtalonClient, instrumentStateKey } from '../../../entries/client.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height } from '../../../protocol/types/index.js'
 import type { SubmitOptions } from '../../command.js'

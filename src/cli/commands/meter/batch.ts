@@ -1,7 +1,13 @@
-import { demandAnchored, demandSigned, provenReceipt, readRecords } from '../../../apps/meters/batch-file.js'
-import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
-import { readInstrumentState } from '../../../apps/verify/receipt.js'
-import { type ReceiptSummary, summarize } from '../../../apps/verify/receipt-summary.js'
+import { type ReceiptSummary, summarize } from '../../../apps/common/receipt-summary.js'
+import { readInstrumentState } from '../../../apps/evidence/index.js'
+import {
+  demandAnchored,
+  demandSigned,
+  provenReceipt,
+  readInstrumentSigner,
+  readRecords,
+} from '../../../apps/meters/index.js'
+import { outcomeOf, parseRecordFile } from '../../../apps/records/index.js'
 import { toBase64 } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { defined } from '../../../base/defined.js'
@@ -15,8 +21,7 @@ import {
   readBatchRecord,
   readFleetRecord,
   signedTimeOfRecord,
-} from '../../../client/index.js'
-import { outcomeOf, parseRecordFile } from '../../../client/records/batch-record.js'
+} from '../../../entries/client.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import { batchStatement } from '../../../metrology/rules/pki/statements.js'

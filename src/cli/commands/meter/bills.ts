@@ -1,14 +1,18 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
-import { callGateway } from '../../../apps/gateway/http/call.js'
-import { BILL_RESULTS } from '../../../apps/meters/bills/check.js'
-import { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from '../../../apps/meters/bills/folder.js'
-import type { Checker } from '../../../apps/meters/bills/nearby.js'
-import { runBills } from '../../../apps/meters/bills/run.js'
-import { atMostEvery, timeLeft } from '../../../apps/progress.js'
-import { openBills } from '../../../apps/readers/lists/bills.js'
-import { dateOrderOption } from '../../../apps/readers/table/dates.js'
+import { atMostEvery, timeLeft } from '../../../apps/common/progress.js'
+import { dateOrderOption } from '../../../apps/common/table/dates.js'
+import { callGateway } from '../../../apps/gateway/index.js'
+import type { Checker } from '../../../apps/meters/index.js'
+import {
+  BILL_RESULTS,
+  BillFolder,
+  MISMATCHES_FILE,
+  openBills,
+  RESULTS_FILE,
+  runBills,
+} from '../../../apps/meters/index.js'
 import { toHex } from '../../../base/bytes.js'
 import { timeText } from '../../../base/time-text.js'
 import { lightOf } from '../../check.js'

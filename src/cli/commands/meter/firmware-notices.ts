@@ -1,6 +1,6 @@
-import { type AnchoredFirmware, anchoredFirmware } from '../../../apps/meters/anchored-firmware.js'
+import { type AnchoredFirmware, anchoredFirmware } from '../../../apps/meters/index.js'
 import { EtalonError } from '../../../base/errors.js'
-import { type EtalonClient, type JudgedRecord, judgedRecords } from '../../../client/index.js'
+import { type EtalonClient, type JudgedRecord, judgedRecords } from '../../../entries/client.js'
 import { firmwareText } from '../../../metrology/formats/firmware.js'
 import { say } from '../../output.js'
 

@@ -1,5 +1,5 @@
-import type { EventMethod, LifeMethod } from '../../../apps/meters/lists/action.js'
-import { expandedDate } from '../../../apps/readers/lists/times.js'
+import type { EventMethod, LifeMethod } from '../../../apps/meters/index.js'
+import { expandedDate } from '../../../apps/meters/index.js'
 import { timeText } from '../../../base/time-text.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
 import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
@@ -65,10 +65,7 @@ export const importList = withListOptions(
   }
   if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
   if (isEndorsing) return await asList(path, (list) => submitEvents('endorse', list, options))
-  const [{ submitList }, { register, registerWithoutUsers }] = await Promise.all([
-    import('./submit-list.js'),
-    import('../../../apps/meters/lists/register.js'),
-  ])
+  const { submitList, register, registerWithoutUsers } = await import('./list-actions.js')
   const validUntil = isoTime('--valid-until', options.validUntil)
   const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
   const action = options.publishPersonalData === true ? register : registerWithoutUsers
@@ -81,17 +78,11 @@ type EventOptions = ListOptions & { readonly reserved?: true } & Partial<
 
 async function submitEvents(method: EventMethod | LifeMethod, path: string, options: EventOptions): Promise<void> {
   const { reason, attest, curve, to } = options
-  const [{ submitList }, { KEY_ACTIONS }, { LIFE_ACTIONS }, { SUSPENSION_ACTIONS, suspendReserved }] =
-    await Promise.all([
-      import('./submit-list.js'),
-      import('../../../apps/meters/lists/events.js'),
-      import('../../../apps/meters/lists/legal-life.js'),
-      import('../../../apps/meters/lists/suspensions.js'),
-    ])
+  const { submitList, EVENT_ACTIONS, suspendReserved } = await import('./list-actions.js')
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]
   const defaults = { reason, attest, curve, since, until, to, at, 'key-number': number }
-  const action = options.reserved ? suspendReserved : { ...KEY_ACTIONS, ...LIFE_ACTIONS, ...SUSPENSION_ACTIONS }[method]
+  const action = options.reserved ? suspendReserved : EVENT_ACTIONS[method]
   await submitList(path, action, defaults, options)
 }
 

@@ -1,5 +1,4 @@
-import { fieldRecords } from '../../../apps/meters/field-records.js'
-import { readInstrumentPublicKey, readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
+import { fieldRecords, readInstrumentPublicKey, readInstrumentSigner } from '../../../apps/meters/index.js'
 import { defined } from '../../../base/defined.js'
 import {
   type CurveKey,

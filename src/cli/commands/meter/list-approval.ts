@@ -1,7 +1,6 @@
-import { instrumentsOfApproval } from '../../../apps/meters/approval-instruments.js'
-import { approvalStatus, approvalText } from '../../../apps/meters/type-approval.js'
+import { approvalStatus, approvalText, instrumentsOfApproval } from '../../../apps/meters/index.js'
 import { timeText } from '../../../base/time-text.js'
-import type { EtalonClient } from '../../../client/index.js'
+import type { EtalonClient } from '../../../entries/client.js'
 import { printResult, say } from '../../output.js'
 import { grouped } from './shown-tally.js'
 

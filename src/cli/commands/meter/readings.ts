@@ -1,5 +1,5 @@
-import { anchoredFirmware } from '../../../apps/meters/anchored-firmware.js'
-import { approvalText } from '../../../apps/meters/type-approval.js'
+import { anchoredFirmware, approvalText } from '../../../apps/meters/index.js'
+import { canBeWithin, isDated } from '../../../apps/records/index.js'
 import { timeText } from '../../../base/time-text.js'
 import {
   type JudgedRecord,
@@ -8,8 +8,7 @@ import {
   type LegalVerdict,
   type SignedTime,
   signedTimeOfReceipt,
-} from '../../../client/index.js'
-import { canBeWithin, isDated } from '../../../client/records/signed-time.js'
+} from '../../../entries/client.js'
 import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'

@@ -1,5 +1,5 @@
-import { Tally } from '../../../apps/meters/lists/tally.js'
-import { droppedFields } from '../../../apps/readers/table/dropped.js'
+import { droppedFields } from '../../../apps/common/table/dropped.js'
+import { Tally } from '../../../apps/meters/index.js'
 import { errorDocument } from '../../output.js'
 import { card } from '../../table.js'
 

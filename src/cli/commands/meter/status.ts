@@ -1,5 +1,6 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
-import { type ApprovalStatus, approvalRows, approvalText, readApproval } from '../../../apps/meters/type-approval.js'
+import { type ApprovalStatus, approvalRows, approvalText, readApproval } from '../../../apps/meters/index.js'
+import { approvalNotice } from '../../../apps/records/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
 import {
@@ -8,8 +9,7 @@ import {
   instrumentStateKey,
   LightClient,
   readStateFile,
-} from '../../../client/index.js'
-import { approvalNotice } from '../../../client/records/type-approval.js'
+} from '../../../entries/client.js'
 import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
 import { suspensionsOf } from '../../../metrology/rules/pki/suspensions.js'

@@ -1,13 +1,22 @@
-import type { Action } from '../../../apps/meters/lists/action.js'
-import { DryRun } from '../../../apps/meters/lists/dry-run.js'
-import { runList } from '../../../apps/meters/lists/list-run.js'
-import { Registry } from '../../../apps/meters/lists/registry.js'
-import { REPORT_TITLES, Report } from '../../../apps/meters/lists/report.js'
-import { METHODS, readerFor, rowsToRun, survey } from '../../../apps/meters/lists/rows.js'
-import { cellsReader } from '../../../apps/readers/lists/cells.js'
-import { type Defaults, type ListFile, openList, requireFields } from '../../../apps/readers/lists/list-file.js'
-import { inFile, quoted } from '../../../apps/readers/table/records.js'
-import { titleList } from '../../../apps/readers/table/table.js'
+import { inFile, quoted } from '../../../apps/common/table/records.js'
+import { titleList } from '../../../apps/common/table/table.js'
+import type { Action } from '../../../apps/meters/index.js'
+import {
+  cellsReader,
+  type Defaults,
+  DryRun,
+  type ListFile,
+  METHODS,
+  openList,
+  REPORT_TITLES,
+  Registry,
+  Report,
+  readerFor,
+  requireFields,
+  rowsToRun,
+  runList,
+  survey,
+} from '../../../apps/meters/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import { TIMER_MS_MAX } from '../../../base/units.js'

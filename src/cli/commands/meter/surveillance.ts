@@ -1,4 +1,4 @@
-import { runsVersion } from '../../../apps/operations/governance.js'
+import { runsVersion } from '../../../apps/operations/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { SubmitOptions } from '../../command.js'
 import { CheckFailed, say } from '../../output.js'

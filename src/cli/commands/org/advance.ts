@@ -1,5 +1,10 @@
-import { advance as makeBlocks, refuseStop, switchesOnTheWay } from '../../../apps/operations/advance.js'
-import { missingWarnings, reportedReleases } from '../../../apps/operations/versions.js'
+import {
+  advance as makeBlocks,
+  missingWarnings,
+  refuseStop,
+  reportedReleases,
+  switchesOnTheWay,
+} from '../../../apps/operations/index.js'
 import { submittingAs } from '../../command.js'
 import { confirm, YES } from '../../confirm.js'
 import { printResult, readInteger, say, WaitText } from '../../output.js'

@@ -1,4 +1,4 @@
-import { readMemberPart } from '../../../apps/operations/founding/public-part.js'
+import { readMemberPart } from '../../../apps/operations/index.js'
 import type { Member } from '../../../protocol/types/index.js'
 import { type SubmitOptions, submitting } from '../../command.js'
 import { YES } from '../../confirm.js'

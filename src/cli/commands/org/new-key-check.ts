@@ -1,5 +1,4 @@
-import { badPublic, publicPart } from '../../../apps/operations/founding/public-part.js'
-import { membersOf } from '../../../apps/operations/governance.js'
+import { badPublic, membersOf, publicPart } from '../../../apps/operations/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { isEncrypted } from '../../../node/keys/encrypted-secret.js'
 import { parseSecret } from '../../../node/keys/keystore.js'

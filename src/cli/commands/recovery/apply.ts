@@ -1,6 +1,12 @@
-import { checkFirst, checkKey, checkLedger, votesAbove } from '../../../apps/operations/recovery/checks.js'
-import { openStatement, signedLink } from '../../../apps/operations/recovery/statement.js'
-import { withLedger } from '../../../apps/operations/stopped-ledger.js'
+import {
+  checkFirst,
+  checkKey,
+  checkLedger,
+  openStatement,
+  signedLink,
+  votesAbove,
+  withLedger,
+} from '../../../apps/operations/index.js'
 import { readConfig } from '../../../node/config/config.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
 import { command } from '../../command.js'

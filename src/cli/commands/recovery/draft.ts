@@ -1,5 +1,4 @@
-import { draftOf } from '../../../apps/operations/recovery/draft.js'
-import { checkStatement } from '../../../apps/operations/recovery/statement.js'
+import { checkStatement, draftOf } from '../../../apps/operations/index.js'
 import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
 import { checking, collect } from '../../command.js'
 import { genesisOf } from '../../network.js'

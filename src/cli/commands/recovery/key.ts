@@ -1,5 +1,5 @@
-import { candidateOf } from '../../../apps/operations/recovery/candidate.js'
-import type { CandidateDocument } from '../../../apps/operations/recovery/documents.js'
+import type { CandidateDocument } from '../../../apps/operations/index.js'
+import { candidateOf } from '../../../apps/operations/index.js'
 import { readConfig } from '../../../node/config/config.js'
 import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
 import { withWritableKeys } from '../../../node/keys/writable-keys.js'

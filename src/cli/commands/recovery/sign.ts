@@ -4,7 +4,7 @@ import {
   openStatement,
   signedLink,
   signStatement,
-} from '../../../apps/operations/recovery/statement.js'
+} from '../../../apps/operations/index.js'
 import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
 import { checking } from '../../command.js'
 import { genesisOf } from '../../network.js'

@@ -1,4 +1,4 @@
-import type { Statement } from '../../../apps/operations/recovery/statement.js'
+import type { Statement } from '../../../apps/operations/index.js'
 import { printResult } from '../../output.js'
 import { card } from '../../table.js'
 

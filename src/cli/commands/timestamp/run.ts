@@ -1,8 +1,12 @@
-import { Authority } from '../../../apps/timestamp/authority.js'
-import { StampFolder } from '../../../apps/timestamp/folder.js'
-import { healthOf, TIMESTAMP_METRICS } from '../../../apps/timestamp/metrics.js'
-import { Stamper, type StamperOptions } from '../../../apps/timestamp/stamper.js'
-import { type TrustStore, trustStoreOf } from '../../../apps/verify/x509/trust.js'
+import { type TrustStore, trustStoreOf } from '../../../apps/common/x509/trust.js'
+import {
+  Authority,
+  healthOf,
+  Stamper,
+  type StamperOptions,
+  StampFolder,
+  TIMESTAMP_METRICS,
+} from '../../../apps/timestamp/index.js'
 import { timeText } from '../../../base/time-text.js'
 import { createLogger } from '../../../node/monitoring/logger.js'
 import { registryOfFamilies } from '../../../node/monitoring/metric-families.js'

@@ -1,4 +1,4 @@
-import type { ExportSummary } from '../../../apps/verify/block-export.js'
+import type { ExportSummary } from '../../../apps/evidence/index.js'
 import { failUnless, printResult } from '../../output.js'
 import { card } from '../../table.js'
 

@@ -1,5 +1,5 @@
-import { verifyDivergence } from '../../../apps/verify/divergence.js'
-import type { DivergenceVerdict } from '../../../apps/verify/divergence-verdict.js'
+import type { DivergenceVerdict } from '../../../apps/evidence/index.js'
+import { verifyDivergence } from '../../../apps/evidence/index.js'
 import type { Genesis } from '../../../protocol/types/index.js'
 import { failUnless, printResult } from '../../output.js'
 import { card } from '../../table.js'

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { headOf, isWrapperFile } from '../../../apps/readers/unwrap/file.js'
-import type { Wrapper } from '../../../apps/readers/unwrap/unwrap.js'
-import { type EvidenceKind, evidenceBytesMax, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/verify/kind.js'
-import { exportTooLarge, SMART_METER_BYTES_MAX } from '../../../apps/verify/smart-meter/container.js'
+import { exportTooLarge, SERIES_LENGTH_MAX, SMART_METER_BYTES_MAX, tooLarge } from '../../../apps/bills/index.js'
+import { headOf, isWrapperFile } from '../../../apps/common/unwrap/file.js'
+import type { Wrapper } from '../../../apps/common/unwrap/unwrap.js'
+import { type EvidenceKind, evidenceBytesMax, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/evidence/index.js'
 import { encodingOf } from '../../../base/file-text.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
 import { readCertificateBytes } from '../../files/certificate-files.js'
@@ -51,7 +51,6 @@ export async function openEvidence(path: string, part?: string): Promise<Evidenc
   if (kind === 'certificate') return { kind, bytes: await readCertificateBytes(path) }
   if (kind === 'smart-meter-export') return { kind, bytes: readBinaryFile(path, SMART_METER_BYTES_MAX, exportTooLarge) }
   if (kind === 'series') {
-    const { SERIES_LENGTH_MAX, tooLarge } = await import('../../../client/series/file.js')
     const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)
     return { kind, bytes: readBinaryFile(path, bytesMax, () => tooLarge(`in ${path} has more than ${bytesMax} bytes`)) }
   }

@@ -1,5 +1,4 @@
-import { KINDS } from '../../../apps/verify/kind.js'
-import { checkOptions } from '../../../apps/verify/options.js'
+import { checkOptions, KINDS } from '../../../apps/evidence/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
 import type { Check } from '../../check.js'

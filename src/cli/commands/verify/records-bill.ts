@@ -1,9 +1,5 @@
-import type { ChargeDetailVerdict } from '../../../apps/verify/bill/charge-details.js'
-import type { StatedTime } from '../../../apps/verify/bill/charge-times.js'
-import type { RecordsBill } from '../../../apps/verify/bill/records-bill.js'
-import { partyRows, registerText } from '../../../apps/verify/bill/report.js'
-import { billText, rangeText } from '../../../apps/verify/bill/sentence.js'
-import { ENGLISH } from '../../../apps/verify/bill/wording.js'
+import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../apps/bills/index.js'
+import { billText, ENGLISH, partyRows, rangeText, registerText } from '../../../apps/bills/index.js'
 import { card } from '../../table.js'
 
 /** Formats the comparison between a bill and a file of signed records. */

@@ -1,4 +1,4 @@
-import { verifyRecords } from '../../../apps/verify/record-file.js'
+import { verifyRecords } from '../../../apps/evidence/index.js'
 import { readQuestion } from '../../options/bill-period.js'
 import { givenKeys } from '../../options/public-keys.js'
 import { failUnless, printResult, say } from '../../output.js'

@@ -1,10 +1,16 @@
-import { LOCALES } from '../../../apps/verify/bill/languages.js'
-import type { Wording } from '../../../apps/verify/bill/wording.js'
-import { fields, html, list, section, webPage } from '../../../apps/verify/page.js'
-import { exportTooLarge, profileText, SMART_METER_BYTES_MAX } from '../../../apps/verify/smart-meter/container.js'
-import { readProfiles } from '../../../apps/verify/smart-meter/profile.js'
-import { isUnchecked, smartMeterReport } from '../../../apps/verify/smart-meter/report.js'
-import { type SmartMeterVerdict, verifySmartMeter } from '../../../apps/verify/smart-meter/verdict.js'
+import type { Wording } from '../../../apps/bills/index.js'
+import {
+  exportTooLarge,
+  isUnchecked,
+  LOCALES,
+  profileText,
+  readProfiles,
+  SMART_METER_BYTES_MAX,
+  type SmartMeterVerdict,
+  smartMeterReport,
+  verifySmartMeter,
+} from '../../../apps/bills/index.js'
+import { fields, html, list, section, webPage } from '../../../apps/common/page.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'

@@ -1,13 +1,18 @@
-import { approvalText } from '../../../apps/meters/type-approval.js'
-import { dispenserReport, groupReport } from '../../../apps/verify/fuel/dispenser-report.js'
-import { type FuelEvidence, fuelEvidenceOf } from '../../../apps/verify/fuel/evidence.js'
-import { fuelPage } from '../../../apps/verify/fuel/page.js'
-import type { FuelReport } from '../../../apps/verify/fuel/report.js'
-import { noEvidenceReport, stationReport } from '../../../apps/verify/fuel/station-report.js'
+import type { FuelReport } from '../../../apps/fuel/index.js'
+import {
+  dispenserReport,
+  type FuelEvidence,
+  fuelEvidenceOf,
+  fuelPage,
+  groupReport,
+  noEvidenceReport,
+  stationReport,
+} from '../../../apps/fuel/index.js'
+import { approvalText } from '../../../apps/meters/index.js'
+import { approvalNotice } from '../../../apps/records/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
-import { instrumentStateKey, readStateFile } from '../../../client/index.js'
-import { approvalNotice } from '../../../client/records/type-approval.js'
+import { instrumentStateKey, readStateFile } from '../../../entries/client.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import type { Check } from '../../check.js'

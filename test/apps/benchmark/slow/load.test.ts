@@ -4,7 +4,7 @@ import { Latencies } from '../../../../src/apps/benchmark/latencies.js'
 import { Load } from '../../../../src/apps/benchmark/load.js'
 import { textWorkload } from '../../../../src/apps/benchmark/workloads.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/client/index.js'
+import { EtalonClient } from '../../../../src/entries/client.js'
 import { RealNetwork } from '../../../support/real-network.js'
 
 const RATE = 50

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { chainTimeOf } from '../../../../src/apps/bills/series/chain.js'
 import { Batches } from '../../../../src/apps/gateway/anchoring/batches.js'
 import { hasContent, type Selection } from '../../../../src/apps/gateway/archive/archive-store.js'
 import { Archiver } from '../../../../src/apps/gateway/archive/archiver.js'
@@ -14,10 +15,9 @@ import { RowArchive } from '../../../../src/apps/gateway/store/row-archive.js'
 import { decodeRun } from '../../../../src/apps/gateway/store/runs.js'
 import type { Store } from '../../../../src/apps/gateway/store/store.js'
 import { Trimmer } from '../../../../src/apps/gateway/trim.js'
+import { readCorrectedRecord } from '../../../../src/apps/records/corrected-record.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { fleetLeaf } from '../../../../src/client/index.js'
-import { readCorrectedRecord } from '../../../../src/client/records/corrected-record.js'
-import { chainTimeOf } from '../../../../src/client/series/chain.js'
+import { fleetLeaf } from '../../../../src/entries/client.js'
 import { createLogger } from '../../../../src/node/monitoring/logger.js'
 
 /** The parts of a gateway that change its archive, with a real store, a simulated clock and a ledger in memory. */

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import { Level } from 'level'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { hasPostgres, Postgres } from '../../../../bench/feed/postgres.js'
+import { chainValue } from '../../../../src/apps/bills/series/chain.js'
 import { addPages } from '../../../../src/apps/gateway/anchoring/batches.js'
 import {
   type ArchivedRecord,
@@ -25,7 +26,6 @@ import { Store } from '../../../../src/apps/gateway/store/store.js'
 import { fromHex } from '../../../../src/base/bytes.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { verifyStateProof } from '../../../../src/base/crypto/sparse-merkle.js'
-import { chainValue } from '../../../../src/client/series/chain.js'
 import { createLogger } from '../../../../src/node/monitoring/logger.js'
 import { fixtureCopies } from '../../../stored/support.js'
 

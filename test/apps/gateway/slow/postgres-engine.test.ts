@@ -5,6 +5,7 @@ import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { hasPgBouncer, PgBouncer } from '../../../../bench/feed/pgbouncer.js'
 import { hasPostgres, Postgres } from '../../../../bench/feed/postgres.js'
+import { queryWithoutTimeouts } from '../../../../src/apps/common/postgres/timeouts.js'
 import { KEYS, RANGES } from '../../../../src/apps/gateway/store/keys.js'
 import { openStore } from '../../../../src/apps/gateway/store/open-store.js'
 import { copyDatabase, moveToDatabase } from '../../../../src/apps/gateway/store/postgres/copy.js'
@@ -13,7 +14,6 @@ import { countsIn, PostgresEngine } from '../../../../src/apps/gateway/store/pos
 import { checkOwner, lockOfWriters, MIGRATIONS, namesIn } from '../../../../src/apps/gateway/store/postgres/schema.js'
 import { Statements } from '../../../../src/apps/gateway/store/postgres/statements.js'
 import { Store } from '../../../../src/apps/gateway/store/store.js'
-import { queryWithoutTimeouts } from '../../../../src/apps/postgres/timeouts.js'
 import { eventually } from '../../../support/eventually.js'
 
 const OWNER = { network: 'aa' }

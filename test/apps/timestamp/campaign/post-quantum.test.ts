@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { verifyEvidence } from '../../../../src/apps/verify/index.js'
+import { verifyEvidence } from '../../../../src/entries/verify.js'
 import { temporaryFolder } from '../../../cli/support.js'
-import { newLight, stateFile } from '../../verify/series/ledger.js'
+import { newLight, stateFile } from '../../bills/series/ledger.js'
 import { bouncyCastle, hasPostQuantum, JARS } from '../bouncy-castle.js'
 import { Stamps } from '../stamps.js'
 

@@ -3,11 +3,11 @@ import { generateKeyPairSync, type KeyPairKeyObjectResult, X509Certificate } fro
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { LocalAuthority } from '../../../../bench/timestamp/authority.js'
+import { readCertificates } from '../../../../src/apps/common/x509/trust.js'
+import { readToken } from '../../../../src/apps/timestamp/age/token.js'
 import { Authority } from '../../../../src/apps/timestamp/authority.js'
 import { Embedder, missingDataInToken } from '../../../../src/apps/timestamp/embed.js'
 import { decoded } from '../../../../src/apps/timestamp/rounds.js'
-import { readToken } from '../../../../src/apps/verify/age/token.js'
-import { readCertificates } from '../../../../src/apps/verify/x509/trust.js'
 import { certificate, der, flag, integer, oid, sequence } from '../../../support/x509.js'
 
 const DAY_MS = 86_400_000

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { callsOf } from '../../../../src/apps/surveys/calls.js'
+import { callsOf } from '../../../../src/apps/fuel/surveys/calls.js'
 import { Random } from '../../../../src/base/random.js'
 import { judged as judgedIn12 } from '../../../../src/contracts/fuel/v1-2/judge.js'
 import { judged, rankOf } from '../../../../src/contracts/fuel/v1-3/judge.js'

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/client/index.js'
+import { EtalonClient } from '../../../../src/entries/client.js'
 import { Admission } from '../../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
 

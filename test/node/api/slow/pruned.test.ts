@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/client/index.js'
+import { EtalonClient } from '../../../../src/entries/client.js'
 import { expectProblem } from '../../../support/http.js'
 import { InProcessNetwork, until } from '../../../support/in-process.js'
 import { sleepMachine } from '../../../support/machine-sleep.js'

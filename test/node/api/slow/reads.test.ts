@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/client/index.js'
+import { EtalonClient } from '../../../../src/entries/client.js'
 import { HeightGate, WAITING_READS_MAX } from '../../../../src/node/api/height-gate.js'
 import type { SealedHeader } from '../../../../src/protocol/types/index.js'
 import type { FinalBlock, ReplicaStatus } from '../../../../src/replica/index.js'

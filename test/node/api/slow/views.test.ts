@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient, EtalonError, LightClient, readStateFile } from '../../../../src/client/index.js'
+import { EtalonClient, EtalonError, LightClient, readStateFile } from '../../../../src/entries/client.js'
 import { readViewLink, type ViewLinkDocument } from '../../../../src/protocol/codec/view-links.js'
 import type { ViewLink } from '../../../../src/protocol/types/index.js'
 import { InProcessNetwork, testReplica, until } from '../../../support/in-process.js'

@@ -1,7 +1,7 @@
 import pg from 'pg'
 import { EtalonError } from '../../../../base/errors.js'
-import { isPermanent, Pool } from '../../../postgres/pool.js'
-import { ownTimeouts, queryWithoutTimeouts } from '../../../postgres/timeouts.js'
+import { isPermanent, Pool } from '../../../common/postgres/pool.js'
+import { ownTimeouts, queryWithoutTimeouts } from '../../../common/postgres/timeouts.js'
 import { KEYS } from '../keys.js'
 import {
   checkOwner,

@@ -1,0 +1,17 @@
+/** Benchmarks running networks, and networks that it starts on one or several machines. */
+
+export { BEHAVIOURS, CONTROL, faultyOf } from './behaviours.js'
+export { overloadWarnings } from './capacity.js'
+export { parseFault, scheduleOf, scheduleText } from './fault-schedule.js'
+export { type Place, serveAgent } from './host.js'
+export { Latencies } from './latencies.js'
+export { Load, USUAL_CLIENTS } from './load.js'
+export { marksOf } from './marks.js'
+export type { LoadResult } from './measurement.js'
+export { readWorkload } from './own-workload.js'
+export { ResultFolder } from './result-folder.js'
+export { type Figures, hasFaults, type Run, round, rowOf, type Settings, servedPercentOf } from './results.js'
+export type { Placement } from './run.js'
+export { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from './sweep.js'
+export { labelOf, varyingIn } from './sweep-plots.js'
+export { WORKLOADS } from './workloads.js'

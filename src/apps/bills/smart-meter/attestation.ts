@@ -1,0 +1,105 @@
+import { toHex } from '../../../base/bytes.js'
+import type { CryptoSuite } from '../../../base/crypto/index.js'
+import { EtalonError } from '../../../base/errors.js'
+import type { LightClient } from '../../../client/light-client.js'
+import { blockTimeOf, readStateFile } from '../../../client/reads/state-file.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
+import { type ApprovalNotice, approvalNotice, instrumentStateKey } from '../../records/index.js'
+import type { Period } from '../series/findings.js'
+
+/** The status of a smart meter gateway's key, as attested by a network. */
+export interface KeyAttestation extends ApprovalNotice {
+  /** Whether each key was entitled to sign from its first checked reading to its last, and has never been revoked. */
+  readonly entitled: boolean
+  /** `active` if the key was entitled. Otherwise the status that disqualifies it, such as `proposed` or `revoked`. */
+  readonly status: string
+  /** The network's id. Anyone can create a network, so compare it with an id you trust. */
+  readonly network: string
+  readonly instrument: string
+  readonly type: string
+  /** The organizations that endorsed the key. */
+  readonly endorsedBy: readonly string[]
+  /** Time of the proof's block. Later events are not covered. */
+  readonly knownAtMs: number
+}
+
+/** State files from `etalon meter proof`, with the client that verifies them. */
+export interface Proofs {
+  readonly light: LightClient
+  readonly texts: readonly string[]
+}
+
+/**
+ * Judges each key at the times of the readings that it signed. Returns `null` unless every key is in one of the proofs,
+ * and all keys belong to the same instrument.
+ * @param readings sorted by time
+ * @throws EtalonError `proof/not-a-proof`, and as `readStateFile`
+ */
+export function attestKeys(
+  suite: CryptoSuite,
+  proofs: Proofs,
+  readings: readonly { readonly key: string | undefined; readonly timeMs: number }[],
+): KeyAttestation | null {
+  // If there are no readings, the set holds just `undefined`, so that `attestationOf` still verifies the proofs.
+  const keys = new Set([readings[0]?.key, ...readings.map(({ key }) => key)])
+  const timesOf = (key: string | undefined): number[] => readings.filter((it) => it.key === key).map((it) => it.timeMs)
+  const period = { fromMs: readings[0]?.timeMs ?? 0, toMs: readings.at(-1)?.timeMs ?? 0 }
+  const all = [...keys].map((key) => attestationOf(suite, proofs, key, timesOf(key), period))
+  const [first] = all
+  if (!first || !all.every((it): it is KeyAttestation => it?.instrument === first.instrument)) return null
+  const endorsedBy = [...new Set(all.flatMap((it) => it.endorsedBy))]
+  return all.find(({ entitled }) => !entitled) ?? { ...first, endorsedBy }
+}
+
+/**
+ * Judges a key using the newest proof that contains it. Returns `null` if no proof does.
+ * @param timesMs times of the key's readings, sorted
+ * @param period spans the readings of all keys
+ * @throws EtalonError `proof/not-a-proof`, and as `readStateFile`
+ */
+function attestationOf(
+  { sha256 }: CryptoSuite,
+  { light, texts }: Proofs,
+  point: string | undefined,
+  timesMs: readonly number[],
+  { fromMs, toMs }: Period,
+): KeyAttestation | null {
+  const holding = texts.flatMap((text) => {
+    const { key: stateKey, value, height } = readStateFile(light, sha256, text)
+    const record = value as InstrumentRecord | undefined
+    if (typeof record?.instrument !== 'string' || stateKey !== instrumentStateKey(record.instrument)) {
+      const remedy = 'Pass a file written by `etalon meter proof`.'
+      throw new EtalonError('proof/not-a-proof', 'the proof is not for a registered instrument', { remedy })
+    }
+    const key = record.keys.findLast((it) => it.curve === 'brainpoolP256r1' && it.key === point)
+    return key === undefined ? [] : { record, key, height, text }
+  })
+  const [newest] = holding.sort((a, b) => b.height - a.height)
+  if (newest === undefined) return null
+  const { record, key, text } = newest
+  const [firstMs = 0] = timesMs
+  const lastMs = timesMs.at(-1) ?? 0
+  const changesMs = record.history.map(({ sinceMs }) => sinceMs).filter((it) => it > fromMs && it < toMs)
+  // Any revocation invalidates all readings, because nothing proves when they were signed, and someone with a stolen
+  // key can state any time.
+  const against = [...timesMs, ...changesMs]
+    .map((timeMs) => ({ ...judgeKey(record, key, { timeMs, anchoredMs: Number.MAX_SAFE_INTEGER }), timeMs }))
+    // Outside the period of its own readings, a key need not be active. A suspension or a broken seal at such a time
+    // still counts, so that renewing the key cannot hide the event.
+    .filter(
+      ({ timeMs, status }) => (timeMs >= firstMs && timeMs <= lastMs) || ['suspended', 'seal-broken'].includes(status),
+    )
+    .find(({ verdict }) => verdict !== 'entitled')
+  const endorsements = record.history.filter((it) => it.event === 'endorsed' && it.key === key.number)
+  return {
+    entitled: against === undefined,
+    status: against?.status ?? 'active',
+    network: toHex(light.networkId),
+    instrument: record.instrument,
+    type: record.type,
+    ...approvalNotice(record),
+    endorsedBy: [...new Set(endorsements.map(({ by }) => by))],
+    knownAtMs: blockTimeOf(sha256, text),
+  }
+}

@@ -1,0 +1,15 @@
+import type { Undecided } from '../../common/undecided.js'
+import type { SignatureReport } from '../../common/x509/report.js'
+import type { Certificate } from './certificate.js'
+
+/**
+ * The offline verdict on a calibration certificate. Only its registry can tell whether it was revoked or superseded.
+ */
+export interface CertificateVerdict {
+  /** Whether the signature is valid for the whole file, and the signer is trusted. */
+  readonly valid: boolean
+  /** Present if the signature is good, but no trust anchors were given. */
+  readonly undecided?: Undecided
+  readonly certificate: Certificate
+  readonly signature: SignatureReport
+}

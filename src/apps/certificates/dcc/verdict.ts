@@ -1,0 +1,23 @@
+import { unconfirmedKeys } from '../../common/undecided.js'
+import { fingerprintOf } from '../../common/x509/signer.js'
+import type { TrustStore } from '../../common/x509/trust.js'
+import { readCertificateFile, reportSignature } from './file.js'
+import type { CertificateVerdict } from './interface.js'
+
+/**
+ * Verifies a certificate, given as XML or in a signed container. There is no proof of when it was signed, so every
+ * revocation up to now applies.
+ * @throws EtalonError as `readCertificateFile`
+ */
+export function verifyCertificate(
+  bytes: Uint8Array,
+  store: TrustStore | undefined,
+  trustFileKey = false,
+): CertificateVerdict {
+  const { certificate, signature: finding } = readCertificateFile(bytes)
+  const signature = reportSignature(finding, store?.anchors.length === 0 ? undefined : store, Date.now())
+  if (signature.state !== 'valid' || finding.state !== 'valid') return { valid: false, certificate, signature }
+  if (signature.trust.state !== 'not-checked' || trustFileKey)
+    return { valid: signature.trust.state !== 'not-trusted', certificate, signature }
+  return { valid: false, undecided: unconfirmedKeys('signer', [fingerprintOf(finding.signer)]), certificate, signature }
+}

@@ -1,0 +1,19 @@
+/** What the dashboard uses of this application. Unlike `index.ts`, it loads no Node module. */
+
+export { type FuelEvidence, fuelEvidenceOf, type StationWithResults } from './reports/evidence.js'
+export {
+  asOf,
+  deviationOf,
+  flaggedPumps,
+  flaggedResults,
+  hasWorsePump,
+  hiddenPumps,
+  holdsUntilMs,
+  isAlarming,
+  ODDS_MAX,
+  type PumpResultWithStatus,
+  type ResultStatus,
+  roundedOdds,
+  statusOf,
+  worseLately,
+} from './reports/figures.js'

@@ -1,0 +1,10 @@
+/** What the dashboard uses of this application. Unlike `index.ts`, it loads no Node module. */
+
+export { type ApprovedInstrument, instrumentsOfApproval } from './approval-instruments.js'
+export {
+  type ApprovalStatus,
+  approvalStateKey,
+  approvalStatus,
+  type CheckedApproval,
+  readApproval,
+} from './type-approval.js'

@@ -1,0 +1,40 @@
+/** Reads and submits lists of instruments, reads interval data, and checks billing runs. */
+
+export { type AnchoredFirmware, anchoredFirmware } from './anchored-firmware.js'
+export { instrumentsOfApproval } from './approval-instruments.js'
+export { demandAnchored, demandSigned, provenReceipt, readRecords } from './batch-file.js'
+export { BILL_RESULTS } from './billing/check.js'
+export { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from './billing/folder.js'
+export type { Checker } from './billing/nearby.js'
+export { runBills } from './billing/run.js'
+export { fieldRecords } from './field-records.js'
+export type { Action, EventMethod, LifeMethod } from './lists/action.js'
+export { DryRun } from './lists/dry-run.js'
+export { KEY_ACTIONS } from './lists/events.js'
+export { LIFE_ACTIONS } from './lists/legal-life.js'
+export { runList } from './lists/list-run.js'
+export { register, registerWithoutUsers } from './lists/register.js'
+export { Registry } from './lists/registry.js'
+export { REPORT_TITLES, Report } from './lists/report.js'
+export { METHODS, readerFor, rowsToRun, survey } from './lists/rows.js'
+export { SUSPENSION_ACTIONS, suspendReserved } from './lists/suspensions.js'
+export { Tally } from './lists/tally.js'
+export { isOcppLog, keysInLog, type LogKeys } from './log-keys.js'
+export { readInstrumentPublicKey, readInstrumentSigner, signDer } from './readers/instrument-key.js'
+export { DIRECTION_NAMES } from './readers/intervals/channel.js'
+export { isSeries, readIntervals } from './readers/intervals/index.js'
+export type { Intervals } from './readers/intervals/intervals.js'
+export type { IntervalOptions } from './readers/intervals/options.js'
+export { isoTime } from './readers/intervals/timeline.js'
+export { openBills } from './readers/lists/bills.js'
+export { cellsReader } from './readers/lists/cells.js'
+export { type Defaults, type ListFile, openList, requireFields } from './readers/lists/list-file.js'
+export { expandedDate } from './readers/lists/times.js'
+export {
+  type ApprovalQuestion,
+  type ApprovalStatus,
+  approvalRows,
+  approvalStatus,
+  approvalText,
+  readApproval,
+} from './type-approval.js'

@@ -1,0 +1,210 @@
+import { usage } from '../../../../base/errors.js'
+import { Name } from '../../../../contracts/engine/argument-types.js'
+import type { Schema } from '../../../../contracts/engine/type.js'
+import { Approval, Instrument, InstrumentType, Reason, Seals, Serial } from '../../../../contracts/pki/arguments.js'
+import { isProblem } from '../../../../metrology/formats/frozen/problem.js'
+import { type CurveKey, KEY_CURVES, type KeyCurve } from '../../../../metrology/formats/frozen/public-key.js'
+import { isBlank } from '../../../common/table/numbers.js'
+import { quoted, type Row } from '../../../common/table/records.js'
+import { widthOf } from '../../../common/table/table.js'
+import { type Zone, zoneNamed } from '../../../common/table/zones.js'
+import { conversionOf, hiddenDamage, INVISIBLE, lostValue } from './damage.js'
+import type { Defaults, Field, ListFile } from './list-file.js'
+import { readListKey } from './list-key.js'
+import { readListTime } from './times.js'
+
+/** Thrown for a row that cannot be read. It has no stack trace, because a list can have a million bad rows. */
+export class BadRow {
+  readonly reason: string
+
+  constructor(reason: string) {
+    this.reason = reason
+  }
+}
+
+/** The fields in which `-` or `N/A` means that there is no value. In other fields, it could be a real name or text. */
+const MAY_BE_BLANK: readonly Field[] = ['serial', 'approval', 'seal', 'possession', 'record', 'valid-until']
+/**
+ * The fields whose values may be new to the network. They are checked for spreadsheet damage here, because the network
+ * has nothing to compare them with and would accept a damaged value.
+ */
+const NEW_NAMES: readonly string[] = ['instrument', 'serial', 'seal']
+
+const ID = 'an id has letters, digits and . _ : -, and begins with a letter or digit'
+const TEXT = 'quotes, backslashes and control characters are not allowed'
+const ORGANIZATION = 'use the id of the organization, which is in lower case'
+const rule = (schema: Schema | undefined, words: string) => ({ form: new RegExp(schema?.pattern ?? ''), words })
+/** The characters that the contract allows in each field. */
+const RULES: Readonly<Partial<Record<Field, ReturnType<typeof rule>>>> = {
+  instrument: rule(Instrument, ID),
+  successor: rule(Instrument, ID),
+  operator: rule(Name, ORGANIZATION),
+  to: rule(Name, ORGANIZATION),
+  approval: rule(Approval, 'an approval has letters, digits and . _ : / -'),
+  seal: rule(Seals.items, 'a seal has letters, digits, spaces and . _ : / -'),
+  type: rule(InstrumentType, TEXT),
+  serial: rule(Serial, TEXT),
+  reason: rule(Reason, TEXT),
+}
+/**
+ * Matches values that look auto-converted by a spreadsheet, but that could also be a real number printed on an
+ * instrument.
+ */
+const MAY_BE_PRINTED = /^\d+(?:\.\d{3})*$/
+const EVSE_ID = /^[A-Z]{2}\*?[A-Z\d]{3}\*?E[A-Z\d*]+$/i
+
+interface CellOptions {
+  readonly defaults: Defaults
+  readonly zone: Zone | undefined
+  readonly verbatim: readonly string[]
+}
+
+/**
+ * Returns a function that wraps a row in `Cells`. The returned function throws `BadRow` for a malformed row.
+ * @throws EtalonError `cli/usage`
+ */
+export function cellsReader(
+  list: ListFile,
+  defaults: Defaults,
+  { zone: name, verbatim = [] }: { readonly zone?: string; readonly verbatim?: readonly string[] },
+): (row: Row) => Cells {
+  const zone = name === undefined ? undefined : zoneNamed(name)
+  if (name !== undefined && zone === undefined) {
+    throw usage(`unknown time zone "${name}"`, 'Write it like Europe/Berlin, UTC or +01:00.')
+  }
+  const other = verbatim.find((it) => !NEW_NAMES.includes(it))
+  if (other !== undefined) throw usage(`invalid --verbatim "${other}"`, `Use one of: ${NEW_NAMES.join(', ')}.`)
+  return (row) => new Cells(list, row, { defaults, zone, verbatim })
+}
+
+/** The values of one row. Its methods throw `BadRow` if a value is invalid, or is required but missing. */
+export class Cells {
+  readonly #list: ListFile
+  readonly #cells: readonly string[]
+  readonly #options: CellOptions
+
+  constructor(list: ListFile, row: Row, options: CellOptions) {
+    const { length } = list.titles
+    const width = widthOf(row)
+    if (width > length)
+      throw new BadRow(`the row has ${width} cells and the header ${length}; quote cells that contain the separator`)
+    // A row that ends before one of the columns to be read has been truncated, so its other cells may be incomplete or
+    // shifted too.
+    if (Math.max(...list.columns.values()) >= row.cells.length) {
+      throw new BadRow(`the row is incomplete: it has ${row.cells.length} of ${length} cells`)
+    }
+    this.#list = list
+    this.#cells = row.cells
+    this.#options = options
+  }
+
+  text(field: Field): string | undefined {
+    const text = this.#cell(field)
+    return text && this.#checked(field, text)
+  }
+
+  /**
+   * Returns the id for a new instrument. Unlike the id of an already registered instrument, it is rejected if a
+   * spreadsheet appears to have converted it.
+   */
+  newId(): string {
+    const id = this.required('instrument')
+    this.#refuseConverted('instrument', id)
+    return id
+  }
+
+  #cell(field: Field): string | undefined {
+    const cell = this.#cells[this.#list.columns.get(field) ?? -1] ?? ''
+    const lost = lostValue(cell)
+    if (lost !== undefined) throw bad(field, cell, lost)
+    return cell === '' || (MAY_BE_BLANK.includes(field) && isBlank(cell)) ? this.#options.defaults[field] : cell
+  }
+
+  #checked(field: Field, text: string): string {
+    const rule = RULES[field]
+    if (rule === undefined) return text
+    const damage = field === 'reason' ? undefined : (lostValue(text) ?? hiddenDamage(text))
+    if (damage !== undefined) throw bad(field, text, damage)
+    const fits = rule.form.test(text)
+    if (NEW_NAMES.includes(field) && (field !== 'instrument' || !fits)) this.#refuseConverted(field, text)
+    if (fits) return text
+    const wrong = [...text].find((it) => !rule.form.test(`a${it}`)) ?? text.charAt(0)
+    const evse = rule.words === ID && EVSE_ID.test(text) ? `; write this EVSE id as ${text.replaceAll('*', '')}` : ''
+    throw bad(field, text, `has the character ${quoted(wrong)}; ${rule.words}${evse}`)
+  }
+
+  #refuseConverted(field: Field, text: string): void {
+    const why = this.#options.verbatim.includes(field)
+      ? undefined
+      : conversionOf(text, this.#list.keepsDigits.has(field))
+    if (why === undefined) return
+    const option = `; only if every such value is printed that way on its instrument, use --verbatim ${field}`
+    throw bad(field, text, MAY_BE_PRINTED.test(text) ? why + option : why)
+  }
+
+  required(field: Field): string {
+    const text = this.text(field)
+    if (text === undefined) throw new BadRow(`${field} is empty`)
+    return text
+  }
+
+  /** Splits a cell that can hold several values. */
+  several(field: Field): readonly string[] | undefined {
+    const text = this.#cell(field)
+    // The comma in `4711,0` or `4,711` is part of a number, but the one in `101,102` separates two values.
+    if (field === 'seal' && text !== undefined && /^\d\d?,|,0+$/.test(text)) this.#refuseConverted(field, text)
+    return text
+      ?.split(/[,;|\n]/)
+      .map((it) => it.trim())
+      .filter((it) => it !== '')
+      .map((it) => this.#checked(field, it))
+  }
+
+  keyNumber(): number | undefined {
+    const text = this.text('key-number')
+    if (text === undefined) return undefined
+    if (/^\d{1,2}$/.test(text)) return Number(text)
+    throw bad('key-number', text, 'is not a key number')
+  }
+
+  key(): CurveKey | undefined {
+    const text = this.text('public-key')
+    if (text === undefined) return undefined
+    const name = this.text('curve')
+    const curve = name === undefined ? undefined : curveNamed(name)
+    if (name !== undefined && curve === undefined) throw bad('curve', name, `is not one of ${KEY_CURVES.join(', ')}`)
+    const key = readListKey(text, curve)
+    if (isProblem(key)) throw new BadRow(`public-key: ${hiddenDamage(text.replace(/\s/g, '')) ?? key.problem}`)
+    return key
+  }
+
+  requiredTime(field: Field): number {
+    const time = this.time(field)
+    if (time === undefined) throw new BadRow(`${field} is empty`)
+    return time
+  }
+
+  /** Returns a time in ms since 1970. A date without a time is the start of that day. */
+  time(field: Field): number | undefined {
+    const text = this.text(field)
+    if (text === undefined) return undefined
+    const time = readListTime(text, this.#options.zone)
+    if (typeof time === 'number') return time
+    throw bad(field, text, hiddenDamage(text) ?? time.problem)
+  }
+}
+
+const bad = (field: Field, cell: string, why: string): BadRow =>
+  new BadRow(`${field} ${quoted(cell).replace(INVISIBLE, '?')} ${why}`)
+
+/** Accepted curve names, in lower case and without hyphens, including the OpenSSL and SEC 2 names. */
+const CURVE_NAMES = new Map<string, KeyCurve>([
+  ...KEY_CURVES.map((curve) => [curve.toLowerCase(), curve] as const),
+  ['secp256r1', 'p256'],
+  ['prime256v1', 'p256'],
+  ['secp384r1', 'p384'],
+  ['secp521r1', 'p521'],
+  ['prime192v1', 'secp192r1'],
+])
+
+const curveNamed = (name: string): KeyCurve | undefined => CURVE_NAMES.get(name.toLowerCase().replace('-', ''))

@@ -1,0 +1,270 @@
+import { usage } from '../../../../base/errors.js'
+import { unmarked } from '../../../../metrology/formats/spreadsheet.js'
+import { badTable, type PartOptions, quoted, type Row } from '../../../common/table/records.js'
+import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../common/table/table.js'
+import { TableFile } from '../../../common/table/table-file.js'
+import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
+
+/** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
+
+/**
+ * Maximum number of rows in an instrument list.
+ * @limit rows. Beyond the limit: `cli/bad-table`, before anything is sent
+ */
+export const LIST_ROWS_MAX = 1_048_576
+/**
+ * Maximum number of state keys that the dry run of a list keeps in memory.
+ * @limit keys. Beyond the limit: The older half is dropped, with any changes that earlier rows made to them.
+ */
+export const DRY_RUN_KEYS_MAX = 65_536
+
+/** Alternative column titles for each field, as normalized by `plainTitle`. The field's own name always matches. */
+const TITLES = {
+  instrument: ['instrument id', 'meter', 'meter id', 'id'],
+  'public-key': ['publickey', 'pubkey', 'key', 'pem'],
+  curve: [],
+  possession: [],
+  record: [],
+  format: [],
+  type: [],
+  operator: [],
+  approval: ['type approval'],
+  serial: ['serial number', 'serial no', 'seriennummer'],
+  seal: ['seals'],
+  usage: ['usages'],
+  'valid-until': [],
+  // The title `number` is not accepted for the key number, because many lists use it for a row number.
+  'key-number': [],
+  reason: [],
+  since: [],
+  attest: [],
+  until: [],
+  to: ['new operator'],
+  successor: ['new meter'],
+  at: ['exchanged at'],
+  bill: ['bill number', 'bill id', 'invoice', 'invoice number'],
+  from: ['begin', 'start', 'period from', 'period start'],
+  end: ['to', 'until', 'period to', 'period end'],
+  // The title `amount` is not accepted for the billed energy, because many tables use it for the price.
+  billed: [],
+  register: ['obis'],
+  user: ['card', 'rfid'],
+  outlet: [],
+  station: [
+    'station id',
+    'charge box id',
+    'chargebox id',
+    'charge point',
+    'charge point id',
+    'charging station',
+    'ladestation',
+  ],
+  connector: ['connector id', 'anschluss'],
+  connectors: [],
+  // A charging card's id or name.
+  tag: [],
+  'start-value': [],
+  'stop-value': [],
+} as const satisfies Record<string, readonly string[]>
+
+export type Field = keyof typeof TITLES
+
+/**
+ * Fallback titles for fields that match none of `TITLES`, as normalized by `looseTitle`. Most are German or Portuguese.
+ */
+const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
+  instrument:
+    /^(?:(?:zahler|(?:mess)?gerate?)(?:id|nummer|nr|kennung)?|alterzahler|meter(?:id|number|no)|(?:evse|device|instrument)id|(?:(?:id|numero)do)?medidor|instrumento)$/,
+  'public-key': /^(?:(?:offentl(?:icher)?)?schlussel|chave(?:publica)?|publickey)$/,
+  curve: /^(?:kurve|curva)$/,
+  possession: /^besitznachweis$/,
+  type: /^(?:(?:zahler|gerate)?typ|bauart|tipo)$/,
+  operator: /^(?:(?:messstellen)?betreiber|operador)$/,
+  approval: /^(?:(?:bauart)?zulassung(?:snummer|snr)?|baumusterprufbescheinigung|aprovacao(?:demodelo)?)$/,
+  serial: /^(?:(?:serien|fabrik)(?:nummer|nr)|serial(?:number|no|nr)|n(?:umer)?odeserie)$/,
+  seal: /^(?:plomben?(?:nummer|nr)?|siegel|lacres?)$/,
+  usage: /^schlusselverwendung$/,
+  'valid-until': /^(?:gultigbis|ablaufdatum|valid(?:until|to)|validoate|validade)$/,
+  'key-number': /^schlussel(?:nummer|nr)$/,
+  reason: /^(?:grund|begrundung|motivo)$/,
+  since: /^(?:seit|desde)$/,
+  to: /^(?:neuer(?:messstellen)?betreiber|novooperador)$/,
+  successor: /^(?:neuerzahler|nachfolger|novomedidor)$/,
+  at: /^(?:(?:wechsel|tausch)datum|(?:gewechselt|getauscht)am|datadatroca)$/,
+  bill: /^(?:rechnung(?:snummer|snr)?|(?:numeroda)?(?:fatura|conta))$/,
+  from: /^(?:(?:zeitraum)?von|beginn|de|inicio|start(?:date)?time(?:stamp)?)$/,
+  end: /^(?:(?:zeitraum)?bis|ende|ate|fim|stop|(?:stop|end)(?:date)?time(?:stamp)?)$/,
+  user: /^(?:(?:ocpp)?id(?:tag|token)|(?:lade)?karte|cartao)$/,
+  connector: /^evseid$/,
+  outlet: /^(?:ladepunkt|pontoderecarga)$/,
+  billed: /^(?:(?:billed|energy|energi[ea]|consumption|verbrauch|consumo)(?:[[(]?[km]?wh[\])]?)?|[km]?wh)$/,
+}
+
+/**
+ * Further normalizes a plain title: removes spaces and key format hints such as `(pem)`, and reduces the transliterated
+ * umlauts `ae`, `oe` and `ue` to their first letter.
+ */
+const looseTitle = (plain: string): string => plain.replace(/ |\((?:pem|hex|base64)\)|(?<=[ao]|(?<!e)u)e/g, '')
+
+/** Default values for empty cells, taken from the command's options. Times are in ISO 8601. */
+export type Defaults = Readonly<Partial<Record<Field, string | undefined>>>
+
+/** The fields that a command reads. */
+export interface Fields {
+  /** Fields that are detected by their column titles. */
+  readonly found: readonly Field[]
+  /** Fields that are read only if `--column` maps them or a `lastResort` pattern matches. */
+  readonly named?: readonly Field[]
+  /** The header row must contain at least one of these fields. Defaults to `instrument`. */
+  readonly keys?: readonly Field[]
+  /** Title patterns, matched against `looseTitle`, for fields that still have no column. The first match wins. */
+  readonly lastResort?: Readonly<Partial<Record<Field, RegExp>>>
+}
+
+export interface ListFile {
+  readonly path: string
+  readonly separator: string
+  readonly titles: readonly string[]
+  /** Index of the column of each field that the list has. */
+  readonly columns: ReadonlyMap<Field, number>
+  /** The fields whose long numbers have not been rounded by a spreadsheet, judging by the first rows. */
+  readonly keepsDigits: ReadonlySet<Field>
+  /** Yields the rows below the header. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  rows(onDropped?: (dropped: Dropped) => void): AsyncGenerator<Row>
+}
+
+/**
+ * Opens a list, and finds its header and its columns.
+ * @param mappings values of `--column`
+ * @throws EtalonError `cli/usage`, `cli/unreadable`, `cli/bad-table`
+ */
+export async function openList(
+  path: string,
+  fields: Fields,
+  mappings: readonly string[] = [],
+  options: PartOptions = {},
+): Promise<ListFile> {
+  const given = new Map(mappings.map((mapping) => readMapping(mapping, fields)))
+  const file = await TableFile.open(path, options)
+  const head = await file.head()
+  const header = headerOf(head, fields, given)
+  const titles = header === undefined ? ['instrument'] : header.cells.slice(0, widthOf(header)).map(unmarked)
+  const columns = columnsOf(titles, fields, given)
+  const exact = [...columns].filter(([, i]) => head.some(({ cells }) => hasAllDigits(unmarked(cells[i] ?? ''))))
+  return {
+    path,
+    separator: file.separator,
+    titles,
+    columns,
+    keepsDigits: new Set(exact.map(([field]) => field)),
+    async *rows(onDropped) {
+      let count = 0
+      for await (const row of file.rows()) {
+        if (row.line === header?.line) continue
+        const reason = whyNoRow(row, header, columns)
+        if (reason !== undefined) {
+          onDropped?.({ line: row.line, reason })
+          continue
+        }
+        count += 1
+        if (count > LIST_ROWS_MAX) throw badTable(`the list has more than ${LIST_ROWS_MAX} rows`, 'Split the file.')
+        yield { line: row.line, cells: row.cells.map(unmarked) }
+      }
+      if (count === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
+    },
+  }
+}
+
+/**
+ * Returns why a line is not a data row, or `undefined` if it is one. Unlike `whyNoData`, it keeps a row that starts
+ * with an error such as `#YOK`, which looks like a comment. It also keeps the row of a meter whose operator is called
+ * `total`, which looks like a summary row.
+ */
+function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
+  const reason = whyNoData(row, header)
+  const isDamaged =
+    isErrorCell(row.cells[0] ?? '') && (widthOf(row) > 1 || header === undefined || widthOf(header) === 1)
+  const hasId =
+    (columns.get('operator') === 0 || columns.get('to') === 0) && row.cells[columns.get('instrument') ?? 0] !== ''
+  const hasKey = /\S{32}/.test(row.cells[columns.get('public-key') ?? -1] ?? '')
+  return (reason === 'comment' && isDamaged) || (reason === 'summary' && (hasId || hasKey)) ? undefined : reason
+}
+
+/** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option */
+export function requireFields(
+  { path, columns, titles }: ListFile,
+  { needs, fields }: { readonly needs: readonly Field[]; readonly fields: Fields },
+  defaults: Defaults,
+): void {
+  const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
+  if (field === undefined) return
+  const option = field in defaults ? `, or give all rows one value with --${field}` : ''
+  const remedy = `Name its column with --column ${field}=TITLE${option}.`
+  if (fields.named?.includes(field))
+    throw usage(`${field} is your own declaration, so it is read from a column only if you ask`, remedy)
+  throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
+}
+
+function readMapping(mapping: string, { found, named = [] }: Fields): readonly [Field, string] {
+  const all = [...found, ...named]
+  const field = all.find((it) => mapping.startsWith(`${it}=`))
+  if (field !== undefined) return [field, mapping.slice(field.length + 1)]
+  throw usage(`invalid --column "${mapping}"`, `Write FIELD=TITLE, with one of these fields: ${all.join(', ')}.`)
+}
+
+/** Returns the indexes of the cells that match a field's titles. The field's own name wins over alternative titles. */
+function matches(cells: readonly string[], field: Field, title: string | undefined): readonly number[] {
+  const plain = cells.map((cell) =>
+    plainTitle(
+      cell
+        .replace(/\s/g, ' ')
+        .replace(INVISIBLE, '')
+        .replace(/^#|[:*]$/g, ''),
+    ),
+  )
+  const among = (names: readonly string[]) => plain.flatMap((it, i) => (names.includes(it) ? [i] : []))
+  if (title !== undefined) return among([plainTitle(title.replace(/^#|[:*]$/g, ''))])
+  const others = plain.filter((it) => OTHER_TITLES[field]?.test(looseTitle(it)))
+  return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
+}
+
+/** Returns the row with the most field titles (the first in a tie), or `undefined` for a headerless column of ids. */
+function headerOf(
+  head: readonly Row[],
+  { found, keys = ['instrument'] }: Fields,
+  given: ReadonlyMap<Field, string>,
+): Row | undefined {
+  const [first] = head
+  if (first === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
+  const has = (row: Row, field: Field) => matches(row.cells, field, given.get(field)).length > 0
+  const scoreOf = (row: Row) => found.filter((field) => has(row, field)).length
+  const [header] = head.filter((row) => keys.some((key) => has(row, key))).sort((a, b) => scoreOf(b) - scoreOf(a))
+  if (header !== undefined) return header
+  const widest = head.reduce((best, row) => (widthOf(row) > widthOf(best) ? row : best), first)
+  if (widthOf(widest) === 1 && given.size === 0) return undefined
+  const [key = 'instrument'] = keys
+  throw badTable(
+    `no column has the title ${quoted(given.get(key) ?? key)}; found ${titleList(widest.cells)}`,
+    `Give every column a title. Name the id column with --column ${key}=TITLE.`,
+    widest.line,
+  )
+}
+
+function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap<Field, string>): Map<Field, number> {
+  const columns = new Map<Field, number>()
+  for (const field of new Set([...fields.found, ...given.keys()])) {
+    const title = given.get(field)
+    const [index, ...others] = title === '' ? [] : matches(titles, field, title)
+    if (index !== undefined && others.length > 0) {
+      const all = titleList([index, ...others].map((i) => titles[i] ?? ''))
+      throw badTable(`several columns could be the ${field}: ${all}`, `Rename one, or use --column ${field}=TITLE.`)
+    }
+    if (index !== undefined) columns.set(field, index)
+    else if (title) throw usage(`the table has no column ${title}`, `Use one of: ${titleList(titles)}.`)
+  }
+  for (const [field, form] of Object.entries(fields.lastResort ?? {}) as [Field, RegExp][]) {
+    const index = titles.findIndex((title) => form.test(looseTitle(plainTitle(title))))
+    if (index >= 0 && !columns.has(field) && !given.has(field)) columns.set(field, index)
+  }
+  return columns
+}

@@ -1,0 +1,176 @@
+import { toHex, utf8 } from '../../base/bytes.js'
+import { type CryptoSuite, leafHash, MerkleTree, verifyInclusion } from '../../base/crypto/index.js'
+import { EtalonError } from '../../base/errors.js'
+import type { ProvenState } from '../../client/reads/state-file.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
+import { readAnyRecord } from '../../metrology/rules/pki/any-record.js'
+import {
+  defaultKey,
+  type InstrumentRecord,
+  invalidSinceMs,
+  type KeyStatus,
+  type KeyUsage,
+  keyOf,
+  statusAt,
+} from '../../metrology/rules/pki/key-status.js'
+import { isVerificationOver, verifiedUntilMs } from '../../metrology/rules/pki/legal-life.js'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
+import { type BatchStatement, type LeafRecord, leafStatement } from '../../metrology/rules/pki/statements.js'
+import type { Height, TimeMs } from '../../protocol/types/index.js'
+
+/** Client-side computations and checks for the `pki` contract. They do not rely on any replica. */
+
+const PREFIX = 'pki/instruments/'
+
+/**
+ * Returns the state key of an instrument's record.
+ * @example
+ * const { value } = await client.state(instrumentStateKey('meter-7'))
+ */
+export const instrumentStateKey = (instrument: string): string => PREFIX + instrument
+
+/** Whether a key was entitled to sign at a given time, with the supporting facts. */
+export interface Entitlement {
+  readonly instrument: string
+  /**
+   * The number of the key that was checked. It is 0 if no key was specified and the instrument was never registered.
+   */
+  readonly key: number
+  readonly curve: KeyCurve | null
+  /** An uncompressed point or an Ed25519 key, in hexadecimal. */
+  readonly publicKey: string | null
+  readonly usages: readonly KeyUsage[]
+  readonly timeMs: TimeMs
+  /** Changes up to this height are taken into account. Never above the proof's height. */
+  readonly knownAtHeight: Height
+  readonly status: KeyStatus
+  /** Whether the key was entitled to sign at that time, within its usages. */
+  readonly entitled: boolean
+  readonly invalidSinceMs: TimeMs | null
+  /** End of the verification period in effect at that time, or `null` if no authority has set one. */
+  readonly verifiedUntilMs: TimeMs | null
+  /** Whether that period had ended. The key stays entitled, and its records get a finding. */
+  readonly verificationExpired: boolean
+}
+
+/**
+ * Determines from a proven instrument record whether a key was entitled to sign at a given time.
+ * @param state the proven value of `instrumentStateKey`, or its proven absence
+ * @param number the key to check. Defaults to the one that the contract would use.
+ * @throws EtalonError `proof/not-a-proof` if the state key is not that of an instrument
+ * @example
+ * const state = { key: instrumentStateKey('meter-7'), ...(await client.state(instrumentStateKey('meter-7'))) }
+ * const { entitled, status } = entitlementOf(state, { timeMs: Date.parse('2026-01-31') })
+ */
+export function entitlementOf(
+  { key: stateKey, value, height }: ProvenState,
+  {
+    timeMs,
+    knownAtHeight,
+    number,
+  }: { readonly timeMs: TimeMs; readonly knownAtHeight?: Height | undefined; readonly number?: number | undefined },
+): Entitlement {
+  if (!stateKey.startsWith(PREFIX)) {
+    throw new EtalonError('proof/not-a-proof', `${stateKey} is not the record of an instrument`, {
+      remedy: 'use the proof of an instrument',
+    })
+  }
+  const known = Math.min(knownAtHeight ?? height, height)
+  const instrument = stateKey.slice(PREFIX.length)
+  const record = value as InstrumentRecord | undefined
+  const chosen = number ?? (record === undefined ? 0 : defaultKey(record))
+  const key = record && keyOf(record, chosen)
+  const status = record === undefined ? 'unknown' : statusAt(record, chosen, timeMs, known)
+  const history = record?.history.filter(({ height }) => height <= known) ?? []
+  return {
+    instrument,
+    key: chosen,
+    curve: key?.curve ?? null,
+    publicKey: key?.key ?? null,
+    usages: key?.usages ?? [],
+    timeMs,
+    knownAtHeight: known,
+    status,
+    entitled: status === 'active',
+    invalidSinceMs: (record && invalidSinceMs(record, chosen, known)) ?? null,
+    verifiedUntilMs: verifiedUntilMs({ history }, timeMs) ?? null,
+    verificationExpired: isVerificationOver({ history }, timeMs),
+  }
+}
+
+/** The Merkle tree of a record batch. */
+export interface RecordBatch {
+  /** Arguments of `anchorBatch`. `batchStatement` turns them into the text that the instrument signs. */
+  readonly statement: BatchStatement
+  /** Returns the audit path of a record by its position in the tree. */
+  path(index: number): readonly Uint8Array[]
+}
+
+/**
+ * Builds a Merkle tree over individually signed records. They must already be in ascending counter order.
+ * @throws EtalonError `records/invalid`
+ * @example
+ * const { statement } = batchOf(sha256, 'meter-7', records)
+ * const signature = sign(batchStatement(statement))
+ * await client.submit('pki', 'anchorBatch', { ...statement, signature })
+ */
+export function batchOf(
+  sha256: CryptoSuite['sha256'],
+  instrument: string,
+  records: readonly BareRecord[],
+): RecordBatch {
+  const counters = records.map((record, index) => counterOf(instrument, record, index))
+  counters.forEach((counter, index) => {
+    const before = counters[index - 1]
+    if (before !== undefined && counter <= before) throw invalid(index, `its counter ${counter} is not above ${before}`)
+  })
+  const [firstCounter] = counters
+  const lastCounter = counters.at(-1)
+  if (firstCounter === undefined || lastCounter === undefined) throw invalid(0, 'there is none')
+  const tree = new MerkleTree(
+    sha256,
+    records.map((record) => leafOf(sha256, record)),
+  )
+  return {
+    statement: { instrument, firstCounter, lastCounter, count: records.length, root: toHex(tree.root) },
+    path: (index) => tree.path(index).map((hash) => hash.slice()),
+  }
+}
+
+/**
+ * Returns whether a record is at a given position of an anchored batch. Always returns `false` if the signature
+ * contains a line feed, because the leaf would then also match a record with a longer message.
+ * @param index the record's zero-based position in the tree
+ * @example
+ * const isAnchored = isInBatch(sha256, { root, count }, record, 3, path)
+ */
+export function isInBatch(
+  sha256: CryptoSuite['sha256'],
+  { root, count }: Pick<BatchStatement, 'count'> & { readonly root: Uint8Array },
+  record: LeafRecord,
+  index: number,
+  path: readonly Uint8Array[],
+): boolean {
+  return !hasAmbiguousLeaf(record) && verifyInclusion(sha256, leafOf(sha256, record), index, count, path, root)
+}
+
+/** A leaf separates its fields with line feeds, so only the last field, the message, may contain one. */
+export const hasAmbiguousLeaf = ({ signature }: LeafRecord): boolean => signature?.includes('\n') === true
+
+const leafOf = (sha256: CryptoSuite['sha256'], record: LeafRecord): Uint8Array =>
+  leafHash(sha256, utf8(leafStatement(record)))
+
+function counterOf(instrument: string, record: BareRecord, index: number): number {
+  // Any curve will do here. It only affects signature verification, not the record's contents.
+  const read = readAnyRecord('p256', { ...record, instrument })
+  if (isProblem(read)) throw invalid(index, read.problem)
+  if (read.counter === undefined) throw invalid(index, 'it has no counter')
+  return read.counter
+}
+
+function invalid(index: number, problem: string): EtalonError {
+  return new EtalonError('records/invalid', `record ${index + 1}: ${problem}`, {
+    remedy: 'correct the file of records',
+  })
+}
