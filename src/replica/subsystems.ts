@@ -24,13 +24,12 @@ export interface Subsystems {
  */
 export function createSubsystems(environment: Environment, options: ReplicaOptions, log: RestoredLog): Subsystems {
   const host = createHost(environment, options)
-  const peering = createPeering({ ...environment, ...host }, options)
-  const upToPeering = { ...environment, ...host, ...peering }
-  const execution = createExecution(upToPeering, options, (): boolean => ordering.observing.audits)
-  const ordering = createOrdering({ ...upToPeering, ...execution }, options, log)
-  const upToOrdering = { ...upToPeering, ...execution, ...ordering }
-  const intake = createIntake(upToOrdering, options)
-  const sync = createSync(upToOrdering, options)
-  const status = createStatus({ ...upToOrdering, ...intake, ...sync }, options)
+  const hosted = { ...environment, clock: host.clock, host }
+  const peering = createPeering(hosted, options)
+  const execution = createExecution({ ...hosted, peering }, options, (): boolean => ordering.observing.audits)
+  const ordering = createOrdering({ ...hosted, peering, execution }, options, log)
+  const intake = createIntake({ ...hosted, peering, execution, ordering }, options)
+  const sync = createSync({ ...hosted, peering, execution, ordering }, options)
+  const status = createStatus({ ...hosted, peering, execution, ordering, intake, sync }, options)
   return { host, peering, execution, ordering, intake, sync, status }
 }

@@ -15,7 +15,13 @@ function replicaOf(organization, ...proposals) {
   const get = (key) => (values.has(key) ? utf8(JSON.stringify(values.get(key))) : undefined)
   const logged: string[] = []
   const logger = { warn: ({ proposal }, text) => logged.push(`${proposal} ${/awaits|expires soon/.exec(text)}`) }
-  return { context: { organization }, chain: { finalState: { get } }, submissions: { timeMs: 0 }, logger, logged }
+  return {
+    context: { organization },
+    execution: { chain: { finalState: { get } } },
+    intake: { submissions: { timeMs: 0 } },
+    logger,
+    logged,
+  }
 }
 
 it('lists the proposals that a voter has not voted on, soonest expiry first, until they expire', () => {
@@ -26,7 +32,8 @@ it('lists the proposals that a voter has not voted on, soonest expiry first, unt
     { expiresMs: 5 },
   ]
   const replica = replicaOf('a', ...proposals)
-  const at = (timeMs) => awaitedVotes({ ...replica, submissions: { timeMs } }).map(({ proposal }) => proposal)
+  const at = (timeMs) =>
+    awaitedVotes({ ...replica, intake: { submissions: { timeMs } } }).map(({ proposal }) => proposal)
   expect([at(5), at(6), at(10)]).toEqual([[3, 0], [0], []])
   expect(awaitedVotes(replicaOf('without-replica', ...proposals))).toEqual([])
 })
@@ -35,7 +42,7 @@ it('logs a proposal once, and again a day before it expires, or in the last quar
   const replica = replicaOf('a', { expiresMs: 7 * DAY_MS }, { expiresMs: 4_000 })
   const notices = new VoteNotices()
   const at = (timeMs) => {
-    notices.check({ ...replica, submissions: { timeMs } })
+    notices.check({ ...replica, intake: { submissions: { timeMs } } })
     return replica.logged.splice(0)
   }
   const times = [0, 2_999, 3_000, 3_001, 6 * DAY_MS - 1, 6 * DAY_MS, 7 * DAY_MS]

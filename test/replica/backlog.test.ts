@@ -33,7 +33,7 @@ describe('the backlog', () => {
     const modules = {
       clock: { monotonicMs: () => seen.nowMs, soon: (callback) => seen.soon.push(callback) },
       counters: { add: () => undefined },
-      uplink: { capacityBytes },
+      ordering: { uplink: { capacityBytes } },
       logger: { warn: (fields) => seen.warnings.push(fields) },
     }
     const backlog = new Backlog(modules, { capacity }, (all, turn) => {

@@ -61,21 +61,23 @@ function intake() {
   const core = { namesBatch: (digest: Digest) => named.has(digest), heldPosition: () => held } as ReplicaCore
   const one = new BatchIntake({
     context,
-    budgets: { ban: () => undefined, charge: () => undefined },
+    peering: {
+      budgets: { ban: () => undefined, charge: () => undefined },
+      ingress: ingress as Ingress,
+      time: {
+        charge: (peer, _, ms) => void paid.set(peer, (paid.get(peer) ?? 0) + ms),
+        chargeCopy: () => undefined,
+        deposit: () => undefined,
+        stopwatch: () => () => 0,
+      },
+    },
     cores: { changing: undefined, core, wantsBatch: () => true },
     evidence: { add: (evidence) => accused.push(evidence) },
-    ingress: ingress as Ingress,
     report: (event) => {
       if (event.kind === 'failed') throw event.error
       if (event.kind === 'batch-verified') taken.push(event.batch.digest)
     },
-    store,
-    time: {
-      charge: (peer, _, ms) => void paid.set(peer, (paid.get(peer) ?? 0) + ms),
-      chargeCopy: () => undefined,
-      deposit: () => undefined,
-      stopwatch: () => () => 0,
-    },
+    execution: { store },
   })
   const give = (batch: Batch, from = batch.lane) => {
     const bytes = batch.bytes

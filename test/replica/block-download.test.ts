@@ -54,9 +54,12 @@ class Downloading {
       clock: this.clock,
       counters: { add: () => undefined },
       logger: silent,
-      measures: { shortestRoundTripTo: () => 0 },
-      peers: this.#statuses,
-      store: { digests: () => [] },
+      peering: {
+        measures: { shortestRoundTripTo: () => 0 },
+        peers: this.#statuses,
+        ingress: { reject: () => undefined },
+      },
+      execution: { store: { digests: () => [] } },
       transfer: { height: undefined },
       transport: {
         arrivingBytes: (peer: ReplicaId) => this.#arriving.get(peer)?.() ?? 0,
@@ -65,7 +68,7 @@ class Downloading {
       },
     }
     const speeds = new PeerSpeeds(modules)
-    this.#fetcher = new Fetcher({ ...modules, speeds, ingress: { reject: () => undefined }, report: () => undefined })
+    this.#fetcher = new Fetcher({ ...modules, speeds, report: () => undefined })
     this.download = new BlockDownload({ ...modules, speeds, fetcher: this.#fetcher })
   }
 

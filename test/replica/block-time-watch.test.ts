@@ -15,10 +15,12 @@ function watching(changes: object) {
   const watch = new BlockTimeWatch({
     context: { self: 0, views: { newest: { replicas: [0, 1, 2, 3].map((id) => ({ id })) } } },
     clock: { nowMs: () => NOW_MS + world.ownMs },
-    clocks: { networkMs: () => NOW_MS + world.peersMs },
+    peering: {
+      clocks: { networkMs: () => NOW_MS + world.peersMs },
+      measures: { roundTripTo: (id: number) => (world.responding.includes(id) ? 1 : undefined) },
+    },
     ledger: { tip: () => ({ header: { timeMs: NOW_MS + world.blockMs } }) },
     logger: { info: note, warn: note },
-    measures: { roundTripTo: (id: number) => (world.responding.includes(id) ? 1 : undefined) },
   })
   return { log, watch, world }
 }

@@ -24,7 +24,12 @@ function setUp(n = 4, self = 0) {
   const chain = { final: 1, certificate: () => ({ signatures: world.signers.map((replica) => ({ replica })) }) }
   const peers = new PeerStatuses()
   const clock = { monotonicMs: () => world.nowMs }
-  const bridges = new Bridges({ context, chain, clock, peers, twins: { replicas: () => world.twins } })
+  const bridges = new Bridges({
+    context,
+    execution: { chain },
+    clock,
+    peering: { peers, twins: { replicas: () => world.twins } },
+  })
   bridges.check()
   return {
     world,

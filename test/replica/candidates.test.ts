@@ -33,7 +33,13 @@ function isAdmittedAt(timeMs: number): boolean {
   const { ledger, replica } = network.get(0)
   const transport = { setPeers: vi.fn() }
   const chain = { finalState: ledger, final: status(0).finalized }
-  const roles = new PeerRoles({ chain, clock: skippingClock, context: replica.context, ledger, transport })
+  const roles = new PeerRoles({
+    execution: { chain },
+    clock: skippingClock,
+    context: replica.context,
+    ledger,
+    transport,
+  })
   roles.update()
   if (roles.noteBlockTime(timeMs)) roles.update()
   return transport.setPeers.mock.lastCall[0].some(({ id }) => id === NEW) && roles.lastHeightFor(NEW) === undefined

@@ -45,7 +45,7 @@ beforeEach(async () => {
   store = new BatchStore(context)
   counters = new CounterMap()
   ledger = await openWith({ database: slow() })
-  const modules = { clock: systemClock, counters, ledger, store, measures: new Measures(systemClock) }
+  const modules = { clock: systemClock, counters, ledger, store }
   const ingress = {
     finality: (certificate: FinalityCertificate) =>
       certificate.signatures.length < 3 ? undefined : (certificate as Verified<FinalityCertificate>),
@@ -64,9 +64,9 @@ beforeEach(async () => {
     ...modules,
     auditor: { isActive: () => false },
     executor,
-    ingress,
+    peering: { ingress, measures: new Measures(systemClock) },
     report,
-    watchdog: { watch: (_, result) => result },
+    host: { watchdog: { watch: (_, result) => result } },
   })
 })
 

@@ -22,7 +22,7 @@ const call = (name, { length = 100, client = 'script', organization = 'a', ...mo
 function budgetOf(used, { dailyBytesMax = 1_000, count = new DayCount() } = {}) {
   const warn = vi.fn()
   const runtime = { settingsOf: () => ({ dailyBytesMax }), callerOf: (it) => ({ kind: it.authentication.client }) }
-  const budget = new DailyBudget({ chain: { final: 0 }, runtime, logger: { ...silent, warn } }, count)
+  const budget = new DailyBudget({ execution: { chain: { final: 0 } }, runtime, logger: { ...silent, warn } }, count)
   const add = (height, bytes, timeMs = NOON) => budget.onFinal({ height, timeMs }, new Map([['a', bytes]]))
   add(1, used)
   return { budget, warn, add, accepts: (it, nowMs = NOON) => budget.refusal(it, nowMs) === undefined }

@@ -29,7 +29,7 @@ it('D2: a record that is logged just before the consensus core is replaced survi
     clock,
     wal: await open(),
     cores: {},
-    watchdog: { watch: (_, result) => result },
+    host: { watchdog: { watch: (_, result) => result } },
     report: () => undefined,
   }
   const runner = new EffectRunner({ ...(modules as EffectRunnerModules), context: {} as ReplicaContext })
@@ -62,9 +62,8 @@ it.each([
     wal,
     clock: { soon: queueMicrotask, monotonicMs: () => 0 },
     counters: { add: () => undefined },
-    store: new BatchStore({} as ReplicaContext),
-    disk: { isShort: false },
-    watchdog: { watch: (_, result) => result },
+    execution: { store: new BatchStore({} as ReplicaContext) },
+    host: { disk: { isShort: false }, watchdog: { watch: (_, result) => result } },
     cores: { core: { liveBatches: () => new Set(), durableRecords: () => [] } },
     report: (event) => event.kind === 'decided' || failures.push(event),
   }

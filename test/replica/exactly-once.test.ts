@@ -37,9 +37,9 @@ it.each(['staged', 'written'])(
       ...modules,
       auditor: { isActive: () => false },
       executor,
-      ingress: { finality: () => undefined },
+      peering: { ingress: { finality: () => undefined }, measures: modules.measures },
       report: () => undefined,
-      watchdog: { watch: (_, result) => result },
+      host: { watchdog: { watch: (_, result) => result } },
     })
     onTestFinished(() => chain.stop())
     const nowMs = ledger.tip().header.timeMs

@@ -47,10 +47,9 @@ function setUp() {
   const fetcher = new Fetcher({
     clock,
     counters: { add: () => undefined },
-    ingress: { reject: (reason) => void rejected.push(reason) },
-    peers,
+    peering: { ingress: { reject: (reason) => void rejected.push(reason) }, peers },
     report: (event) => void errors.push(event.kind === 'failed' && event.error),
-    speeds: new PeerSpeeds({ clock, measures: { shortestRoundTripTo: () => 0 }, peers, transport: {} }),
+    speeds: new PeerSpeeds({ clock, peering: { measures: { shortestRoundTripTo: () => 0 }, peers }, transport: {} }),
     transport: {
       connected: () => [],
       send: (peer, _, bytes) => {

@@ -27,7 +27,14 @@ function reader() {
     connected: () => [1, 2, 3, 4, 5, 6],
     send: (to, _, bytes) => sent.push({ to, ...decodeFrame(undefined, bytes) }) > 0,
   }
-  const modules = { chain, clock, cores, peers, transport, counters: { add() {} } }
+  const modules = {
+    execution: { chain },
+    clock,
+    ordering: { cores },
+    peering: { peers },
+    transport,
+    counters: { add() {} },
+  }
   const reads = new FreshReads({ ...modules, context: { self: 0, views } }, INSTANCE)
   const wait = (ms = 0) => scheduler.runUntil(scheduler.nowMs + ms)
   const begin = () => {

@@ -24,7 +24,7 @@ function announcing() {
   const announcer = new KeyAnnouncer({
     context,
     keys,
-    cores: { signer: {} },
+    ordering: { cores: { signer: {} } },
     logger: { ...silent, warn: (_, message) => warnings.push(message) },
     ledger: { get: (key) => state.get(key), tip: () => ({ hash: `${height}` }) },
     submissions: {

@@ -17,11 +17,13 @@ function live(start: number, head: LanePlace, room = () => Infinity): { readonly
   const state = new TextEncoder().encode(JSON.stringify(head))
   const modules = {
     clock: { soon: (run: () => void) => run(), after: () => () => undefined },
-    chain: { codeCostOf: () => 0 },
-    cores: { signer: { sign: () => new Uint8Array(64) } },
+    execution: { chain: { codeCostOf: () => 0 } },
+    ordering: {
+      cores: { signer: { sign: () => new Uint8Array(64) } },
+      uplink: { room, unblocked() {}, finalized() {}, reset() {} },
+    },
     ledger: { get: (key: string) => (key === `${LANES}/0` ? state : undefined) },
     report: ({ batch }: { readonly batch: Batch }) => packed.push(batch),
-    uplink: { room, unblocked() {}, finalized() {}, reset() {} },
     runtime: { highestCostOf: () => 1 },
   } as unknown as LaneModules
   const lane = new Lane({ ...modules, context }, OPTIONS, start)

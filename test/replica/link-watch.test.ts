@@ -10,7 +10,7 @@ const broken = (...ids: number[]) => ({ links: { broken: ids.map((replica) => ({
 /** Returns what replica 0 reports after replicas 1, 2, … have sent these statuses for a while. */
 function missing(statuses: readonly Partial<Status>[], seconds = 10): readonly string[] {
   const peers = new PeerStatuses()
-  const watch = new LinkWatch(0, { peers, logger: silent })
+  const watch = new LinkWatch(0, { peering: { peers }, logger: silent })
   for (let atMs = 0; atMs < seconds * 1_000; atMs += 1_000) {
     for (const [i, status] of statuses.entries()) peers.note(i + 1, statusOf({ final: 0, ...status }), atMs)
     watch.check(VIEW, atMs)

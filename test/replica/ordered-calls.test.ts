@@ -112,7 +112,7 @@ describe('L8: the call queue', () => {
 it('L8: signature checks report their results in the order in which the transactions arrived, even if the workers finish in reverse order', async () => {
   const [workers, verdicts] = [[], []]
   const ingress = { verifyTransactions: (all) => new Promise((done) => workers.push(() => done(all.map(Boolean)))) }
-  const checks = new SignatureChecks({ ingress, clock: { soon: setImmediate } }, (it, isValid) =>
+  const checks = new SignatureChecks({ peering: { ingress }, clock: { soon: setImmediate } }, (it, isValid) =>
     verdicts.push([it.transaction, isValid]),
   )
   for (const transaction of [1, 0, 3]) {

@@ -13,9 +13,9 @@ function candidate() {
   const peers = new PeerStatuses()
   const candidates = utf8(JSON.stringify([{ replica: { id: 4, consensusKey: 'ab'.repeat(32) } }]))
   const modules = {
-    cores,
-    peers,
-    chain: { final: RECORD.sealed.header.height },
+    ordering: { cores },
+    peering: { peers },
+    execution: { chain: { final: RECORD.sealed.header.height } },
     keys: { signer: () => ({ sign: () => new Uint8Array(64) }) },
     ledger: { tip: () => RECORD.sealed, get: () => candidates },
   } as unknown as ReadinessModules

@@ -41,7 +41,13 @@ function seenBy({ runtime, state, height, timeMs }: Chain, ...statuses: Status[]
   const heard = new Map(statuses.map((status, i) => [i + 1, { status, atMs: 0 }]))
   const ledger = { tip: () => ({ header: { height, timeMs } }) as SealedHeader }
   const context = { self: 0, views: { current: { view: { replicas: VIEW } } } }
-  return releasesOf({ context, peers: { all: heard }, runtime, ledger, chain: { final: height, finalState: state } })
+  return releasesOf({
+    context,
+    peering: { peers: { all: heard } },
+    runtime,
+    ledger,
+    execution: { chain: { final: height, finalState: state } },
+  })
 }
 
 describe('missing contract versions', () => {

@@ -22,11 +22,11 @@ function voter(bytesPerMs: number) {
   }
   const pacer: ReplyPacer = new ReplyPacer({
     context,
-    chain,
+    execution: { chain },
     clock,
     counters: { add: () => undefined },
     logger: silent,
-    measures: { shortestRoundTripTo: () => 0 },
+    peering: { measures: { shortestRoundTripTo: () => 0 } },
     statuses: { probe },
     transport: { connected: () => [1, ...OBSERVERS] },
   })

@@ -22,7 +22,13 @@ beforeEach(() => {
   counters = new CounterMap()
   warnings = []
   const logger = { ...silent, warn: (fields: object) => warnings.push(fields) }
-  leases = new SnapshotLeases({ clock: { monotonicMs: () => nowMs }, counters, disk, logger, peers })
+  leases = new SnapshotLeases({
+    clock: { monotonicMs: () => nowMs },
+    counters,
+    host: { disk },
+    logger,
+    peering: { peers },
+  })
 })
 
 const retained = (...superseded: number[]) => [...leases.retain(superseded, CURRENT)]

@@ -20,7 +20,7 @@ function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[],
     recoveries: () => [{ sealed: { header: { height: base } } }],
   }
   const statuses = new PeerStatuses()
-  const modules = { ledger: ledger as unknown as Ledger, peers: statuses, roles }
+  const modules = { ledger: ledger as unknown as Ledger, peering: { peers: statuses }, ordering: { roles } }
   const peers = new SnapshotPeers({ ...modules, context }, prunes)
   return [0, 30_000, 60_000].some((nowMs) => {
     for (const id of ids) statuses.note(id, claim, nowMs)
@@ -52,7 +52,10 @@ describe('a replica', () => {
 
 it('O1: never fetches a snapshot from a peer that only reads, and keeps a source whose statuses are queued behind its replies', () => {
   const statuses = new PeerStatuses()
-  const peers = new SnapshotPeers({ context, ledger: {} as Ledger, peers: statuses, roles }, false)
+  const peers = new SnapshotPeers(
+    { context, ledger: {} as Ledger, peering: { peers: statuses }, ordering: { roles } },
+    false,
+  )
   const sourcesAt = (nowMs: number) => peers.recent(nowMs).map(([id]) => id)
   for (const id of [1, 2, READER]) statuses.note(id, FAR, 0)
   expect(sourcesAt(0)).toEqual([1, 2])

@@ -8,20 +8,24 @@ it('T2: a status sent as a ping reports the current final height and requested r
   const sent = []
   const modules = {
     bridges: { witnessed: () => [] },
-    chain: { final: 9 },
+    execution: { chain: { final: 9 } },
     clock: { monotonicMs: () => 0 },
-    cores: { core: { requestedRegency: () => 5 } },
+    ordering: { cores: { core: { requestedRegency: () => 5 } } },
     counters: { add: () => undefined },
-    history: { claim: () => undefined },
+    sync: {
+      history: { claim: () => ({ isFull: true, floor: 0, written: 9, gaps: [] }) },
+      snapshots: { newest: () => 0 },
+    },
     ledger: { oldest: () => 1 },
-    measures: { ping: () => undefined, roundTrips: () => [] },
-    peers: { abstaining: () => new Set() },
-    readiness: { statement: () => undefined },
+    peering: {
+      measures: { ping: () => undefined, roundTrips: () => [] },
+      peers: { abstaining: () => new Set() },
+      twins: { twins: () => [] },
+    },
+    intake: { readiness: { statement: () => undefined } },
     runtime: { versions: [] },
-    snapshots: { newest: () => 0 },
     transport: { connected: () => [], send: (_, __, bytes) => sent.push(decodeFrame(nativeSuite.sha256, bytes)) },
-    twins: { twins: () => [] },
-    watchdog: { isHung: false },
+    host: { watchdog: { isHung: false } },
   }
   const sender = new StatusSender(modules, 1)
   sender.send(statusOf({ final: 0, requested: 1 }))

@@ -31,9 +31,10 @@ export interface Execution {
 
 /** @param audits returns whether this replica keeps evidence of a divergence, which depends on its current role */
 export function createExecution(dependencies: Dependencies, options: ReplicaOptions, audits: () => boolean): Execution {
-  const { context } = dependencies
+  const { context, peering } = dependencies
   const store = new BatchStore(context)
   const modules = { ...dependencies, store }
   const auditor = new Auditor(modules, audits, options.divergence)
-  return { store, chain: new Chain({ ...modules, auditor, executor: new Executor(context, modules) }) }
+  const executor = new Executor(context, { ...modules, measures: peering.measures })
+  return { store, chain: new Chain({ ...modules, auditor, executor }) }
 }

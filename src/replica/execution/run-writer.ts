@@ -112,15 +112,15 @@ export class RunWriter {
   }
 
   async #append(run: readonly NewBlock[]): Promise<void> {
-    const { clock, ledger, counters, measures, watchdog } = this.#modules
+    const { clock, ledger, counters, peering, host } = this.#modules
     const before = ledger.tip().header.height
     const certificate = run.at(-1)?.certificate
     assert(run[0]?.sealed.header.height === before + 1, 'a run must follow the tip of the ledger')
     assert(certificate?.cid === before + run.length, 'a run must end with the certificate of its last block')
     const startMs = clock.monotonicMs()
-    await watchdog.watch('ledger-write', ledger.append(run))
+    await host.watchdog.watch('ledger-write', ledger.append(run))
     const tookMs = clock.monotonicMs() - startMs
-    measures.synced(tookMs)
+    peering.measures.synced(tookMs)
     counters.add('ledger-syncs')
     counters.add('ledger-sync-seconds', tookMs / 1_000)
     counters.add('blocks', run.length)

@@ -17,6 +17,12 @@ export interface Host {
   tick(): void
 }
 
+/** What the subsystems above the host are given. Their clock is the guarded one, and their disk is `host.disk`. */
+export interface HostedEnvironment extends Omit<Environment, 'disk'> {
+  readonly clock: GuardedClock
+  readonly host: Host
+}
+
 export function createHost(environment: Environment, options: ReplicaOptions): Host {
   const { ledger, report } = environment
   const disk = new DiskWatch(environment, options.diskFreeBytesMin)

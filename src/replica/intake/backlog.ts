@@ -36,7 +36,7 @@ export const sizeOf = ({ bytes }: Submission): number => (ArrayBuffer.isView(byt
  */
 export type Decision = 'granted' | 'denied'
 
-type BacklogModules = Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'uplink'>
+type BacklogModules = Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'ordering'>
 
 /**
  * Queues client submissions fairly under overload. If they were refused instead, their retries would compete with new
@@ -135,7 +135,7 @@ export class Backlog {
    * than the capacity is eventually admitted.
    */
   #roomBytes(): number {
-    return this.#modules.uplink.capacityBytes - this.#grantedBytes
+    return this.#modules.ordering.uplink.capacityBytes - this.#grantedBytes
   }
 
   #grant(submissions: readonly Submission[]): void {

@@ -16,7 +16,7 @@ import { isExempt, Reserves } from './exempt-calls.js'
  */
 const WARNING_SHARE = 0.8
 
-type BudgetModules = Pick<Dependencies, 'chain' | 'logger' | 'runtime'>
+type BudgetModules = Pick<Dependencies, 'execution' | 'logger' | 'runtime'>
 
 /**
  * Limits the bytes that each organization adds to the ledger per day.
@@ -49,10 +49,10 @@ export class DailyBudget {
 
   /** The daily budget in bytes, as set by a governance vote, or 0 if there is none. */
   get #bytesMax(): number {
-    const { chain, runtime } = this.#modules
-    const height = chain.final + 1
+    const { execution, runtime } = this.#modules
+    const height = execution.chain.final + 1
     if (this.#setting.height !== height) {
-      const values = runtime.settingsOf?.('governance', chain.finalState, height)
+      const values = runtime.settingsOf?.('governance', execution.chain.finalState, height)
       const { dailyBytesMax = 0 } = (values ?? {}) as { readonly dailyBytesMax?: number }
       this.#setting = { height, bytesMax: dailyBytesMax }
     }
@@ -85,8 +85,9 @@ export class DailyBudget {
     // was not executed. Such transactions get a reserve of their own.
     if (validUntilMs < nowMs) return `${organization} expired`
     if (!isExempt(transaction)) return undefined
-    const { chain, runtime } = this.#modules
-    const isAdmin = runtime.callerOf?.(transaction, chain.finalState, chain.final + 1)?.kind === 'admin'
+    const { execution, runtime } = this.#modules
+    const isAdmin =
+      runtime.callerOf?.(transaction, execution.chain.finalState, execution.chain.final + 1)?.kind === 'admin'
     return `${organization} ${contract}.${method} ${isAdmin ? 'admins' : 'others'}`
   }
 

@@ -39,7 +39,7 @@ export interface Intake {
 }
 
 export function createIntake(dependencies: Dependencies, options: ReplicaOptions): Intake {
-  const { context, ledger, report } = dependencies
+  const { context, host, ledger, ordering, report } = dependencies
   const lane = new Lane(dependencies, options.lane, options.start)
   const dailyBudget = new DailyBudget(dependencies, options.today)
   const reads = new FreshReads(dependencies, options.instance)
@@ -60,7 +60,7 @@ export function createIntake(dependencies: Dependencies, options: ReplicaOptions
     readiness,
     laneTakeover: () => takeover,
     repack(transactions) {
-      if (dependencies.cores.signer === undefined) return
+      if (ordering.cores.signer === undefined) return
       // If ledger damage hides an executed transaction here, repacking it is harmless: execution skips duplicates.
       for (const transaction of transactions)
         if (unlessDamaged(() => ledger.locate(transaction.id)) === undefined) lane.add(transaction)
@@ -83,7 +83,8 @@ export function createIntake(dependencies: Dependencies, options: ReplicaOptions
       calls.sweep()
       announcer.check()
       readiness.check()
-      if (dependencies.health.isRunning) oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
+      if (host.health.isRunning)
+        oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
     },
     halt(refusal, later) {
       submissions.stop(refusal, later)

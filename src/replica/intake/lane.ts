@@ -119,7 +119,7 @@ export class Lane {
     if (incarnation < this.#incarnation) return
     for (const known of this.#inFlight.keys()) if (known <= number) this.#inFlight.delete(known)
     this.#inFlight = renewed(this.#inFlight)
-    this.#modules.uplink.finalized(number)
+    this.#modules.ordering.uplink.finalized(number)
     this.resume()
     this.#schedule()
   }
@@ -139,11 +139,11 @@ export class Lane {
     this.#number = 0
     const again = [...this.#inFlight.values()].flatMap(({ transactions }) => transactions)
     this.#inFlight.clear()
-    this.#modules.uplink.reset()
+    this.#modules.ordering.uplink.reset()
     this.#repacked += again.length
     this.#gathered = [...again, ...this.#gathered]
     for (const { bytes } of again) this.#gatheredBytes += bytes.length + BATCH_OVERHEAD_BYTES
-    if (this.#modules.cores.signer === undefined) this.#dropGathered()
+    if (this.#modules.ordering.cores.signer === undefined) this.#dropGathered()
     this.resume()
     this.#schedule()
   }
@@ -172,18 +172,19 @@ export class Lane {
   }
 
   #flush(): void {
-    const { report, uplink } = this.#modules
+    const { ordering, report } = this.#modules
     this.#cancelGather?.()
     this.#cancelGather = undefined
     while (this.#gathered.length > 0) {
       if (!this.#mayPack()) return
-      const room = uplink.room(this.#gatheredBytes, this.#inFlight.size >= (3 / 4) * this.#options.batchesInFlightMax)
+      const isBackedUp = this.#inFlight.size >= (3 / 4) * this.#options.batchesInFlightMax
+      const room = ordering.uplink.room(this.#gatheredBytes, isBackedUp)
       this.#isBlocked = room === 0
       if (this.#isBlocked) return
       report({ kind: 'batch-packed', batch: this.#seal(this.#take(Math.min(room, GATHERED_BYTES_FULL))) })
     }
     this.#isBlocked = false
-    uplink.unblocked()
+    ordering.uplink.unblocked()
   }
 
   /**
@@ -192,11 +193,11 @@ export class Lane {
    */
   #take(bytesMax: number): Transaction[] {
     const { costMax } = this.#modules.context.views.current.bounds
-    const { chain, runtime } = this.#modules
+    const { execution, runtime } = this.#modules
     let [count, bytes, cost] = [0, 0, 0]
     for (const transaction of this.#gathered) {
       bytes += transaction.bytes.length + BATCH_OVERHEAD_BYTES
-      cost += Math.max(runtime.highestCostOf(transaction), chain.codeCostOf(transaction))
+      cost += Math.max(runtime.highestCostOf(transaction), execution.chain.codeCostOf(transaction))
       const isFull = count >= LIMITS.batchTransactionsMax || bytes > bytesMax || cost > costMax
       if (count > 0 && isFull) break
       count += 1
@@ -212,7 +213,7 @@ export class Lane {
   #seal(transactions: readonly Transaction[]): Batch {
     const { networkId, sha256, self, views } = this.#modules.context
     const { view } = views.current
-    const signer = this.#modules.cores.signer
+    const signer = this.#modules.ordering.cores.signer
     assert(signer !== undefined, 'expected a key: a lane without one takes no transactions')
     assert(transactions.length > 0, 'a batch must not be empty')
     assert(transactions.length <= LIMITS.batchTransactionsMax, 'a batch must be within the limit of its receivers')

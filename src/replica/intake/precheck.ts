@@ -6,7 +6,7 @@ import type { ReplicaContext } from '../context.js'
 import type { Submitter } from '../interface.js'
 import type { Dependencies } from './dependencies.js'
 
-export type PrecheckModules = Pick<Dependencies, 'chain' | 'cores' | 'disk' | 'forwarder' | 'ledger' | 'observing'>
+export type PrecheckModules = Pick<Dependencies, 'execution' | 'forwarder' | 'host' | 'ledger' | 'ordering'>
 
 /** Runs the cheap checks of a submission, which need neither its signature nor the state. */
 export function precheck(
@@ -18,10 +18,10 @@ export function precheck(
 ): OwnRefusal | undefined {
   const { authentication, organization, validUntilMs } = transaction
   const { dedupWindowMs, clockDriftMsMax } = context.genesis.parameters
-  if (modules.disk.isShort) return diskFull()
+  if (modules.host.disk.isShort) return diskFull()
   // Check for ledger damage before expiry. The transaction may have been executed in the damaged block, so it must not
   // be reported as expired.
-  const pause = modules.chain.pauseAt(Math.min(nowMs, validUntilMs))
+  const pause = modules.execution.chain.pauseAt(Math.min(nowMs, validUntilMs))
   if (pause !== undefined) return { ...busy(), detail: pause.message }
   if (validUntilMs < (submitter.settles === true ? modules.ledger.tip().header.timeMs : nowMs))
     return {
@@ -34,7 +34,7 @@ export function precheck(
       detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the network's time, ${timeText(nowMs)}`,
     }
   }
-  if (modules.observing.isObserver) return unforwardable(context, modules, transaction, submitter)
+  if (modules.ordering.observing.isObserver) return unforwardable(context, modules, transaction, submitter)
   if (authentication.mode === 'vouched') {
     if (organization !== context.organization) {
       return {
@@ -46,7 +46,7 @@ export function precheck(
       return { code: 'api/unauthorized', detail: `not authenticated as client ${authentication.client}` }
     }
   }
-  if (modules.cores.signer === undefined) {
+  if (modules.ordering.cores.signer === undefined) {
     return {
       code: 'replica/following',
       detail: `this replica follows and does not vote; members of the view: ${votersOf(context)}`,

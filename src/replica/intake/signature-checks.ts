@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.js'
 import type { Transaction } from '../../protocol/types/index.js'
 import type { Dependencies } from './dependencies.js'
 
-export type SignatureCheckModules = Pick<Dependencies, 'clock' | 'ingress' | 'report'>
+export type SignatureCheckModules = Pick<Dependencies, 'clock' | 'peering' | 'report'>
 
 interface Group<T> {
   readonly items: T[]
@@ -57,7 +57,7 @@ export class SignatureChecks<T extends { readonly transaction: Transaction }> {
   #verify(group: Group<T>): void {
     if (this.#open !== group) return
     this.#open = undefined
-    this.#modules.ingress
+    this.#modules.peering.ingress
       .verifyTransactions(group.items.map(({ transaction }) => transaction))
       .then((verdicts) => {
         assert(verdicts.length === group.items.length, 'each transaction must have one verdict')

@@ -128,7 +128,7 @@ export class Submissions {
 
   /** How many more transactions `offer` can take now. This capacity is separate from that for network clients. */
   get room(): number {
-    if (this.#offered.bytes >= this.#modules.uplink.capacityBytes) return 0
+    if (this.#offered.bytes >= this.#modules.ordering.uplink.capacityBytes) return 0
     return Math.min(
       this.#admission.capacity - this.#offered.count,
       WAITING_MAX - this.#waiting.size - this.#checks.size,
@@ -200,8 +200,8 @@ export class Submissions {
    * example because all clocks were set back.
    */
   get timeMs(): TimeMs {
-    const { chain, clocks } = this.#modules
-    return Math.max(clocks.networkMs(), chain.finalTimeMs)
+    const { execution, peering } = this.#modules
+    return Math.max(peering.clocks.networkMs(), execution.chain.finalTimeMs)
   }
 
   /** Number of transactions that are waiting for their outcome. */
@@ -229,7 +229,7 @@ export class Submissions {
     if (decision === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
     if (decision === 'granted') return undefined
     // Unqueued callers have their own capacity, so they and the queued ones cannot starve each other.
-    const uplinkShare = (this.#direct.bytes - bytes.length) / this.#modules.uplink.burstBytes
+    const uplinkShare = (this.#direct.bytes - bytes.length) / this.#modules.ordering.uplink.burstBytes
     return this.#admission.refusal(id, accepted - this.#backlog.granted - this.#offered.count, uplinkShare)
   }
 
@@ -243,7 +243,7 @@ export class Submissions {
       waiting.listeners.push(listener)
       return true
     }
-    if (this.#modules.chain.locate(transaction.id) === undefined) return false
+    if (this.#modules.execution.chain.locate(transaction.id) === undefined) return false
     if (!this.#answerFinal(transaction, listener)) this.#wait(transaction, listener)
     return true
   }
@@ -256,9 +256,9 @@ export class Submissions {
   }
 
   #finalOutcome(id: Digest): Outcome | undefined {
-    const { chain } = this.#modules
-    const location = chain.locate(id)
-    const block = location && chain.finalBlock(location.height)
+    const { execution } = this.#modules
+    const location = execution.chain.locate(id)
+    const block = location && execution.chain.finalBlock(location.height)
     return location && block && { kind: 'final', block, index: location.index }
   }
 
@@ -273,8 +273,8 @@ export class Submissions {
 
   /** @returns false, without an outcome, if the replica is too busy for the transaction */
   #admit(transaction: Transaction, listener: Listener, settles = false): boolean {
-    const { forwarder, observing } = this.#modules
-    if (forwarder !== undefined && observing.isObserver) {
+    const { forwarder, ordering } = this.#modules
+    if (forwarder !== undefined && ordering.observing.isObserver) {
       // An observer leaves admission to the voters, because its own ledger may lag.
       const isForwarded = this.#forwarding.start(transaction, settles)
       if (isForwarded) this.#wait(transaction, listener)
@@ -282,7 +282,7 @@ export class Submissions {
     }
     // Use the final state rather than the ledger. Receipts are sent before their block is written, and a client may
     // submit as soon as it has the receipt for its enrolment.
-    const { finalState, final } = this.#modules.chain
+    const { finalState, final } = this.#modules.execution.chain
     const refusal = this.#modules.runtime.admit(transaction, finalState, final + 1)
     if (refusal !== undefined) {
       this.#answerRefused(listener, { code: refusal.code, detail: refusal.detail })
@@ -293,7 +293,7 @@ export class Submissions {
       this.#refuse(listener, { code: 'identity/over-budget', ...overBudget })
       return true
     }
-    const codeCost = this.#modules.chain.codeCostOf(transaction)
+    const codeCost = this.#modules.execution.chain.codeCostOf(transaction)
     const { costMax } = this.#modules.context.views.current.bounds
     const isAdded =
       this.#quota.admits(transaction.organization, codeCost, costMax) && this.#modules.lane.add(transaction)
@@ -388,7 +388,7 @@ export class Submissions {
     const { clockDriftMsMax } = this.#modules.context.genesis.parameters
     // Clients prove an expiry from written blocks, so it is reported once the later block is written.
     const writtenMs = this.#modules.ledger.tip().header.timeMs
-    const { finalTimeMs } = this.#modules.chain
+    const { finalTimeMs } = this.#modules.execution.chain
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
     for (const [id, { transaction, sinceMs }] of this.#waiting) {
       const { validUntilMs } = transaction
@@ -405,9 +405,9 @@ export class Submissions {
    * Refuses unsent transactions that would expire behind a full uplink, so that their clients can try another replica.
    */
   #shed(): void {
-    const { lane, uplink } = this.#modules
-    if (!uplink.isLimited) return
-    const beforeMs = this.timeMs + SHED_BEFORE_EXPIRY_MS + 4 * uplink.roundTripMs
+    const { lane, ordering } = this.#modules
+    if (!ordering.uplink.isLimited) return
+    const beforeMs = this.timeMs + SHED_BEFORE_EXPIRY_MS + 4 * ordering.uplink.roundTripMs
     for (const { id } of lane.withdraw(beforeMs)) this.#abandon(id, busy())
   }
 

@@ -26,8 +26,7 @@ const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
 
-export interface BatchIntakeModules
-  extends Pick<Dependencies, 'budgets' | 'context' | 'ingress' | 'report' | 'store' | 'time'> {
+export interface BatchIntakeModules extends Pick<Dependencies, 'context' | 'execution' | 'peering' | 'report'> {
   readonly cores: Pick<CurrentCore, 'changing' | 'core' | 'wantsBatch'>
   readonly evidence: Pick<EvidenceLog, 'add'>
 }
@@ -91,27 +90,27 @@ export class BatchIntake {
    * promise settles
    */
   take(from: ReplicaId, bytes: Uint8Array, of: FrameClass = 'batches'): void | Promise<void> {
-    const { budgets, ingress, time } = this.#modules
-    const elapsedMs = time.stopwatch()
+    const { peering } = this.#modules
+    const elapsedMs = peering.time.stopwatch()
     let copy: Batch | undefined
-    const batch = ingress.openBatch(bytes, {
+    const batch = peering.ingress.openBatch(bytes, {
       wants: (one) => {
         if (one.lane === from) this.#gaps.note(one)
         if (!this.#isNew(one)) copy = one
         return copy === undefined
       },
       forged: (author) => {
-        if (author === from) budgets.ban(from)
+        if (author === from) peering.budgets.ban(from)
       },
     })
     const openedMs = elapsedMs(bytes.length) + transportMs(bytes.length)
-    if (copy?.lane === from) return time.chargeCopy(copy, of, openedMs)
-    if (batch === undefined || !this.#hasRoom(from, batch)) return time.charge(from, of, openedMs)
+    if (copy?.lane === from) return peering.time.chargeCopy(copy, of, openedMs)
+    if (batch === undefined || !this.#hasRoom(from, batch)) return peering.time.charge(from, of, openedMs)
     const prepaidMs = from === batch.lane ? this.#skipped.get(batch.digest) : undefined
     const pay = this.#payer(from, of, batch, prepaidMs)
     const incoming = { batch, from, view: this.#modules.context.views.current.view.id, pay }
     incoming.pay(openedMs)
-    if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
+    if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, peering.ingress.ownBatch(batch))
     const lane = this.#lane(batch.lane)
     const priceMs = signaturesMs(batch)
     const isSkipped = priceMs >= COSTLY_BATCH_MS && this.#isBehindGap(from, batch)
@@ -120,7 +119,7 @@ export class BatchIntake {
     if (!isSkipped || prepaidMs === undefined) pay(priceMs)
     if (isSkipped) return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
     this.#skipped.delete(batch.digest)
-    budgets.charge(from, 'batches', { checks: ingress.signaturesOf(batch) })
+    peering.budgets.charge(from, 'batches', { checks: peering.ingress.signaturesOf(batch) })
     this.#digests.add(batch.digest)
     insert(lane.waiting, incoming)
     lane.waitingBytes += batch.bytes.length
@@ -156,20 +155,20 @@ export class BatchIntake {
   }
 
   #payer(from: ReplicaId, of: FrameClass, { lane, digest }: Batch, prepaidMs = 0): Incoming['pay'] {
-    const { time } = this.#modules
+    const { peering } = this.#modules
     const share = from === lane ? 1 : FORWARDER_SHARE
     let paidMs = prepaidMs
     return (ms) => {
       paidMs += share * ms
-      time.charge(from, of, share * ms)
-      time.deposit(from, of, digest, paidMs)
+      peering.time.charge(from, of, share * ms)
+      peering.time.deposit(from, of, digest, paidMs)
     }
   }
 
   #isNew(batch: Batch): boolean {
     const { digest } = batch
-    const { cores, store } = this.#modules
-    if (store.has(digest) || this.#digests.has(digest) || this.#verdicts.get(digest) === false) return false
+    const { cores, execution } = this.#modules
+    if (execution.store.has(digest) || this.#digests.has(digest) || this.#verdicts.get(digest) === false) return false
     return cores.wantsBatch(batch)
   }
 
@@ -209,7 +208,7 @@ export class BatchIntake {
     const { length } = batch.transactions
     this.#verifying += length
     lane.verifying += length
-    this.#modules.ingress
+    this.#modules.peering.ingress
       .verifyBatch(batch)
       .then((verified) => {
         this.#verifying -= length
@@ -223,17 +222,17 @@ export class BatchIntake {
   }
 
   #judge({ batch, from, view, pay }: Incoming, verified: Verified<Batch> | undefined): void {
-    const { budgets, cores, evidence, ingress, report, time } = this.#modules
+    const { cores, evidence, peering, report } = this.#modules
     if (verified === undefined) {
       const { lane } = batch
       this.#forget(lane)
       evidence.add({ replica: lane, reason: 'bad-batch', messages: [new Uint8Array(batch.bytes)] })
-      budgets.ban(lane)
+      peering.budgets.ban(lane)
       return
     }
     const ended = cores.changing !== undefined || this.#modules.context.views.current.view.id !== view
-    const elapsedMs = time.stopwatch()
-    if (ended) ingress.reject('ended-view')
+    const elapsedMs = peering.time.stopwatch()
+    if (ended) peering.ingress.reject('ended-view')
     else report({ kind: 'batch-verified', batch: verified, from })
     pay(elapsedMs(0))
   }

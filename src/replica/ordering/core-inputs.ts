@@ -4,11 +4,11 @@ import type { OrderingParts } from './parts.js'
 
 /** Stores a batch, tells the core what it costs, and starts its tasks ahead of execution. */
 export function feedBatch(parts: OrderingParts, batch: Verified<Batch>, from: ReplicaId | undefined): void {
-  const { chain, context, report, runtime, store, time, workers } = parts
-  store.add(batch)
+  const { context, execution, peering, report, runtime, workers } = parts
+  execution.store.add(batch)
   let [cost, expectedCost, codeCost] = [0, 0, 0]
   for (const transaction of batch.transactions) {
-    const ofCode = chain.codeCostOf(transaction)
+    const ofCode = execution.chain.codeCostOf(transaction)
     cost += runtime.costOf(transaction)
     expectedCost += Math.max(runtime.highestCostOf(transaction), ofCode)
     codeCost += ofCode
@@ -16,16 +16,16 @@ export function feedBatch(parts: OrderingParts, batch: Verified<Batch>, from: Re
   report({ kind: 'input', input: { kind: 'batch', batch, from, cost, expectedCost, codeCost } })
   // Skip the look-ahead unless the store still holds the decoded batch. The core drops batches that were already
   // executed, such as most of those restored from the log, and the store keeps some only as bytes.
-  if (store.get(batch.digest) !== batch || workers === undefined) return
-  if (batch.lane === context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)
+  if (execution.store.get(batch.digest) !== batch || workers === undefined) return
+  if (batch.lane === context.self || peering.time.payTasks(batch, cost)) execution.chain.lookAhead(batch)
 }
 
 /** Tells the core how long a round trip and a full proposal take (rule L4). */
-export function feedMeasurements({ context: { self, views }, measures, report, uplink }: OrderingParts): void {
+export function feedMeasurements({ context: { self, views }, peering, report, uplink }: OrderingParts): void {
   const { view, bounds } = views.current
   const { votes } = quorumOf(view.replicas.length)
   // Include the batch acknowledgement time, which reveals a congested link sooner than the median ping time does.
-  const roundTripMs = Math.max(measures.roundTripMs(views.othersThan(self), votes), uplink.roundTripMs)
-  const proposalMs = measures.proposalMs(bounds.transactionsMax)
+  const roundTripMs = Math.max(peering.measures.roundTripMs(views.othersThan(self), votes), uplink.roundTripMs)
+  const proposalMs = peering.measures.proposalMs(bounds.transactionsMax)
   report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, windowBytes: uplink.windowBytes } })
 }

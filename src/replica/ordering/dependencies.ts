@@ -1,7 +1,9 @@
-import type { Environment } from '../common/subsystem.js'
 import type { Execution } from '../execution/index.js'
-import type { Host } from '../host/index.js'
+import type { HostedEnvironment } from '../host/index.js'
 import type { Peering } from '../peering/index.js'
 
-/** All that the components of ordering may use: the adapters, and the interfaces of the subsystems below. */
-export type Dependencies = Omit<Environment, keyof Host> & Host & Peering & Execution
+/** All that the components of ordering may use: the adapters, and the subsystems below. */
+export interface Dependencies extends HostedEnvironment {
+  readonly peering: Peering
+  readonly execution: Execution
+}

@@ -78,11 +78,11 @@ export class EffectRunner {
    * replica can supply them.
    */
   #append(record: WalRecord): void {
-    const { store, wal } = this.#modules
+    const { execution, wal } = this.#modules
     const { sha256 } = this.#modules.context
     const batchesOf = (value: Uint8Array) => decodeValue(sha256, value)?.batches ?? []
     if (record.kind === 'accept') {
-      for (const batch of store.toLog(batchesOf(record.value))) {
+      for (const batch of execution.store.toLog(batchesOf(record.value))) {
         wal.append(batchRecordParts(batch.bytes))
       }
     }
@@ -111,7 +111,7 @@ export class EffectRunner {
   async reset(): Promise<void> {
     this.#clear()
     await this.#syncing
-    await this.#modules.watchdog.watch('wal-sync', this.#modules.wal.sync())
+    await this.#modules.host.watchdog.watch('wal-sync', this.#modules.wal.sync())
     this.#durable = this.#appended
   }
 
@@ -137,15 +137,15 @@ export class EffectRunner {
   }
 
   async #sync(): Promise<void> {
-    const { clock, wal, counters, watchdog } = this.#modules
+    const { clock, wal, counters, host } = this.#modules
     try {
       const appended = this.#appended
       const startMs = clock.monotonicMs()
-      await watchdog.watch('wal-sync', wal.sync())
+      await host.watchdog.watch('wal-sync', wal.sync())
       counters.add('wal-syncs')
       counters.add('wal-sync-seconds', (clock.monotonicMs() - startMs) / 1_000)
       this.#durable = appended
-      const growthMax = this.#modules.disk.isShort ? WAL_SHORT_BYTES_MAX : WAL_BYTES_MAX
+      const growthMax = this.#modules.host.disk.isShort ? WAL_SHORT_BYTES_MAX : WAL_BYTES_MAX
       if (wal.size() - this.#sizeAfterCompaction >= growthMax && !this.#stopped) await this.#compact()
       this.#syncing = undefined
       this.#pump()
@@ -158,9 +158,9 @@ export class EffectRunner {
 
   /** Rewrites the log with only the live records, which supersede everything appended so far. */
   async #compact(): Promise<void> {
-    const { cores, counters, store, wal, watchdog } = this.#modules
+    const { cores, counters, execution, host, wal } = this.#modules
     const appended = this.#appended
-    await watchdog.watch('wal-rewrite', wal.rewrite(liveRecords(cores.core, store)))
+    await host.watchdog.watch('wal-rewrite', wal.rewrite(liveRecords(cores.core, execution.store)))
     counters.add('wal-compactions')
     this.#durable = appended
     this.#sizeAfterCompaction = wal.size()
@@ -189,7 +189,7 @@ export class EffectRunner {
         this.#post('view', 'consensus', { kind: 'evidence', first: effect.first, second: effect.second })
         return
       case 'send-batch': {
-        const batch = this.#modules.store.get(effect.digest)
+        const batch = this.#modules.execution.store.get(effect.digest)
         if (batch !== undefined) this.#modules.uplink.forward(effect.to, batch)
         return
       }
@@ -220,7 +220,7 @@ export class EffectRunner {
     if (to === 'view' || to.includes(self)) {
       const beside = proofs.length === 0 ? {} : { proofs }
       const signed = { sender: self, view: view.id, message, signature, bytes, ...beside }
-      this.#input({ kind: 'message', message: this.#modules.ingress.own(signed) })
+      this.#input({ kind: 'message', message: this.#modules.peering.ingress.own(signed) })
     }
   }
 

@@ -75,7 +75,7 @@ export function createOrdering(dependencies: Dependencies, options: ReplicaOptio
     recoveries: new Recoveries({ ...modules, replaceView: (link: RecoveryLink) => replaceView(parts, link) }),
     start: (log) => startCore(parts, log),
     step(input) {
-      if (dependencies.health.isRunning) runner.run(cores.step(input))
+      if (dependencies.host.health.isRunning) runner.run(cores.step(input))
     },
     onBatch: (batch, from) => feedBatch(parts, batch, from),
     enterNextView: () => enterNextView(parts),

@@ -13,7 +13,7 @@ const ANSWERS_PER_SECOND_MAX = 10
 /** Maximum number of recent blocks whose certificates are searched for a peer's signature. */
 const SEARCHED_HEIGHTS_MAX = 64
 
-export type OwnVotesModules = Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ingress' | 'ledger' | 'transport'>
+export type OwnVotesModules = Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ledger' | 'peering' | 'transport'>
 
 /**
  * Asks the other members for this replica's earlier votes, and answers their requests for theirs (rule T1).
@@ -60,11 +60,11 @@ export class OwnVotes {
     from: ReplicaId,
     { view, envelopes }: Extract<Frame, { kind: 'told' }>,
   ): Extract<Input, { kind: 'told' }> | undefined {
-    const { ingress } = this.#modules
+    const { peering } = this.#modules
     const wasAsked = this.#asked.delete(from)
-    if (!wasAsked) return ingress.reject('unwanted-reply')
-    if (view !== this.#modules.context.views.current.view.id) return ingress.reject('wrong-view')
-    const messages = ingress.signedHere(envelopes)
+    if (!wasAsked) return peering.ingress.reject('unwanted-reply')
+    if (view !== this.#modules.context.views.current.view.id) return peering.ingress.reject('wrong-view')
+    const messages = peering.ingress.signedHere(envelopes)
     return messages && { kind: 'told', from, messages }
   }
 

@@ -14,8 +14,7 @@ const EARLY_ENVELOPES_MAX = 256
 /** Maximum bytes of early envelopes kept per peer. */
 const EARLY_BYTES_MAX = 256 * 1024
 
-export interface PeerEnvelopesModules
-  extends Pick<Dependencies, 'budgets' | 'chain' | 'context' | 'ingress' | 'peers' | 'report'> {
+export interface PeerEnvelopesModules extends Pick<Dependencies, 'context' | 'execution' | 'peering' | 'report'> {
   readonly cores: CurrentCore
   readonly ownVotes: OwnVotes
 }
@@ -49,7 +48,7 @@ export class PeerEnvelopes {
    * alive.
    */
   open(bytes: Uint8Array): CarriedMessage | undefined {
-    return this.#modules.ingress.open(copy(bytes))
+    return this.#modules.peering.ingress.open(copy(bytes))
   }
 
   /**
@@ -63,7 +62,8 @@ export class PeerEnvelopes {
     if (sender !== from && this.#modules.cores.core.relayOf(sender) !== from) return false
     const marks = sender === from ? this.#votedHeights(from) : this.#relayedHeights(from)
     const isNear =
-      Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#modules.context.genesis.parameters.window
+      Math.abs(message.height - this.#modules.execution.chain.final) <=
+      2 * this.#modules.context.genesis.parameters.window
     return isNear && marks[message.kind].advance(message.height)
   }
 
@@ -73,27 +73,27 @@ export class PeerEnvelopes {
     const early = [...this.#early]
     this.#early.clear()
     for (const [from, { envelopes }] of early)
-      for (const bytes of envelopes) this.take(from, this.#modules.ingress.open(bytes))
+      for (const bytes of envelopes) this.take(from, this.#modules.peering.ingress.open(bytes))
   }
 
   /** Offers the core the messages that it deferred, if a block has become final since (rule L9). */
   replayDeferred(): void {
-    if (this.#deferredAt !== undefined && this.#modules.chain.final > this.#deferredAt) this.replayEarly()
+    if (this.#deferredAt !== undefined && this.#modules.execution.chain.final > this.#deferredAt) this.replayEarly()
   }
 
   take(from: ReplicaId, carried: CarriedMessage | undefined): void {
-    const { chain, cores, ingress, ownVotes } = this.#modules
+    const { cores, execution, ownVotes, peering } = this.#modules
     this.#noteAccept(from, carried)
     if (cores.changing !== undefined) {
       if (carried !== undefined) this.#keepEarly(from, carried.signed.bytes)
       return
     }
     if (carried !== undefined && cores.core.defers(carried.signed.message)) {
-      this.#deferredAt ??= chain.final
+      this.#deferredAt ??= execution.chain.final
       this.#keepEarly(from, carried.signed.bytes)
       return
     }
-    const message = ingress.check(carried, {
+    const message = peering.ingress.check(carried, {
       wants: (signed) => this.#wants(from, signed),
       forged: this.#forged(from),
     })
@@ -110,11 +110,11 @@ export class PeerEnvelopes {
    * appear active by sending one vote far ahead.
    */
   #noteAccept(from: ReplicaId, carried: CarriedMessage | undefined): void {
-    const { chain, peers } = this.#modules
+    const { execution, peering } = this.#modules
     const { message, sender } = carried?.signed ?? {}
     if (message?.kind !== 'accept' || sender !== from) return
-    if (message.height <= chain.final + this.#modules.context.genesis.parameters.window)
-      peers.noteAccept(from, message.height)
+    if (message.height <= execution.chain.final + this.#modules.context.genesis.parameters.window)
+      peering.peers.noteAccept(from, message.height)
   }
 
   /**
@@ -123,7 +123,7 @@ export class PeerEnvelopes {
    */
   #forged(from: ReplicaId): (author: ReplicaId) => void {
     return (author) => {
-      if (author === from) this.#modules.budgets.ban(from)
+      if (author === from) this.#modules.peering.budgets.ban(from)
     }
   }
 
@@ -150,12 +150,15 @@ export class PeerEnvelopes {
   }
 
   takeInstallation(from: ReplicaId, { stops }: Extract<Frame, { kind: 'installation' }>): void {
-    this.#feed({ kind: 'installation', stops: this.#modules.ingress.stops(stops.map(copy), this.#forged(from)) })
+    this.#feed({
+      kind: 'installation',
+      stops: this.#modules.peering.ingress.stops(stops.map(copy), this.#forged(from)),
+    })
   }
 
   takeEvidence({ first, second }: Extract<Frame, { kind: 'evidence' }>): void {
-    const { ingress } = this.#modules
-    const messages = [first, second].flatMap((bytes) => ingress.message(copy(bytes)) ?? [])
+    const { peering } = this.#modules
+    const messages = [first, second].flatMap((bytes) => peering.ingress.message(copy(bytes)) ?? [])
     const [one, other] = messages
     if (one !== undefined && other !== undefined) this.#feed({ kind: 'evidence', first: one, second: other })
   }

@@ -5,7 +5,7 @@ import { candidatesIn } from './candidates.js'
 import type { Dependencies } from './dependencies.js'
 import { REMOVED_PEER_GRACE_MS } from './timing.js'
 
-type PeerRoleModules = Pick<Dependencies, 'chain' | 'clock' | 'context' | 'ledger' | 'transport'>
+type PeerRoleModules = Pick<Dependencies, 'clock' | 'context' | 'execution' | 'ledger' | 'transport'>
 
 interface Leaving {
   readonly info: ReplicaInfo
@@ -38,19 +38,19 @@ export class PeerRoles {
 
   /** Recomputes the admitted peers from the views and the final state, and updates the transport's peer list. */
   update(): void {
-    const { chain, clock, ledger, transport } = this.#modules
+    const { clock, execution, ledger, transport } = this.#modules
     const { self, views } = this.#modules.context
-    const keys = new Set(observersIn(chain.finalState).map(({ peerId }) => peerId))
+    const keys = new Set(observersIn(execution.chain.finalState).map(({ peerId }) => peerId))
     const timeMs = Math.max(this.#blockTimeMs, ledger.tip().header.timeMs)
-    const candidates = candidatesIn(chain.finalState, (views.all.at(-1) ?? views.current).view, timeMs)
+    const candidates = candidatesIn(execution.chain.finalState, (views.all.at(-1) ?? views.current).view, timeMs)
     this.#expiresMs = Math.min(...candidates.filter((it) => it.isApproved).map((it) => it.expiresMs))
-    const all = admittedPeers(this.#modules.context, chain.finalState, candidates)
+    const all = admittedPeers(this.#modules.context, execution.chain.finalState, candidates)
     // Observers do not connect to each other.
     const isObserver = all.some((info) => info.id === self && hasObserverId(info))
     const admitted = isObserver ? all.filter((info) => !hasObserverId(info)) : all
     const nowMs = clock.monotonicMs()
     for (const info of this.#admitted)
-      this.#leaving.set(info.id, { info, height: chain.final, untilMs: nowMs + REMOVED_PEER_GRACE_MS })
+      this.#leaving.set(info.id, { info, height: execution.chain.final, untilMs: nowMs + REMOVED_PEER_GRACE_MS })
     for (const [id, { info, untilMs }] of this.#leaving) {
       const stays = all.some((other) => other.id === id || other.peerId === info.peerId)
       if (stays || nowMs >= untilMs) this.#leaving.delete(id)
@@ -58,7 +58,7 @@ export class PeerRoles {
     const observers = admitted.filter(({ id, peerId }) => keys.has(peerId) && !views.current.members.has(id))
     this.#admitted = admitted
     this.#own = keys.has(this.#peerId) ? 'admitted' : undefined
-    if (isDisconnected(chain.finalState, this.#peerId)) this.#own = 'removed'
+    if (isDisconnected(execution.chain.finalState, this.#peerId)) this.#own = 'removed'
     this.#observers = new Map(observers.map((info) => [info.id, info]))
     transport.setPeers([...admitted, ...[...this.#leaving.values()].map(({ info }) => info)])
   }

@@ -55,8 +55,8 @@ export class Recoveries {
 
   /** Handles a link from a peer. @returns a promise if reading from the peer must wait until it settles */
   take(from: ReplicaId, bytes: Uint8Array): void | Promise<void> {
-    const { cores, health, ingress, replaceView, report } = this.#modules
-    if (!health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
+    const { cores, host, peering, replaceView, report } = this.#modules
+    if (!host.health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
       return
     this.#ignoredUntilMs.set(from, this.#nowMs() + RECOVERY_INTERVAL_MS_MIN)
     const links = decodeViewLinks(this.#modules.context.sha256, bytes)
@@ -73,14 +73,14 @@ export class Recoveries {
     if (problem !== undefined) return this.#refuse(from, problem)
     if (known?.recovery !== undefined) return this.#contradiction(from, link)
     // The next view has already started through an ordinary view change, so the recovery no longer applies.
-    if (id <= views.current.view.id) return void ingress.reject('void-recovery')
+    if (id <= views.current.view.id) return void peering.ingress.reject('void-recovery')
     return replaceView(link).catch((error: unknown) => report({ kind: 'failed', error }))
   }
 
   #refuse(from: ReplicaId, problem: string): void {
-    const { ingress, logger } = this.#modules
+    const { logger, peering } = this.#modules
     this.#ignoredUntilMs.set(from, this.#nowMs() + RECOVERY_BAN_MS)
-    ingress.reject('bad-recovery')
+    peering.ingress.reject('bad-recovery')
     logger.warn({ peer: from, problem }, 'invalid recovery from a peer')
   }
 
@@ -102,7 +102,7 @@ export class Recoveries {
   }
 
   #checks({ view }: RecoveryLink) {
-    return recoveryChecks(this.#modules.context, this.#modules.ingress, view.id)
+    return recoveryChecks(this.#modules.context, this.#modules.peering.ingress, view.id)
   }
 }
 

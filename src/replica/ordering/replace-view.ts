@@ -9,10 +9,10 @@ import { pause, startOver } from './view-change.js'
  * @throws EtalonError `replica/left-behind` if it has final blocks above the base
  */
 export async function replaceView(parts: OrderingParts, link: RecoveryLink): Promise<void> {
-  const { chain, ledger, logger } = parts
+  const { execution, ledger, logger } = parts
   await pause(parts, 'recovery')
   const base = link.sealed.header.height
-  const height = Math.max(ledger.tip().header.height, chain.final)
+  const height = Math.max(ledger.tip().header.height, execution.chain.final)
   if (height > base) throw leftBehindError(height, link)
   await ledger.recover(link)
   logger.warn({ view: link.view.id, base, reason: link.recovery.reason }, 'view replaced by a recovery')

@@ -3,11 +3,10 @@ import { sortNumbers } from '../../base/sort-numbers.js'
 import { timeText } from '../../base/time-text.js'
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import type { ClockJump } from '../host/index.js'
-import type { Dependencies } from './dependencies.js'
+import type { ClockJump, HostedEnvironment } from '../host/index.js'
 import { CLOCK_WARN_MS, PONG_VALID_MS } from './timing.js'
 
-type ClockWatchModules = Pick<Dependencies, 'clock' | 'counters' | 'logger'>
+type ClockWatchModules = Pick<HostedEnvironment, 'clock' | 'counters' | 'logger'>
 
 interface Sample {
   /** This replica's time minus the peer's. */

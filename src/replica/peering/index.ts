@@ -1,7 +1,7 @@
 import { quorumOf } from '../../consensus/index.js'
+import type { HostedEnvironment } from '../host/index.js'
 import type { ReplicaOptions } from '../options.js'
 import { ClockWatch } from './clock-watch.js'
-import type { Dependencies } from './dependencies.js'
 import { Ingress } from './ingress.js'
 import { Measures } from './measures.js'
 import { defaultBudgets, PeerBudgets } from './peer-budgets.js'
@@ -29,7 +29,7 @@ export interface Peering {
   stop(): void
 }
 
-export function createPeering(dependencies: Dependencies, options: ReplicaOptions): Peering {
+export function createPeering(dependencies: HostedEnvironment, options: ReplicaOptions): Peering {
   const { context, transport } = dependencies
   const { self, genesis, views } = context
   const peers = new PeerStatuses()

@@ -3,8 +3,8 @@ import { TokenBucket } from '../../base/token-bucket.js'
 import { KIB, MIB } from '../../base/units.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 import { logThrottle } from '../common/scheduling.js'
+import type { HostedEnvironment } from '../host/index.js'
 import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
-import type { Dependencies } from './dependencies.js'
 import { PEER_PAUSE_MS_MIN } from './timing.js'
 
 /**
@@ -42,7 +42,7 @@ interface Account {
   readonly mayLog: (nowMs: number) => boolean
 }
 
-export type PeerBudgetModules = Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'transport'>
+export type PeerBudgetModules = Pick<HostedEnvironment, 'clock' | 'counters' | 'logger' | 'transport'>
 
 /**
  * Rate-limits each peer's signature checks and bytes, per frame class, and tracks bans (rule P1).

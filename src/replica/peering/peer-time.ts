@@ -4,8 +4,8 @@ import { TokenBucket } from '../../base/token-bucket.js'
 import { MIB } from '../../base/units.js'
 import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
 import { logThrottle } from '../common/scheduling.js'
+import type { HostedEnvironment } from '../host/index.js'
 import type { FrameClass } from '../options.js'
-import type { Dependencies } from './dependencies.js'
 import { NonVoterTime } from './non-voter-time.js'
 import { MEASURED_MS_MAX, PAUSED_PEER_POLL_MS } from './timing.js'
 
@@ -89,7 +89,7 @@ interface Account {
   readonly mayLog: (nowMs: number) => boolean
 }
 
-export type PeerTimeModules = Pick<Dependencies, 'clock' | 'counters' | 'logger'>
+export type PeerTimeModules = Pick<HostedEnvironment, 'clock' | 'counters' | 'logger'>
 
 /**
  * Limits the CPU time that each peer may waste (rule P3). Work whose usefulness is not known yet is charged as a

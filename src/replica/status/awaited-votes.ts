@@ -1,29 +1,25 @@
 import { timeText } from '../../base/time-text.js'
 import { proposals, register, views } from '../../contracts/governance/records.js'
 import { governanceState } from '../../contracts/governance/wanted-versions.js'
-import type { Logger, StateReader } from '../../protocol/ports.js'
+import type { Logger } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { AwaitedVote } from '../common/status-types.js'
+import type { Dependencies } from './dependencies.js'
 import { orNone } from './releases.js'
 import { VOTE_REMINDER_MS } from './timing.js'
 
-interface VotingParts {
-  readonly context: { readonly organization: string }
-  /** The final state, so that an admin who has the receipt for a vote no longer sees the proposal. */
-  readonly chain: { readonly finalState: StateReader }
-  /** The network's time, which passes even while no block is made. */
-  readonly submissions: { readonly timeMs: TimeMs }
-}
+type VotingParts = Pick<Dependencies, 'context' | 'execution' | 'intake'>
 
 /**
  * Returns the proposals on which `governance/vote` would accept a vote of this replica's organization, soonest expiry
  * first. It reads only open proposals, whose number the contract limits.
  */
-export function awaitedVotes({ chain, context: { organization }, submissions }: VotingParts): readonly AwaitedVote[] {
+export function awaitedVotes({ context: { organization }, execution, intake }: VotingParts): readonly AwaitedVote[] {
   return orNone(() => {
-    const state = governanceState(chain.finalState)
+    // Read the final state, so that an admin who has the receipt for a vote no longer sees the proposal.
+    const state = governanceState(execution.chain.finalState)
     const { open, view } = register.get(state)
-    const unexpired = open.filter(({ expiresMs }) => expiresMs >= submissions.timeMs)
+    const unexpired = open.filter(({ expiresMs }) => expiresMs >= intake.submissions.timeMs)
     if (unexpired.length === 0) return []
     if (!views.expect(state, view).replicas.some((it) => it.organization === organization)) return []
     const isAwaited = ({ id }: { readonly id: number }): boolean => {
@@ -45,7 +41,7 @@ export class VoteNotices {
   #reminders = new Map<number, TimeMs | undefined>()
 
   check(parts: VotingParts & { readonly logger: Pick<Logger, 'warn'> }): void {
-    const { timeMs } = parts.submissions
+    const { timeMs } = parts.intake.submissions
     const next = new Map<number, TimeMs | undefined>()
     for (const { proposal, expiresMs } of awaitedVotes(parts)) {
       const fields = { proposal, expires: timeText(expiresMs) }

@@ -3,7 +3,7 @@ import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-tex
 import type { Dependencies } from './dependencies.js'
 import { BLOCK_TIME_AHEAD_MS_MAX } from './timing.js'
 
-type BlockTimeModules = Pick<Dependencies, 'clock' | 'clocks' | 'context' | 'ledger' | 'logger' | 'measures'>
+type BlockTimeModules = Pick<Dependencies, 'clock' | 'context' | 'ledger' | 'logger' | 'peering'>
 
 /**
  * Detects block time that is ahead of the clocks. Block time never decreases (rule L7), so after the voters' clocks were
@@ -43,8 +43,8 @@ export class BlockTimeWatch {
   }
 
   #leadMs(): number {
-    const { clock, clocks, ledger } = this.#modules
-    return Math.round(ledger.tip().header.timeMs - Math.max(clock.nowMs(), clocks.networkMs()))
+    const { clock, ledger, peering } = this.#modules
+    return Math.round(ledger.tip().header.timeMs - Math.max(clock.nowMs(), peering.clocks.networkMs()))
   }
 
   /** Returns whether f + 1 other voters, or all if there are fewer, have sent a pong recently, and with it their time. */
@@ -52,7 +52,7 @@ export class BlockTimeWatch {
     const { self, views } = this.#modules.context
     const { replicas } = views.newest
     const others = replicas.filter(({ id }) => id !== self)
-    const sampled = others.filter(({ id }) => this.#modules.measures.roundTripTo(id) !== undefined)
+    const sampled = others.filter(({ id }) => this.#modules.peering.measures.roundTripTo(id) !== undefined)
     return sampled.length >= Math.min(others.length, quorumOf(replicas.length).join)
   }
 }

@@ -10,7 +10,7 @@ export interface Bridged extends WitnessedMember {
   readonly via: ReplicaId
 }
 
-type BridgesModules = Pick<Dependencies, 'chain' | 'clock' | 'context' | 'peers' | 'twins'>
+type BridgesModules = Pick<Dependencies, 'clock' | 'context' | 'execution' | 'peering'>
 
 /**
  * Tells peers whether the members that they do not hear are voting, and evaluates what they tell this replica (rule T4).
@@ -32,9 +32,9 @@ export class Bridges {
 
   /** Notes whether blocks are becoming final. Called once per second. */
   check(): void {
-    const { chain, clock } = this.#modules
-    if (this.#final !== undefined && chain.final > this.#final) this.#advancedMs = clock.monotonicMs()
-    this.#final = chain.final
+    const { clock, execution } = this.#modules
+    if (this.#final !== undefined && execution.chain.final > this.#final) this.#advancedMs = clock.monotonicMs()
+    this.#final = execution.chain.final
   }
 
   /**
@@ -47,7 +47,7 @@ export class Bridges {
     for (const status of heard.values()) for (const { replica } of status.links.broken) wanted.add(replica)
     for (const { replica } of links?.broken ?? []) wanted.delete(replica)
     if (wanted.size === 0) return []
-    const twins = this.#modules.twins.replicas(this.#modules.clock.monotonicMs())
+    const twins = this.#modules.peering.twins.replicas(this.#modules.clock.monotonicMs())
     return [...heard].flatMap(([replica, { abstention, abstainsUntil, diskHung = false }]) =>
       wanted.has(replica)
         ? { replica, abstention: twins.includes(replica) ? 'twin' : abstention, abstainsUntil, diskHung }
@@ -87,19 +87,20 @@ export class Bridges {
   }
 
   #heardMembers(): ReadonlyMap<ReplicaId, Status> {
-    const { clock, peers } = this.#modules
+    const { clock, peering } = this.#modules
     const { members } = this.#modules.context.views.current
     const nowMs = clock.monotonicMs()
     const heard = new Map<ReplicaId, Status>()
-    for (const [id, { status }] of peers.all) if (members.has(id) && peers.isHeard(id, nowMs)) heard.set(id, status)
+    for (const [id, { status }] of peering.peers.all)
+      if (members.has(id) && peering.peers.isHeard(id, nowMs)) heard.set(id, status)
     return heard
   }
 
   /** Returns the signers of the newest final block, for as long after it as a status would stay valid. */
   #recentSigners(): ReadonlySet<ReplicaId> {
-    const { chain, clock } = this.#modules
+    const { clock, execution } = this.#modules
     if (clock.monotonicMs() - this.#advancedMs > STATUS_MS_MAX) return new Set()
-    return new Set(chain.certificate()?.signatures.map(({ replica }) => replica))
+    return new Set(execution.chain.certificate()?.signatures.map(({ replica }) => replica))
   }
 }
 

@@ -12,28 +12,31 @@ const LOST_CANDIDATE =
  * view, for an observer that is keeping up, and while a recovery leaves the replica's role unknown.
  */
 export function followingText(parts: Omit<Dependencies, 'logger'>): string | undefined {
-  const { chain, context, cores, ledger, observing, peers } = parts
+  const { context, execution, ledger, ordering, peering } = parts
   const { genesis, organization, self, views } = context
-  if (cores.signer !== undefined && !views.isOutdated) return undefined
-  if (parts.watchdog.isHung) return 'This replica cannot follow the network while its disk is hung.'
+  if (ordering.cores.signer !== undefined && !views.isOutdated) return undefined
+  if (parts.host.watchdog.isHung) return 'This replica cannot follow the network while its disk is hung.'
   // A recovery has replaced the current view, so neither the view nor the state shows this replica's actual role.
-  if (views.isLeftBehind && !views.isOutdated) return observing.isObserver ? observing.advice() : undefined
+  if (views.isLeftBehind && !views.isOutdated)
+    return ordering.observing.isObserver ? ordering.observing.advice() : undefined
   const expelled = expulsionOf(ledger, organization)
   if (expelled !== undefined) {
     return `This replica does not vote: ${organization} was expelled at height ${expelled.height}. Stop it.`
   }
-  if (observing.isRemoved)
+  if (ordering.observing.isRemoved)
     return 'This replica was removed as an observer. It gets no more blocks unless a vote admits it again.'
   if (views.isOutdated)
-    return observing.prunedText() ?? `This replica must catch up: the network has reached view ${views.newest.id}.`
-  if (observing.isObserver) return observing.advice()
+    return (
+      ordering.observing.prunedText() ?? `This replica must catch up: the network has reached view ${views.newest.id}.`
+    )
+  if (ordering.observing.isObserver) return ordering.observing.advice()
   // Until a peer has sent a status, there is no way to tell whether the ledger is up to date.
-  if (peers.all.size === 0) {
+  if (peering.peers.all.size === 0) {
     const isMember = views.current.members.has(self)
     return `This replica does not vote yet: it has not heard from any other replica.${isMember ? '' : ` ${ADMISSION}`}`
   }
-  if (peers.highest() > chain.final + genesis.parameters.window) {
-    return observing.prunedText() ?? 'This replica does not vote yet: it is still catching up.'
+  if (peering.peers.highest() > execution.chain.final + genesis.parameters.window) {
+    return ordering.observing.prunedText() ?? 'This replica does not vote yet: it is still catching up.'
   }
   const { id } = views.current.view
   const member = views.current.members.get(self)
@@ -44,7 +47,7 @@ export function followingText(parts: Omit<Dependencies, 'logger'>): string | und
   if (last !== undefined) {
     return `This replica does not vote: it was removed after view ${last}. It follows the network and serves blocks until you stop it.`
   }
-  if (cores.isLostCandidate && !views.isVoter(self)) return LOST_CANDIDATE
+  if (ordering.cores.isLostCandidate && !views.isVoter(self)) return LOST_CANDIDATE
   return `This replica does not vote yet: it is not in view ${id}. It will join once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).`
 }
 
@@ -61,7 +64,7 @@ export class FollowingWatch {
     const text = followingText(parts)
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)
     this.#logged = text
-    const reason = parts.observing.staleness()?.text
+    const reason = parts.ordering.observing.staleness()?.text
     // Do not warn about staleness if `text` is set, because it already explains why this replica is not voting.
     const isStale = reason !== undefined && text === undefined && !parts.quorums.isStarting
     if (isStale && !this.#wasStale) parts.logger.warn({ reason }, 'this replica may be behind the network')

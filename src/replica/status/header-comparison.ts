@@ -52,7 +52,7 @@ export class HeaderComparison {
       this.#subject = undefined
       return
     }
-    const own = this.#modules.chain.executed(conflict.height)
+    const own = this.#modules.execution.chain.executed(conflict.height)
     const other = conflict.accepted.find(({ header }) => header !== conflict.own)
     if (own === undefined || own.sealed.hash !== conflict.own || other === undefined) return
     const subject = this.#subject
@@ -86,11 +86,12 @@ export class HeaderComparison {
   /** Responds to a peer's comparison request. @returns the bytes sent, or 0 if there was no response */
   answer(from: ReplicaId, { height, header }: Extract<Frame, { kind: 'compare' }>): number {
     const nowMs = this.#modules.clock.monotonicMs()
-    const mayAsk = this.#modules.context.views.current.members.has(from) || this.#modules.roles.observers.has(from)
+    const mayAsk =
+      this.#modules.context.views.current.members.has(from) || this.#modules.ordering.roles.observers.has(from)
     const isEarly = nowMs - (this.#answeredMs.get(from) ?? Number.NEGATIVE_INFINITY) < COMPARE_MS_MIN / 2
     if (!mayAsk || isEarly) return 0
     this.#answeredMs.set(from, nowMs)
-    const block = this.#modules.chain.executed(height)
+    const block = this.#modules.execution.chain.executed(height)
     if (block?.sealed.hash !== header) return 0
     return this.#send(from, { kind: 'compared', block: summaryOf(this.#modules.context.sha256, block) })
   }

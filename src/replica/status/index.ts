@@ -27,7 +27,7 @@ export interface Status {
 
 export function createStatus(dependencies: Dependencies, options: ReplicaOptions): Status {
   const parts = statusParts(dependencies, options)
-  const { comparison, context, cores, health, observing } = parts
+  const { comparison, context, host, ordering } = parts
   const following = new FollowingWatch()
   const votes = new VoteNotices()
   return {
@@ -44,15 +44,15 @@ export function createStatus(dependencies: Dependencies, options: ReplicaOptions
       parts.blockTime.check()
       parts.links.check(context.views.newest, parts.clock.monotonicMs())
       // Only voters and caught-up observers check for a quorum. Other replicas may know only an outdated view.
-      const seesNetwork = cores.signer !== undefined || observing.status()?.lagMs === 0
-      if (health.isRunning && seesNetwork && !context.views.isOutdated) parts.quorums.check(networkOf(parts))
+      const seesNetwork = ordering.cores.signer !== undefined || ordering.observing.status()?.lagMs === 0
+      if (host.health.isRunning && seesNetwork && !context.views.isOutdated) parts.quorums.check(networkOf(parts))
       following.check(parts)
       // A halted replica keeps asking about the block on which it diverged (rule N8).
-      if (health.isRunning) comparison.review(cores.core.status().headerConflict)
+      if (host.health.isRunning) comparison.review(ordering.cores.core.status().headerConflict)
       else comparison.ask()
-      if (!health.isRunning) return
+      if (!host.health.isRunning) return
       // A replica that is catching up would announce proposals that have long been decided.
-      if (observing.staleness() === undefined) votes.check(parts)
+      if (ordering.observing.staleness() === undefined) votes.check(parts)
       awaitSwitch(parts)
     },
   }
@@ -62,7 +62,7 @@ export function createStatus(dependencies: Dependencies, options: ReplicaOptions
  * If this replica is the leader, tells the core the height at which a scheduled contract change takes effect (rule V1).
  */
 function awaitSwitch(parts: StatusParts): void {
-  if (parts.cores.core.status().leader !== parts.context.self) return
+  if (parts.ordering.cores.core.status().leader !== parts.context.self) return
   const height = awaitedHeight(parts)
   if (height !== undefined) parts.report({ kind: 'input', input: { kind: 'awaited', height } })
 }

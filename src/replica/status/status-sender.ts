@@ -39,15 +39,15 @@ export class StatusSender {
 
   /** @param core the status that the core reports */
   send(core: PeerStatus): void {
-    const { chain, peers, transport } = this.#modules
+    const { execution, peering, transport } = this.#modules
     const status = this.#complete(core)
     this.#last = status
-    const abstaining = peers.abstaining()
+    const abstaining = peering.peers.abstaining()
     const connected = transport.connected()
     const others = connected.filter((peer) => !abstaining.has(peer))
     sendFrame(this.#modules, others, 'transfer', { kind: 'status', status })
     if (abstaining.size === 0) return
-    const finality = chain.certificate()
+    const finality = execution.chain.certificate()
     const proven = finality?.cid === core.final ? { ...status, finality } : status
     sendFrame(this.#modules, [...abstaining], 'transfer', { kind: 'status', status: proven })
   }
@@ -55,11 +55,14 @@ export class StatusSender {
   /** Resends the last status to one peer, with a `ping` value that the peer echoes in its pong (rule O3). */
   probe(peer: ReplicaId, ping: number): void {
     if (this.#last === undefined) return
-    const { chain, cores } = this.#modules
+    const { execution, ordering } = this.#modules
     // Use current values. A peer that has lost its disk may rely on this status to work out which votes it could have
     // cast (rule T2).
-    const bounds = { final: chain.final, requested: Math.max(this.#last.requested, cores.core.requestedRegency()) }
-    const status = { ...this.#last, ...bounds, executed: Math.max(this.#last.executed, chain.final), ping }
+    const bounds = {
+      final: execution.chain.final,
+      requested: Math.max(this.#last.requested, ordering.cores.core.requestedRegency()),
+    }
+    const status = { ...this.#last, ...bounds, executed: Math.max(this.#last.executed, execution.chain.final), ping }
     sendFrame(this.#modules, [peer], 'transfer', { kind: 'status', status })
   }
 
@@ -68,7 +71,7 @@ export class StatusSender {
    * are ignored.
    */
   served(peer: ReplicaId, height: Height): void {
-    if (!this.#modules.roles.observers.has(peer)) return
+    if (!this.#modules.ordering.roles.observers.has(peer)) return
     this.#served.set(peer, height)
     this.tellObservers()
   }
@@ -79,8 +82,8 @@ export class StatusSender {
    */
   tellObservers(): void {
     if (this.#served.size === 0 || this.#cancelPause !== undefined || this.#last === undefined) return
-    const { chain, clock } = this.#modules
-    const { final } = chain
+    const { clock, execution } = this.#modules
+    const { final } = execution.chain
     const behind = [...this.#served].filter(([, height]) => height < final).map(([peer]) => peer)
     if (behind.length === 0) return
     for (const peer of behind) this.#served.delete(peer)
@@ -99,22 +102,22 @@ export class StatusSender {
   }
 
   #complete(core: PeerStatus): Status {
-    const { bridges, clock, history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
-    const ready = readiness.statement()
+    const { bridges, clock, host, intake, ledger, peering, sync } = this.#modules
+    const ready = intake.readiness.statement()
     // Ping more often while batches are pending, because pongs also show which batches are no longer in transit (rule
     // L9).
-    const ping = measures.ping(core.lanes.length > 0)
+    const ping = peering.measures.ping(core.lanes.length > 0)
     return {
       oldest: ledger.oldest(),
-      history: history.claim(),
-      snapshot: snapshots.newest(),
+      history: sync.history.claim(),
+      snapshot: sync.snapshots.newest(),
       instance: this.#instance,
       release: this.#release,
-      twins: twins.twins(clock.monotonicMs()),
-      roundTrips: measures.roundTrips(),
+      twins: peering.twins.twins(clock.monotonicMs()),
+      roundTrips: peering.measures.roundTrips(),
       witnessed: bridges.witnessed(core),
       ...core,
-      ...(watchdog.isHung ? { diskHung: true } : {}),
+      ...(host.watchdog.isHung ? { diskHung: true } : {}),
       ...(ready === undefined ? {} : { ready }),
       ...(ping === undefined ? {} : { ping }),
     }

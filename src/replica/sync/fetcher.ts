@@ -7,8 +7,7 @@ import type { Dependencies } from './dependencies.js'
 import type { Failure, Job, Verdict, Wanted } from './fetch-job.js'
 import type { PeerSpeeds, Pull } from './transfer/peer-speeds.js'
 
-export interface FetcherModules
-  extends Pick<Dependencies, 'clock' | 'counters' | 'ingress' | 'peers' | 'report' | 'transport'> {
+export interface FetcherModules extends Pick<Dependencies, 'clock' | 'counters' | 'peering' | 'report' | 'transport'> {
   readonly speeds: PeerSpeeds
 }
 
@@ -57,10 +56,11 @@ export class Fetcher {
 
   /** Forgets old measurements, and peers that have gone. Called periodically. */
   tick(): void {
-    const { peers, speeds, transport } = this.#modules
+    const { peering, speeds, transport } = this.#modules
     const connected = transport.connected()
     speeds.tick()
-    for (const queue of this.#queues.values()) queue.forget((peer) => !peers.all.has(peer) && !connected.includes(peer))
+    for (const queue of this.#queues.values())
+      queue.forget((peer) => !peering.peers.all.has(peer) && !connected.includes(peer))
   }
 
   stop(): void {
@@ -175,7 +175,7 @@ export class FetchQueue<W extends Wanted, R extends ReplyFrame['reply']> {
     const reply = frame.reply as R
     if (!source || !request || request.state === 'answered' || !isReplyTo(request.wanted.frame, frame)) {
       if ('take' in job) job.take(peer, reply, undefined, frameBytes)
-      else this.#modules.ingress.reject('unwanted-reply')
+      else this.#modules.peering.ingress.reject('unwanted-reply')
       return {}
     }
     this.#modules.speeds.finish(request.pull, frame, frameBytes)

@@ -75,12 +75,12 @@ export function createSync(dependencies: Dependencies, options: ReplicaOptions):
     catchUp: (from) => download.request(from),
     tick() {
       pacer.tick()
-      if (!dependencies.health.isRunning) return
+      if (!dependencies.host.health.isRunning) return
       fetcher.tick()
       download.tick()
-      if (dependencies.observing.maySkipBlocks) transfer.tick()
+      if (dependencies.ordering.observing.maySkipBlocks) transfer.tick()
       snapshots.dropSuperseded()
-      pruning.tick(dependencies.chain.length > 0)
+      pruning.tick(dependencies.execution.chain.length > 0)
       scrub.tick()
       repair.tick()
       backfill.tick()

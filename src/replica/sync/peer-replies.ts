@@ -4,11 +4,8 @@ import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Dependencies } from './dependencies.js'
 import type { Fetcher } from './fetcher.js'
-import type { PeerRequestsModules } from './peer-requests.js'
 
-export interface PeerRepliesModules
-  extends Pick<PeerRequestsModules, 'chain' | 'cores' | 'report'>,
-    Pick<Dependencies, 'ingress'> {
+export interface PeerRepliesModules extends Pick<Dependencies, 'execution' | 'ordering' | 'peering' | 'report'> {
   readonly fetcher: Fetcher
 }
 
@@ -18,18 +15,18 @@ export interface PeerRepliesModules
  */
 export function takeReply(
   { sha256 }: ReplicaContext,
-  { chain, cores, fetcher, ingress, report }: PeerRepliesModules,
+  { execution, fetcher, ordering, peering, report }: PeerRepliesModules,
   { from, bytes: frameBytes }: { readonly from: ReplicaId; readonly bytes: number },
   reply: FetchReply,
 ): Digest | undefined {
   for (const bytes of reply.values) {
     const value = decodeValue(sha256, bytes)
-    if (value === undefined || !cores.core.namesValue(value.digest)) ingress.reject('unwanted-reply')
+    if (value === undefined || !ordering.cores.core.namesValue(value.digest)) peering.ingress.reject('unwanted-reply')
     else report({ kind: 'input', input: { kind: 'value', value } })
   }
   const newest = reply.blocks.at(-1)?.sealed
   if (newest === undefined) return undefined
   fetcher.onReply(from, { kind: 'reply', reply }, frameBytes)
   report({ kind: 'input', input: { kind: 'sent-blocks' } })
-  return newest.header.height > chain.final ? newest.hash : undefined
+  return newest.header.height > execution.chain.final ? newest.hash : undefined
 }

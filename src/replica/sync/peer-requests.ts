@@ -42,7 +42,7 @@ export class PeerRequests {
   fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): void {
     const serve = (bytesMax: number): number => this.#serveFetch(from, traffic, request, bytesMax)
     // Serve a voter's request for batches and values immediately, because the voter may need them before it can vote.
-    if (request.fromHeight === 0 && !this.#modules.roles.onlyReads(from)) serve(0)
+    if (request.fromHeight === 0 && !this.#modules.ordering.roles.onlyReads(from)) serve(0)
     else this.#modules.pacer.submit(from, 'catch-up', serve)
   }
 
@@ -51,9 +51,9 @@ export class PeerRequests {
    * @returns the size of the reply, in bytes
    */
   #serveFetch(from: ReplicaId, traffic: TrafficClass, request: FetchRequest, pacedBytes: number): number {
-    const { budgets, cores, chain, report, roles, store, time, transport } = this.#modules
-    const elapsedMs = time.stopwatch()
-    const lastHeight = roles.lastHeightFor(from)
+    const { peering, ordering, execution, report, transport } = this.#modules
+    const elapsedMs = peering.time.stopwatch()
+    const lastHeight = ordering.roles.lastHeightFor(from)
     const allowed =
       lastHeight === undefined
         ? { ...request, batches: this.#batchesToSend(from, request.batches) }
@@ -61,36 +61,41 @@ export class PeerRequests {
     const bytesMax = Math.min(
       pacedBytes,
       this.#answerBytesMax,
-      time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity,
+      peering.time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity,
     )
-    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#modules.context.sha256, bytesMax)
+    const answered = answerFetch(
+      allowed,
+      { store: execution.store, core: ordering.cores.core, chain: execution.chain },
+      this.#modules.context.sha256,
+      bytesMax,
+    )
     if (request.batches.length > 0)
       report({ kind: 'input', input: { kind: 'fetched', from, batches: request.batches } })
     if (answered === undefined) {
-      time.charge(from, 'pulls', elapsedMs(0))
+      peering.time.charge(from, 'pulls', elapsedMs(0))
       return 0
     }
     const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
     const handled = Math.max(bytes.length, answered.readBytes)
-    budgets.charge(from, 'pulls', { bytes: handled })
+    peering.budgets.charge(from, 'pulls', { bytes: handled })
     const { batches, blocks } = answered.reply
     const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
     const isFirst =
       last !== undefined && batches.length === 0 && this.#servedBlocks(from).advance(request.fromHeight, last)
     const ms = elapsedMs(handled) + transportMs(handled)
-    if (isFirst) time.chargeUseful(from, ms)
-    else time.charge(from, 'pulls', ms)
+    if (isFirst) peering.time.chargeUseful(from, ms)
+    else peering.time.charge(from, 'pulls', ms)
     const isSent = transport.send(from, traffic, bytes)
-    if (isSent) this.#modules.uplink.served(from, allowed.batches.slice(0, batches.length))
+    if (isSent) this.#modules.ordering.uplink.served(from, allowed.batches.slice(0, batches.length))
     if (last !== undefined) report({ kind: 'blocks-served', peer: from, height: last })
     return bytes.length
   }
 
   /** Returns the requested batches that this replica holds, except those already in transit to the peer (rule L9). */
   #batchesToSend(peer: ReplicaId, requested: readonly Digest[]): readonly Digest[] {
-    const { store, uplink } = this.#modules
+    const { execution, ordering } = this.#modules
     return [...new Set(requested)].filter(
-      (digest) => store.encoded(digest) !== undefined && !uplink.isInTransit(peer, digest),
+      (digest) => execution.store.encoded(digest) !== undefined && !ordering.uplink.isInTransit(peer, digest),
     )
   }
 
@@ -100,7 +105,7 @@ export class PeerRequests {
    * slots before it is charged. Manifest requests never pause reading, because they can take too long.
    */
   snapshot(from: ReplicaId, frame: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
-    const { leases, pacer, report, snapshots, time } = this.#modules
+    const { leases, pacer, peering, report, snapshots } = this.#modules
     const { request } = frame
     const purpose = purposeOf(frame)
     let answering: Promise<number> | undefined
@@ -114,23 +119,23 @@ export class PeerRequests {
       return answering
     })
     const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
-    return time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
+    return peering.time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
   }
 
   /** @returns the size of the reply in bytes, or 0 if there is no reply */
   async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
-    const { budgets, chain, health, snapshots, time, transport } = this.#modules
-    const elapsedMs = time.stopwatch()
+    const { execution, host, peering, snapshots, transport } = this.#modules
+    const elapsedMs = peering.time.stopwatch()
     const reply = await snapshots.answer(request, bytesMax)
-    if (reply === undefined || !health.isRunning) return 0
+    if (reply === undefined || !host.health.isRunning) return 0
     const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
-    budgets.charge(from, 'pulls', { bytes: bytes.length })
-    const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
+    peering.budgets.charge(from, 'pulls', { bytes: bytes.length })
+    const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, execution.chain.final) - i)
     const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
     const isFirst = this.#servedParts(from).add(snapshots.newest(), parts)
     const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
-    if (isFirst) time.chargeUseful(from, ms)
-    else time.charge(from, 'pulls', ms)
+    if (isFirst) peering.time.chargeUseful(from, ms)
+    else peering.time.charge(from, 'pulls', ms)
     transport.send(from, 'transfer', bytes)
     return bytes.length
   }

@@ -30,9 +30,9 @@ function watchOf(self: number, tip: number, statuses: Record<number, Status>, he
     isFull: true,
     ledger,
     logger: silent,
-    peers,
+    peering: { peers },
     pruneWait: { status: () => undefined },
-    roles: { observers: new Map(), onlyReads: () => false },
+    ordering: { roles: { observers: new Map(), onlyReads: () => false } },
   })
 }
 

@@ -44,8 +44,15 @@ function start(waitMs = WAIT_MS): PruneWait {
   errors = []
   const logger = { ...silent, error: (fields: object) => errors.push(fields) }
   disk = new DiskWatch({ disk: { freeBytes: async () => freeBytes }, counters, logger: silent })
-  const modules = { clock: systemClock, clocks: { networkMs: () => nowMs }, counters, disk, ledger, logger, peers }
-  return new PruneWait({ context, ...modules, roles: { observers } }, waitMs)
+  const modules = {
+    clock: systemClock,
+    peering: { clocks: { networkMs: () => nowMs }, peers },
+    counters,
+    host: { disk },
+    ledger,
+    logger,
+  }
+  return new PruneWait({ context, ...modules, ordering: { roles: { observers } } }, waitMs)
 }
 
 const claim = (peer: number, history: Partial<HistoryClaim>) =>

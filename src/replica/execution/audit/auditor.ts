@@ -17,7 +17,7 @@ export const EVIDENCE_SAVED: ErrorOptions = {
   remedy: `The evidence is ${DIVERGENCE_FILE} in the data folder. Check it with \`etalon verify\`. To continue, move the file elsewhere and restart this observer.`,
 }
 
-type AuditorModules = Pick<Dependencies, 'context' | 'ingress' | 'ledger' | 'logger'>
+type AuditorModules = Pick<Dependencies, 'context' | 'ledger' | 'logger' | 'peering'>
 
 /**
  * Lets an observer audit the voters. Other replicas trust that the quorum checked the client signatures in a certified
@@ -42,7 +42,7 @@ export class Auditor {
   async forgedIn({ sealed, batches }: CarriedBlock): Promise<Transaction | undefined> {
     const { members } = this.#modules.context.views.at(sealed.header.height)
     const forged = batches.map(async (batch) => {
-      const verdicts = await this.#modules.ingress.verifyTransactions(batch.transactions)
+      const verdicts = await this.#modules.peering.ingress.verifyTransactions(batch.transactions)
       const foreign = foreignVouching(batch, members.get(batch.lane)?.info.organization)
       return foreign ?? batch.transactions[verdicts.indexOf(false)]
     })

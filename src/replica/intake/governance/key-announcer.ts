@@ -17,7 +17,7 @@ import { governanceCall } from './governance-call.js'
 export const KEY_REPLACEMENTS_MAX = 4
 
 interface KeyAnnouncerModules
-  extends Pick<Dependencies, 'context' | 'cores' | 'keys' | 'ledger' | 'logger' | 'report'> {
+  extends Pick<Dependencies, 'context' | 'keys' | 'ledger' | 'logger' | 'ordering' | 'report'> {
   readonly submissions: Submissions
 }
 
@@ -52,10 +52,10 @@ export class KeyAnnouncer {
 
   /** Announces a key if needed. Called after governance changes, and periodically to retry a failed submission. */
   check(): void {
-    const { cores, keys } = this.#modules
-    const announced = cores.signer === undefined ? undefined : this.#readAnnounced()
+    const { keys, ordering } = this.#modules
+    const announced = ordering.cores.signer === undefined ? undefined : this.#readAnnounced()
     this.#announced = announced
-    if (this.#waiting || cores.signer === undefined) return
+    if (this.#waiting || ordering.cores.signer === undefined) return
     if (announced === undefined) {
       if (this.#register()?.open.length) this.#announce(this.#nextKey())
     } else if (keys.signer(announced) === undefined) this.#replace(announced)

@@ -40,7 +40,7 @@ export class Readiness {
    * blocks, has not caught up, or would have to abstain after joining.
    */
   statement(): SignedReady | undefined {
-    const { cores, keys, ledger } = this.#modules
+    const { keys, ledger, ordering } = this.#modules
     const replica = this.#modules.context.self
     const { header, hash } = ledger.tip()
     const key = this.#candidates(replica).find((one) => keys.signer(one.replica.consensusKey))?.replica.consensusKey
@@ -48,8 +48,8 @@ export class Readiness {
     if (key === undefined || signer === undefined || header.height === 0 || !this.#isCaughtUp()) return undefined
     // A candidate that lost its disk would raise the quorum size without being able to vote. Rotating an existing
     // member's key has no such effect.
-    if (cores.isLostCandidate) return undefined
-    cores.noteReady()
+    if (ordering.cores.isLostCandidate) return undefined
+    ordering.cores.noteReady()
     const known = this.#own
     if (known?.key === key && header.timeMs - known.said.timeMs < READINESS_RENEW_MS) return known.said
     const said = { height: header.height, timeMs: header.timeMs, header: hash }
@@ -63,7 +63,7 @@ export class Readiness {
    * nobody else could.
    */
   check(): void {
-    const said = this.#modules.cores.signer && this.statement()
+    const said = this.#modules.ordering.cores.signer && this.statement()
     if (said !== undefined) this.heard(this.#modules.context.self, said)
   }
 
@@ -72,13 +72,13 @@ export class Readiness {
    * recent statement. Only voters submit, at the pace set by `READINESS_RESUBMIT_MS`.
    */
   heard(replica: ReplicaId, { signature, ...said }: SignedReady): void {
-    const { clock, cores, submissions } = this.#modules
+    const { clock, ordering, submissions } = this.#modules
     const candidates = this.#candidates(replica)
-    if (cores.signer === undefined || candidates.every((candidate) => isKnown(candidate, said))) return
+    if (ordering.cores.signer === undefined || candidates.every((candidate) => isKnown(candidate, said))) return
     const nowMs = clock.monotonicMs()
     const carryMs =
       this.#carryMs.get(replica) ??
-      (cores.core.status().leader === this.#modules.context.self ? nowMs : nowMs + READINESS_RESUBMIT_MS)
+      (ordering.cores.core.status().leader === this.#modules.context.self ? nowMs : nowMs + READINESS_RESUBMIT_MS)
     this.#carryMs.set(replica, carryMs)
     if (nowMs < carryMs) return
     this.#carryMs.set(replica, nowMs + READINESS_RESUBMIT_MS)
@@ -93,13 +93,13 @@ export class Readiness {
    * more than a window ahead, since that many could be lying.
    */
   #isCaughtUp(): boolean {
-    const { chain, peers } = this.#modules
+    const { execution, peering } = this.#modules
     const { genesis, self, views } = this.#modules.context
     const { id: view, replicas } = views.current.view
-    const hearsMember = replicas.some(({ id }) => id === self || peers.all.has(id))
+    const hearsMember = replicas.some(({ id }) => id === self || peering.peers.all.has(id))
     if (views.isOutdated || !hearsMember) return false
-    const top = chain.final + genesis.parameters.window
-    const statuses = replicas.flatMap(({ id }) => peers.all.get(id)?.status ?? [])
+    const top = execution.chain.final + genesis.parameters.window
+    const statuses = replicas.flatMap(({ id }) => peering.peers.all.get(id)?.status ?? [])
     const ahead = statuses.filter((status) => status.final > top || status.view > view)
     return ahead.length <= quorumOf(replicas.length).f
   }

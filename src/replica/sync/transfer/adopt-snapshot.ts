@@ -2,13 +2,12 @@ import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
 import { decodeWholeBlock, type SnapshotManifest } from '../../../protocol/codec/snapshot.js'
 import type { Height } from '../../../protocol/types/index.js'
-import type { Environment } from '../../common/subsystem.js'
 import { leftBehindError } from '../../common/view-schedule.js'
 import { Diverged } from '../../execution/index.js'
-import type { Ordering } from '../../ordering/index.js'
+import type { Dependencies } from '../dependencies.js'
 import type { SnapshotServer } from './snapshot-server.js'
 
-interface AdoptionParts extends Pick<Environment, 'context' | 'ledger' | 'report'>, Pick<Ordering, 'replaceState'> {
+interface AdoptionParts extends Pick<Dependencies, 'context' | 'ledger' | 'ordering' | 'report'> {
   readonly snapshots: Pick<SnapshotServer, 'start'>
 }
 
@@ -23,7 +22,7 @@ export async function adoptSnapshot(parts: AdoptionParts, manifest: SnapshotMani
   const { ledger, report, snapshots } = parts
   const { height } = manifest.sealed.header
   let isBehind = false
-  await parts.replaceState(async () => {
+  await parts.ordering.replaceState(async () => {
     isBehind = ledger.tip().header.height < height
     if (!isBehind) return
     refuseOtherChain(parts, first)

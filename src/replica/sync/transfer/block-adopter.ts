@@ -21,7 +21,7 @@ export class BlockAdopter {
 
   constructor(modules: Dependencies) {
     this.#modules = modules
-    this.#longRun = new LongRun(modules.context, modules.ingress)
+    this.#longRun = new LongRun(modules.context, modules.peering.ingress)
   }
 
   /**
@@ -29,7 +29,7 @@ export class BlockAdopter {
    * verified certificate (see `LongRun`).
    */
   get next(): Height {
-    return Math.max(this.#longRun.next(this.#modules.chain.final), (this.#queued?.provenTo ?? 0) + 1)
+    return Math.max(this.#longRun.next(this.#modules.execution.chain.final), (this.#queued?.provenTo ?? 0) + 1)
   }
 
   /**
@@ -37,30 +37,35 @@ export class BlockAdopter {
    * final blocks are waiting to be written.
    */
   get isReady(): boolean {
-    const { chain, cores, health, ledger } = this.#modules
-    if (!health.isRunning || cores.changing !== undefined) return false
-    return chain.final >= (this.#queued?.to ?? 0) && chain.final < ledger.tip().header.height + UNWRITTEN_MAX
+    const { execution, host, ledger, ordering } = this.#modules
+    if (!host.health.isRunning || ordering.cores.changing !== undefined) return false
+    return (
+      execution.chain.final >= (this.#queued?.to ?? 0) &&
+      execution.chain.final < ledger.tip().header.height + UNWRITTEN_MAX
+    )
   }
 
   adopt(from: ReplicaId, all: readonly BlockRecord[]): void {
-    const { budgets, chain, cores, ingress, store } = this.#modules
+    const { execution, ordering, peering } = this.#modules
     const { genesis, views } = this.#modules.context
-    const records = all.filter(({ sealed }) => sealed.header.height > chain.final)
-    if (records.length === 0 || cores.changing !== undefined) return
-    const opened = openChain(this.#modules.context, ingress, records, (digest) => store.get(digest))
-    const long = this.#longRun.take(records, opened, chain.final)
+    const records = all.filter(({ sealed }) => sealed.header.height > execution.chain.final)
+    if (records.length === 0 || ordering.cores.changing !== undefined) return
+    const opened = openChain(this.#modules.context, peering.ingress, records, (digest) => execution.store.get(digest))
+    const long = this.#longRun.take(records, opened, execution.chain.final)
     const segments = long === undefined ? cutAtCertificates(opened, genesis.parameters.window) : [long]
     const newest = segments.at(-1)?.certificate
     if (newest === undefined) return
     // Charge the peer for the certificates now, although they are verified only when the blocks are executed.
-    budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
-    chain.adopt({ segments })
+    peering.budgets.charge(from, 'pulls', {
+      checks: segments.length * quorumOf(views.current.view.replicas.length).votes,
+    })
+    execution.chain.adopt({ segments })
     // If an earlier run is still queued, keep tracking that one. Blocks that a peer sent unrequested must not change
     // how long `isReady` waits for the earlier run.
-    if (chain.final < (this.#queued?.to ?? 0)) return
+    if (execution.chain.final < (this.#queued?.to ?? 0)) return
     const queued = { to: newest.cid, provenTo: long?.certificate.cid ?? 0 }
     this.#queued = queued
-    void chain.idle().then(() => {
+    void execution.chain.idle().then(() => {
       if (this.#queued === queued) this.#queued = undefined
     })
   }

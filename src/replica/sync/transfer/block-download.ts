@@ -36,7 +36,7 @@ const REPLY_OVERHEAD_BYTES = 64 * KIB
 const OVERLAP_FACTOR = 8
 
 export interface BlockDownloadModules
-  extends Pick<Dependencies, 'clock' | 'counters' | 'logger' | 'peers' | 'store' | 'transport'> {
+  extends Pick<Dependencies, 'clock' | 'counters' | 'execution' | 'logger' | 'peering' | 'transport'> {
   readonly adopter: Pick<BlockAdopter, 'adopt' | 'isReady' | 'next'>
   readonly fetcher: Fetcher
   readonly speeds: PeerSpeeds
@@ -105,7 +105,7 @@ export class BlockDownload {
   /** Drains the buffer, and forgets peers that have gone. Called periodically. */
   tick(): void {
     this.#drain()
-    for (const peer of this.#sources.keys()) if (!this.#modules.peers.all.has(peer)) this.#sources.delete(peer)
+    for (const peer of this.#sources.keys()) if (!this.#modules.peering.peers.all.has(peer)) this.#sources.delete(peer)
   }
 
   #plan(): Demand<Request> {
@@ -173,7 +173,7 @@ export class BlockDownload {
    * have advanced in the meantime.
    */
   #next(peer: ReplicaId, awaited: readonly Request[]): Request | undefined {
-    const { clock, speeds, store, transfer } = this.#modules
+    const { clock, execution, speeds, transfer } = this.#modules
     const nowMs = clock.monotonicMs()
     if (transfer.height !== undefined && nowMs - this.#askedMs < DURING_SNAPSHOT_MS) return undefined
     const gap = this.#firstGap(awaited)
@@ -182,12 +182,18 @@ export class BlockDownload {
     const count = Math.max(speeds.countFor(peer, 'block'), Math.round(OVERLAP_FACTOR * this.#source(peer).overlap))
     const to = Math.min(gap.to, from + Math.min(count, LIMITS.fetchBlocksMax) - 1)
     this.#askedMs = nowMs
-    const request = { batches: [], values: [], fromHeight: from, toHeight: to, held: store.digests(FETCH_HELD_MAX) }
+    const request = {
+      batches: [],
+      values: [],
+      fromHeight: from,
+      toHeight: to,
+      held: execution.store.digests(FETCH_HELD_MAX),
+    }
     return { frame: { kind: 'fetch', request }, from, to }
   }
 
   #offers(peer: ReplicaId, height: Height = this.#modules.adopter.next): boolean {
-    return (this.#modules.peers.all.get(peer)?.status.final ?? 0) >= height
+    return (this.#modules.peering.peers.all.get(peer)?.status.final ?? 0) >= height
   }
 
   #bufferedBytes(): number {

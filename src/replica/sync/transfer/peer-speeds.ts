@@ -49,7 +49,7 @@ interface Speed {
   readonly atMs: TimeMs
 }
 
-export type PeerSpeedsModules = Pick<Dependencies, 'clock' | 'measures' | 'peers' | 'transport'>
+export type PeerSpeedsModules = Pick<Dependencies, 'clock' | 'peering' | 'transport'>
 
 /**
  * Measures each peer's download speed, to tell catch-up, snapshot transfer and backfill how much to request and when to
@@ -85,7 +85,7 @@ export class PeerSpeeds {
     const atMs = this.#modules.clock.monotonicMs()
     const elapsedMs = atMs - sentMs
     const { size, counts } = this.#speeds.get(peer) ?? { size: new ReplySize(), counts: new Map<Item, number>() }
-    size.measure(bytes, elapsedMs, this.#modules.measures.shortestRoundTripTo(peer))
+    size.measure(bytes, elapsedMs, this.#modules.peering.measures.shortestRoundTripTo(peer))
     const fitting = Math.round((size.bytes * count) / bytes)
     // Increase the count gradually, so that a reply does not become huge if the items get larger.
     const grown = Math.max(GROWTH * count, counts.get(item) ?? 0)
@@ -137,7 +137,7 @@ export class PeerSpeeds {
    * @param afterMs how long the peer may take to start its reply
    */
   isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {
-    const heardMs = this.#modules.peers.all.get(pull.peer)?.atMs ?? Number.NEGATIVE_INFINITY
+    const heardMs = this.#modules.peering.peers.all.get(pull.peer)?.atMs ?? Number.NEGATIVE_INFINITY
     const silentMs = this.#silentMs(pull)
     const waitMs = afterMs + this.#pauseMs(pull.peer)
     return silentMs >= waitMs && (heardMs >= pull.progressMs + waitMs || silentMs >= LOST_MS)

@@ -63,7 +63,7 @@ export class ReplyPacer {
   constructor(modules: ReplyPacerModules, secret = '') {
     this.#modules = modules
     this.#secret = secret
-    this.#advanced = { height: modules.chain.final, atMs: Number.NEGATIVE_INFINITY }
+    this.#advanced = { height: modules.execution.chain.final, atMs: Number.NEGATIVE_INFINITY }
   }
 
   /**
@@ -78,14 +78,14 @@ export class ReplyPacer {
 
   /** @returns whether the pong answers the pending probe */
   onPong(peer: ReplicaId, ping: number): boolean {
-    const { clock, measures } = this.#modules
+    const { clock, peering } = this.#modules
     const requester = this.#requesters.get(peer)
     const probe = requester?.probe
     if (requester === undefined || probe === undefined || (ping !== probe.ping && ping !== probe.ping + 1)) return false
     // If the pong is for a retransmitted probe, the elapsed time includes an outage, so use a fixed value instead.
     const elapsedMs = ping === probe.ping ? clock.monotonicMs() - probe.sentMs : REPROBE_MS
     requester.probe = undefined
-    requester.size.measure(probe.bytes, elapsedMs, measures.shortestRoundTripTo(peer))
+    requester.size.measure(probe.bytes, elapsedMs, peering.measures.shortestRoundTripTo(peer))
     this.#pause(requester, this.#pauseMs(requester, elapsedMs))
     this.#serveNext(requester)
     return true
@@ -93,10 +93,10 @@ export class ReplyPacer {
 
   /** Retransmits unanswered probes, and forgets disconnected peers. Called periodically. */
   tick(): void {
-    const { chain, clock, statuses, transport } = this.#modules
+    const { clock, execution, statuses, transport } = this.#modules
     const connected = transport.connected()
     const nowMs = clock.monotonicMs()
-    if (chain.final !== this.#advanced.height) this.#advanced = { height: chain.final, atMs: nowMs }
+    if (execution.chain.final !== this.#advanced.height) this.#advanced = { height: execution.chain.final, atMs: nowMs }
     for (const { peer, probe, waiting, cancelPause } of this.#requesters.values()) {
       if (probe !== undefined && waiting.size > 0 && nowMs - probe.repeatedMs >= REPROBE_MS) {
         probe.repeatedMs = nowMs

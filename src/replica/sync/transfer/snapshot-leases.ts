@@ -10,7 +10,7 @@ import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.js'
  */
 export const RETAINED_SNAPSHOTS_MAX = 2
 
-export type SnapshotLeasesModules = Pick<Dependencies, 'clock' | 'counters' | 'disk' | 'logger' | 'peers'>
+export type SnapshotLeasesModules = Pick<Dependencies, 'clock' | 'counters' | 'host' | 'logger' | 'peering'>
 
 interface Lease {
   /** Height of the snapshot that the peer is using. */
@@ -89,12 +89,12 @@ export class SnapshotLeases {
   }
 
   #reasonToDrop(retainedCount: number, retainedMs: number): string | undefined {
-    if (!this.#modules.disk.hasRoomForHistory) return 'disk space is low'
+    if (!this.#modules.host.disk.hasRoomForHistory) return 'disk space is low'
     if (retainedMs > RETAINED_MS_MAX) return 'it has been retained for too long'
     return retainedCount >= RETAINED_SNAPSHOTS_MAX ? 'too many snapshots are retained' : undefined
   }
 
   #finalOf(peer: ReplicaId): Height {
-    return this.#modules.peers.all.get(peer)?.status.final ?? 0
+    return this.#modules.peering.peers.all.get(peer)?.status.final ?? 0
   }
 }

@@ -13,7 +13,9 @@ import type { Verdict } from '../fetch-job.js'
 import { BlockDescent } from './block-descent.js'
 import { inSnapshotWindow } from './snapshot-window.js'
 
-export type SnapshotPartsModules = Pick<Dependencies, 'context' | 'counters' | 'ingress' | 'ledger'>
+export interface SnapshotPartsModules extends Pick<Dependencies, 'context' | 'counters' | 'ledger'> {
+  readonly peering: Pick<Dependencies['peering'], 'ingress'>
+}
 
 export const byPath = (roots: readonly ChunkRoot[]): Map<string, ChunkRoot> =>
   new Map(roots.map((root) => [root.path, root]))
@@ -41,7 +43,7 @@ export class SnapshotParts {
     this.missing = byPath(missing)
     this.#modules = modules
     // The certificate of the snapshot's own block comes with the manifest.
-    this.#descent = new BlockDescent(modules.context, modules.ingress, header.height, {
+    this.#descent = new BlockDescent(modules.context, modules.peering.ingress, header.height, {
       hash,
       certified: header.height,
     })
@@ -70,13 +72,13 @@ export class SnapshotParts {
 
   /** @param expected the chunks that may occur, by path. Each is removed as it arrives, so a duplicate is invalid */
   async takeChunks(chunks: readonly Uint8Array[], expected: Map<string, ChunkRoot>): Promise<Verdict> {
-    const { counters, ingress, ledger } = this.#modules
+    const { counters, ledger, peering } = this.#modules
     for (const bytes of chunks) {
       const chunk = decodeChunk(bytes)
       const root = chunk && expected.get(chunk.path)
       const isWanted = chunk !== undefined && root !== undefined && !isOversized(chunk)
       if (!isWanted || !(await ledger.staging.putChunk(root, chunk))) {
-        ingress.reject('bad-chunk')
+        peering.ingress.reject('bad-chunk')
         return 'invalid'
       }
       expected.delete(root.path)

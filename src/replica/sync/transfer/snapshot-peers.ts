@@ -10,7 +10,7 @@ import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
  */
 const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
 
-export type SnapshotPeersModules = Pick<Dependencies, 'context' | 'ledger' | 'peers' | 'roles'>
+export type SnapshotPeersModules = Pick<Dependencies, 'context' | 'ledger' | 'ordering' | 'peering'>
 
 type Reason = 'no-blocks' | 'stalled' | 'far-behind'
 
@@ -39,10 +39,10 @@ export class SnapshotPeers {
 
   /** Returns the recent statuses of the peers that may serve a snapshot. */
   recent(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
-    const { peers, roles } = this.#modules
-    return [...peers.all]
+    const { ordering, peering } = this.#modules
+    return [...peering.peers.all]
       .filter(([id, { atMs }]) => nowMs - Math.max(atMs, this.#repliedMs.get(id) ?? atMs) <= STATUS_AGE_MS_MAX)
-      .filter(([id]) => !roles.onlyReads(id))
+      .filter(([id]) => !ordering.roles.onlyReads(id))
       .map(([id, { status }]) => [id, status])
   }
 

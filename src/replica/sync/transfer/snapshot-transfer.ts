@@ -15,7 +15,7 @@ import { SnapshotPeers, type SnapshotPeersModules } from './snapshot-peers.js'
 
 export interface TransferModules
   extends SnapshotPeersModules,
-    Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ingress' | 'logger'> {
+    Pick<Dependencies, 'clock' | 'context' | 'counters' | 'logger' | 'peering'> {
   readonly fetcher: Fetcher
   readonly adopt: AdoptSnapshot
   readonly speeds: PeerSpeeds
@@ -167,8 +167,8 @@ export class SnapshotTransfer {
   }
 
   async #takeManifest(peer: ReplicaId, reply: SnapshotReply): Promise<Verdict> {
-    const { clock, ledger, logger } = this.#modules
-    const manifest = openManifest(this.#modules.context, this.#modules, reply.manifest)
+    const { clock, context, ledger, logger, peering } = this.#modules
+    const manifest = openManifest(context, { ingress: peering.ingress, ledger }, reply.manifest)
     if (manifest === undefined) return 'invalid'
     // Use the first valid manifest, and forget the manifest requests to other peers.
     this.#queue.cancel()
