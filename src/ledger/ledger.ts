@@ -1,7 +1,6 @@
 import { assert } from '../base/assert.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
 import { unlessDamaged } from '../base/damage.js'
-import { EtalonError } from '../base/errors.js'
 import { isCertificateOf } from '../protocol/chain/index.js'
 import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
 import type {
@@ -14,7 +13,7 @@ import type {
   ScrubTimes,
   StagedState,
   StateChange,
-  StateProof,
+  StateEntry,
   TransactionLocation,
 } from '../protocol/ports.js'
 import {
@@ -36,15 +35,14 @@ import type { BlockContent } from './blocks/content-store.js'
 import { Extent } from './blocks/extent.js'
 import { stageFill } from './blocks/fill.js'
 import { pruneBlocks } from './blocks/prune.js'
-import { type RecoveredHeights, readRecoveries, recoveredHeights, writeRecovery } from './blocks/recoveries.js'
+import { type Recoveries, readRecoveries, writeRecovery } from './blocks/recoveries.js'
 import { WrittenChain } from './blocks/written-chain.js'
-import { asDamage, isFailedCompaction } from './corrupt.js'
-import { ANY_TABLE } from './damage/marks.js'
 import { Scrubber } from './damage/scrub.js'
-import { keyText, metaKey, stateKey, statePrefixRange } from './keyspaces.js'
+import { metaKey } from './keyspaces.js'
+import { LedgerWriter } from './ledger-writer.js'
 import { AccessQueue } from './level/access-queue.js'
 import { type Database, freeze, type RowReader, type WriteBatch } from './level/database.js'
-import { openRow, readRow } from './level/rows.js'
+import { readRow } from './level/rows.js'
 import type { Databases } from './level/storage.js'
 import { adoptSnapshot } from './snapshots/adopt-snapshot.js'
 import { FetchedSnapshot } from './snapshots/fetched-snapshot.js'
@@ -52,10 +50,7 @@ import { StateSnapshot } from './snapshots/state-snapshot.js'
 import { LiveJournal } from './state/live-journal.js'
 import type { JournalSizes, PageJournal } from './state/page-journal.js'
 import { PinnedStates } from './state/pinned-states.js'
-import { checkValue, proveKey } from './state/prove-key.js'
-import { mergedRows, StagedTree, type StateRows } from './state/staged-tree.js'
-import { StateTree } from './state/state-tree.js'
-import { putValues, StateValues } from './state/state-values.js'
+import { type StateModules, WrittenState } from './state/written-state.js'
 import { locateFilled, putFilled } from './transactions/fill-index.js'
 import { type IndexSizes, TransactionIndex } from './transactions/transaction-index.js'
 import { checkRun } from './verify/check-run.js'
@@ -79,31 +74,28 @@ export interface LedgerStart {
 }
 
 /**
- * Implements `Ledger` on LevelDB: the final blocks, the state with its Merkle tree, and the transaction index.
+ * Implements `Ledger` on LevelDB, by keeping the final blocks, the state and the transaction index at the same tip.
  *
  * Invariants:
  * - Readers see the last completed write. While later blocks are being written, they read from a snapshot.
  * - Writes are serialized, and one atomic batch advances the tip, the state and the index together.
  * - The tip has its own certificate, unless it is the genesis.
- * - After a write fails, all further writes are refused.
  */
 export class LevelLedger implements Ledger {
   readonly #databases: Databases
   readonly #database: Database
-  readonly #sync: boolean
   readonly #sha256: CryptoSuite['sha256']
   readonly #blocks: BlockStore
   readonly staging: FetchedSnapshot
   readonly #scrubber: Scrubber
-  readonly #treeCache: { readonly cacheBytesMax?: number }
+  readonly #writer: LedgerWriter
+  readonly #stateModules: StateModules
   readonly #indexSizes: IndexSizes | undefined
   #index: TransactionIndex
-  #tree: StateTree
   readonly #journal: LiveJournal
-  #values = this.#newValues()
+  #state: WrittenState
   #chain: WrittenChain
-  #recoveries: readonly ViewLink[]
-  #recovered: RecoveredHeights
+  #recoveries: Recoveries
   readonly #access = new AccessQueue()
   readonly #pinned = new PinnedStates(this)
   /**
@@ -112,36 +104,37 @@ export class LevelLedger implements Ledger {
    */
   #reader: RowReader
   #isAdopting = false
-  /** Set when a write fails. The disk's contents are then unknown, so every later write fails with this error. */
-  #broken: EtalonError | undefined
 
   constructor(start: LedgerStart, { databases, sha256 }: LedgerModules) {
     const { tip, extent, treeCacheBytesMax, indexSizes, sync = true } = start
-    const database = databases.main
+    const { main: database, marks } = databases
+    const access = this.#access
+    const reader = (): RowReader => this.#reader
     this.#databases = databases
     this.#database = database
     this.#reader = database
-    this.#sync = sync
     this.#sha256 = sha256
     this.#journal = new LiveJournal(database, start.journal, start.journalSizes)
-    this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
-    this.staging = new FetchedSnapshot(database, sha256, (task) => this.#inTurn(() => this.#written(task())))
+    this.#blocks = new BlockStore(databases, sha256, reader)
+    const tipHeight = (): Height => this.#chain.tip.header.height
+    const writer = new LedgerWriter({ access, blocks: this.#blocks, marks, sync, tipHeight })
+    this.#writer = writer
+    this.staging = new FetchedSnapshot(database, sha256, (task) => writer.inTurn(() => writer.watch(task())))
     this.#recoveries = readRecoveries(database, sha256)
-    this.#recovered = recoveredHeights(sha256, this.#recoveries)
     this.#scrubber = new Scrubber(databases, {
       sha256,
       blocks: this.#blocks,
-      reader: () => this.#reader,
-      reading: (read) => this.#access.read(read),
+      reader,
+      reading: (read) => access.read(read),
       rewrite: (height, block) => this.#rewrite(height, block),
-      recovered: () => this.#recovered,
+      recovered: () => this.#recoveries.heights,
       index: () => this.#index,
       chain: () => this.#chain,
-      journal: (height) => (height === this.#chain.tip.header.height ? this.#journal.ofTip : this.#journal.ofRun),
+      journal: (height) => (height === tipHeight() ? this.#journal.ofTip : this.#journal.ofRun),
     })
-    this.#treeCache = treeCacheBytesMax === undefined ? {} : { cacheBytesMax: treeCacheBytesMax }
-    this.#tree = this.#treeOf(tip)
-    this.#chain = new WrittenChain(this.#blocks, databases.marks, tip, extent)
+    this.#stateModules = { sha256, access, marks, journal: this.#journal, reader, treeCacheBytesMax }
+    this.#state = new WrittenState(this.#stateModules, tip)
+    this.#chain = new WrittenChain(this.#blocks, marks, tip, extent)
     this.#scrubber.dropNeedlessMarks()
     this.#indexSizes = indexSizes
     this.#index = this.#indexUpTo(tip)
@@ -150,22 +143,6 @@ export class LevelLedger implements Ledger {
   #indexUpTo({ header }: SealedHeader): TransactionIndex {
     const modules = { reader: () => this.#reader, blocks: this.#chain, paged: () => this.#chain.extent.paged }
     return new TransactionIndex(header.height, modules, this.#indexSizes)
-  }
-
-  #newValues(): StateValues {
-    return new StateValues(
-      () => this.#reader,
-      (key, value) => checkValue(this.#sha256, this.#tree, key, value),
-    )
-  }
-
-  #treeOf({ header }: SealedHeader): StateTree {
-    return new StateTree({
-      sha256: this.#sha256,
-      root: Buffer.from(header.stateRoot, 'hex'),
-      load: (path) => this.#journal.ofTip.load(this.#reader, path),
-      ...this.#treeCache,
-    })
   }
 
   oldest(): Height {
@@ -185,11 +162,11 @@ export class LevelLedger implements Ledger {
   }
 
   get(key: string): Uint8Array | undefined {
-    return this.#databases.marks.readingState(() => this.#values.get(key))
+    return this.#state.get(key)
   }
 
   prefetch(keys: readonly string[]): Promise<void> {
-    return this.#access.read(this.#values.prefetch(keys))
+    return this.#state.prefetch(keys)
   }
 
   /**
@@ -197,11 +174,8 @@ export class LevelLedger implements Ledger {
    * @throws AssertionFailed if `on` does not extend this ledger's written state
    */
   stage(changes: readonly StateChange[], on?: StagedState): StagedState {
-    if (this.#broken !== undefined) throw this.#broken
-    // Check for state damage here, because a contract may have caught the error from the failed read.
-    this.#databases.marks.refuseDamagedState()
-    assert(on === undefined || on instanceof StagedTree, 'a state must be staged on a state from this ledger')
-    return this.#tree.stage(changes, on)
+    this.#writer.refuseIfBroken()
+    return this.#state.stage(changes, on)
   }
 
   /**
@@ -209,65 +183,29 @@ export class LevelLedger implements Ledger {
    * @throws EtalonError `ledger/write-failed`, and on every call after that
    */
   async append(run: readonly NewBlock[]): Promise<void> {
-    // Take the lock directly instead of using `#inTurn`, whose extra promise steps would delay the caller after the tip
+    // Take the lock directly instead of using `inTurn`, whose extra promise steps would delay the caller after the tip
     // has changed.
     const endTurn = await this.#access.take()
     try {
-      if (this.#broken !== undefined) throw this.#broken
-      const staged = checkRun({ tip: this.#chain.tip, stateRoot: this.#tree.root(), recovered: this.#recovered }, run)
-      const state = mergedRows(staged)
-      const batch = this.#batchOf(run, state)
+      this.#writer.refuseIfBroken()
+      const end = { tip: this.#chain.tip, stateRoot: this.#state.tree.root(), recovered: this.#recoveries.heights }
+      const staged = checkRun(end, run)
+      const batch = this.#database.batch()
+      for (const block of run) this.#blocks.putBlockRows(batch, block)
+      this.#blocks.putTip(batch, (run.at(-1) as NewBlock).sealed)
+      const state = this.#state.put(batch, staged)
       const indexed = this.#index.stage(batch, run)
       const frozen = freeze(this.#database)
       this.#reader = frozen
-      await this.#writeBlocks(run, batch)
+      await this.#writer.write(batch, run)
       this.#reader = this.#database
       const kept = this.#pinned.written(state.changes, frozen)
       void this.#access.read(kept.then(() => frozen.close()))
-      this.#advance(run, state)
-      this.#tree.commit(...staged)
+      this.#chain.advance(run)
+      state.commit()
       indexed()
     } finally {
       endTurn()
-    }
-  }
-
-  #advance(run: readonly NewBlock[], { changes }: StateRows): void {
-    this.#values.written(changes)
-    this.#journal.written()
-    this.#chain.advance(run)
-  }
-
-  #inTurn(task: () => Promise<void>): Promise<void> {
-    return this.#access.write(() => (this.#broken === undefined ? task() : Promise.reject(this.#broken)))
-  }
-
-  #batchOf(run: readonly NewBlock[], state: StateRows): WriteBatch {
-    const batch = this.#database.batch()
-    for (const block of run) this.#blocks.putBlockRows(batch, block)
-    this.#blocks.putTip(batch, (run.at(-1) as NewBlock).sealed)
-    putValues(batch, state)
-    this.#journal.stage(batch, state.pages, (path) => this.#tree.cached(path))
-    return batch
-  }
-
-  /** Writes the contents of blocks, and then the batch that refers to them. */
-  #writeBlocks(blocks: readonly BlockContent[], batch: WriteBatch): Promise<void> {
-    const options = { sync: this.#sync }
-    return this.#written(this.#blocks.contents.write(blocks, options).then(() => batch.write(options)))
-  }
-
-  async #written(write: Promise<void>): Promise<void> {
-    try {
-      await write
-    } catch (cause) {
-      if (isFailedCompaction(cause)) this.#databases.marks.markTable(ANY_TABLE, String(cause))
-      this.#broken = new EtalonError(
-        'ledger/write-failed',
-        `The ledger could not be written after height ${this.#chain.tip.header.height}: ${String(cause)}.`,
-        { cause },
-      )
-      throw this.#broken
     }
   }
 
@@ -303,33 +241,20 @@ export class LevelLedger implements Ledger {
     return this.#chain.whole(height)
   }
 
-  async list(
-    prefix: string,
-    limit: number,
-    after?: string,
-  ): Promise<readonly { readonly key: string; readonly value: Uint8Array }[]> {
-    if (limit <= 0) return []
-    const { gte, lt } = statePrefixRange(prefix)
-    const gt = after === undefined ? undefined : stateKey(after)
-    const from = gt === undefined || Buffer.compare(gt, gte) < 0 ? { gte } : { gt }
-    try {
-      const rows = await this.#access.read(this.#reader.iterator({ ...from, lt, limit }).all())
-      return rows.map(([key, value]) => ({ key: keyText(key), value: openRow(key, value) }))
-    } catch (error) {
-      throw this.#databases.marks.stateReadFailed(asDamage(error))
-    }
+  list(prefix: string, limit: number, after?: string): Promise<readonly StateEntry[]> {
+    return this.#state.list(prefix, limit, after)
   }
 
   pin(): PinnedState {
     return this.#pinned.pin()
   }
 
-  prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
-    return this.#databases.marks.readingState(() => proveKey(this.#sha256, this.#tree, this.#reader, key))
+  prove(key: string): ReturnType<Ledger['prove']> {
+    return this.#state.prove(key)
   }
 
   path(keyHash: Uint8Array): ReturnType<Ledger['path']> {
-    return this.#tree.path(keyHash)
+    return this.#state.tree.path(keyHash)
   }
 
   executedFrom(): Height | undefined {
@@ -341,21 +266,16 @@ export class LevelLedger implements Ledger {
   }
 
   recoveries(): readonly ViewLink[] {
-    return this.#recoveries
+    return this.#recoveries.links
   }
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
   recover(link: ViewLink): Promise<void> {
-    return this.#inTurn(async () => {
-      if (this.#recoveries.some(({ view }) => view.id === link.view.id)) return
-      await this.#written(writeRecovery(this.#database, this.#sha256, link))
-      this.#readRecoveries()
+    return this.#writer.inTurn(async () => {
+      if (this.#recoveries.links.some(({ view }) => view.id === link.view.id)) return
+      await this.#writer.watch(writeRecovery(this.#database, this.#sha256, link))
+      this.#recoveries = readRecoveries(this.#database, this.#sha256)
     })
-  }
-
-  #readRecoveries(): void {
-    this.#recoveries = readRecoveries(this.#database, this.#sha256)
-    this.#recovered = recoveredHeights(this.#sha256, this.#recoveries)
   }
 
   snapshot(): StateSnapshot {
@@ -365,13 +285,13 @@ export class LevelLedger implements Ledger {
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
   adopt(manifest: SnapshotManifest, first: Height): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writer.inTurn(async () => {
       const { sealed, finality } = manifest
       const { height } = sealed.header
       assert(height > this.#chain.tip.header.height, `a snapshot must be above the tip, got height ${height}`)
       assert(first >= 1 && first <= height, `a snapshot's first block must be between 1 and its height, got ${first}`)
       assert(isCertificateOf(finality, sealed), 'a snapshot must come with the certificate for its height')
-      await this.#written(this.#adopt(manifest, first))
+      await this.#writer.watch(this.#adopt(manifest, first))
     })
   }
 
@@ -392,20 +312,19 @@ export class LevelLedger implements Ledger {
     this.#isAdopting = false
     this.#pinned.dropAll()
     this.#journal.clear()
-    this.#tree = this.#treeOf(sealed)
-    this.#values = this.#newValues()
+    this.#state = new WrittenState(this.#stateModules, sealed)
     this.#index = this.#indexUpTo(sealed)
-    this.#readRecoveries()
+    this.#recoveries = readRecoveries(this.#database, this.#sha256)
   }
 
   async prune(below: Height): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#writer.inTurn(async () => {
       const before = this.#chain.extent
       if (below <= before.lowest) return
       assert(below <= this.#chain.tip.header.height, `pruning below ${below} must not remove the tip`)
       const after = before.pruned(below)
       this.#chain.extent = after
-      await this.#written(
+      await this.#writer.watch(
         pruneBlocks(this.#database, this.#blocks, { before, after, pages: this.#index.prunedRange() }),
       )
     })
@@ -413,11 +332,11 @@ export class LevelLedger implements Ledger {
   }
 
   setFloor(floor: Height): Promise<void> {
-    return this.#inTurn(() => this.#writeExtent(this.#chain.extent.withFloor(floor), this.#database.batch()))
+    return this.#writer.inTurn(() => this.#writeExtent(this.#chain.extent.withFloor(floor), this.#database.batch()))
   }
 
   fill(descending: readonly WholeBlock[]): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writer.inTurn(async () => {
       const batch = this.#database.batch()
       const { contents, extent } = stageFill(batch, this.#blocks, this.#chain, descending)
       await this.#writeExtent(extent, batch, contents)
@@ -426,7 +345,7 @@ export class LevelLedger implements Ledger {
 
   async #writeExtent(extent: Extent, batch: WriteBatch, contents: readonly BlockContent[] = []): Promise<void> {
     extent.put(batch, this.#database)
-    await this.#writeBlocks(contents, batch)
+    await this.#writer.write(batch, contents)
     this.#chain.extent = extent
   }
 
@@ -435,10 +354,10 @@ export class LevelLedger implements Ledger {
   }
 
   savePeerNotes(notes: Uint8Array): Promise<void> {
-    return this.#inTurn(() => {
+    return this.#writer.inTurn(() => {
       const batch = this.#database.batch()
       putRow(batch, metaKey('peers'), notes)
-      return this.#writeBlocks([], batch)
+      return this.#writer.write(batch)
     })
   }
 
@@ -481,14 +400,14 @@ export class LevelLedger implements Ledger {
   }
 
   #rewrite(height: Height, { record, receipts }: WholeBlock): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#writer.inTurn(async () => {
       const { blocks, headers, filled } = this.#chain.extent
       if (!hasHeight(headers, height)) return
       const transactions = transactionsOf(receipts)
       const batch = this.#database.batch()
       this.#blocks.replaceBlockRows(batch, record)
       if (hasHeight(filled, height)) putFilled(batch, height, transactions)
-      await this.#writeBlocks(hasHeight(blocks, height) ? [{ ...record, receipts }] : [], batch)
+      await this.#writer.write(batch, hasHeight(blocks, height) ? [{ ...record, receipts }] : [])
       this.#index.repaired(height, transactions)
     })
   }

@@ -17,19 +17,27 @@ type Sha256 = CryptoSuite['sha256']
  */
 export type RecoveredHeights = ReadonlyMap<Height, Digest>
 
+export interface Recoveries {
+  readonly links: readonly ViewLink[]
+  readonly heights: RecoveredHeights
+}
+
 /**
  * Returns the links to views started by a recovery, both those stored by `writeRecovery` and those that came with a
  * snapshot.
  * @throws `ledger/corrupt`
  */
-export function readRecoveries(database: Database, sha256: Sha256): readonly ViewLink[] {
+export function readRecoveries(database: Database, sha256: Sha256): Recoveries {
   const byView = new Map<number, ViewLink>()
   for (const name of ['views', 'recoveries'] as const) {
     const links = decodeStoredLinks(sha256, readRow(database, metaKey(name)) ?? new Uint8Array())
     if (links === undefined) throw corrupt(`the meta row "${name}" is malformed.`)
     for (const link of links) if (link.recovery !== undefined) byView.set(link.view.id, link)
   }
-  return [...byView.values()].sort((one, other) => one.view.id - other.view.id)
+  const links = [...byView.values()].sort((one, other) => one.view.id - other.view.id)
+  // If several views start at the same height, the last one wins.
+  const heights = new Map(links.map(({ view, sealed }) => [sealed.header.height + 1, toHex(viewHash(sha256, view))]))
+  return { links, heights }
 }
 
 /** Durably stores the link to a view that a recovery started. */
@@ -38,11 +46,4 @@ export async function writeRecovery(database: Database, sha256: Sha256, link: Vi
   const batch = database.batch()
   putRow(batch, metaKey('recoveries'), encodeViewLinks([...kept, link]))
   await batch.write(SYNCED)
-}
-
-/**
- * Indexes recovery links by their view's first height. If several views start at the same height, the last one wins.
- */
-export function recoveredHeights(sha256: Sha256, links: readonly ViewLink[]): RecoveredHeights {
-  return new Map(links.map(({ view, sealed }) => [sealed.header.height + 1, toHex(viewHash(sha256, view))]))
 }

@@ -87,7 +87,7 @@ async function salvage(
   const lowest = listed?.[0]?.from ?? (await edgeHeight(contents, 'content', false)) ?? 1
   const highest = Math.max(tip.header.height, isListed ? 0 : ((await edgeHeight(contents, 'content', true)) ?? 0))
   const held = intersection(listed ?? heightsFrom(lowest), heightsFrom(1, highest))
-  const recoveries = unlessDamaged(() => readRecoveries(main, suite.sha256)) ?? []
+  const recoveries = unlessDamaged(() => readRecoveries(main, suite.sha256).links) ?? []
   const chain = new WrittenChain(blocks, marks, tip, Extent.WHOLE)
   return {
     tip: () => tip,

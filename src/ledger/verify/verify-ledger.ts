@@ -17,7 +17,7 @@ import {
 } from '../../protocol/types/index.js'
 import { BlockStore } from '../blocks/block-store.js'
 import { Extent } from '../blocks/extent.js'
-import { type RecoveredHeights, readRecoveries, recoveredHeights } from '../blocks/recoveries.js'
+import { type RecoveredHeights, readRecoveries } from '../blocks/recoveries.js'
 import { asDamage, corrupt } from '../corrupt.js'
 import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey, treeKey } from '../keyspaces.js'
 import { readFormat } from '../ledger-format.js'
@@ -203,8 +203,8 @@ class Verification {
    */
   #recoveries(): void {
     const { suite, checkRecoveries } = this.#options
-    const links = this.#attempt(() => readRecoveries(this.#database, suite.sha256)) ?? []
-    this.#recovered = recoveredHeights(suite.sha256, links)
+    const { links = [], heights = new Map() } = this.#attempt(() => readRecoveries(this.#database, suite.sha256)) ?? {}
+    this.#recovered = heights
     const detail = checkRecoveries?.(links)
     if (detail !== undefined) this.#report({ code: 'ledger/wrong-certificate', detail })
   }
