@@ -75,10 +75,11 @@ describe('the page journal', () => {
         expect(verifyStateProof(sha256, root, `k/${round}`, value, proof)).toBe(true)
       }
       expect(formats).toEqual(new Set([5, 6]))
+      // With these sizes, the next write folds the journal into the pages.
+      database = await copyOf(database)
+      ledger = await openWith({ database }, { journalSizes: { pagesMin: Number.POSITIVE_INFINITY, bytesMax: 0 } })
       await append(ledger, many(50, 'last'))
       await append(reference, many(50, 'last'))
-      await ledger.close()
-      await database.open()
       expect([formatOf(database), await rowsOf(database, 'journal')]).toEqual([5, []])
       expect(await rowsOf(database, 'tree')).toEqual(await rowsOf(plain, 'tree'))
     },

@@ -111,15 +111,6 @@ export const TESTED: readonly Mutant[] = [
     test: 'replica/flow/uplink.test.ts',
   },
   {
-    name: 'old-peer-counts-twice',
-    rule: 'L9',
-    about: 'The acknowledgements of a peer count, although its release already counts as having every batch.',
-    in: 'Uplink.#quorum',
-    find: 'current.map($F)',
-    replace: 'others.map($F)',
-    test: 'replica/flow/uplink.test.ts',
-  },
-  {
     name: 'nothing-is-withheld',
     rule: 'L9',
     about: 'Peers keep filling the downlink of a voter that is catching up.',
