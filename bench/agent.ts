@@ -11,9 +11,9 @@ import {
   type Senders,
   textWorkload,
 } from '../src/apps/benchmark/workloads.js'
+import { forkReplica } from '../src/node/cluster/fork-replica.js'
 import type { NodeConfigFile } from '../src/node/config/config.js'
 import { developmentOrganization } from '../src/node/config/network-files.js'
-import { forkReplica } from '../src/node/fork-replica.js'
 import type { ClusterBenchOptions } from './cluster.js'
 import { restrictToCores } from './process-family.js'
 import { refuelWorkload } from './refuels.js'

@@ -9,8 +9,8 @@ import { type Observed, round, runOf, type Settings } from '../src/apps/benchmar
 import { observe } from '../src/apps/benchmark/run.js'
 import type { Variation } from '../src/apps/benchmark/running.js'
 import { membersOf } from '../src/apps/benchmark/workloads.js'
+import type { LocalCluster } from '../src/node/cluster/local-cluster.js'
 import type { DevelopmentOptions } from '../src/node/config/network-files.js'
-import type { LocalCluster } from '../src/node/local-cluster.js'
 import { REFUEL_PARTIES } from './refuels.js'
 import type { Totals } from './totals.js'
 import { type Watched, watcher } from './watcher.js'
@@ -127,7 +127,7 @@ async function found(options: ClusterBenchOptions, network: DevelopmentOptions):
 
 /** Writes a network's files with the code of a built checkout, and returns their folder. */
 export async function foundWith(checkout: string, network: DevelopmentOptions): Promise<string> {
-  const module = pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js'))
+  const module = pathToFileURL(resolve(checkout, 'dist/src/index.js'))
   const version = (await import(module.href)) as { LocalCluster: typeof LocalCluster }
   await version.LocalCluster.prepare(network)
   return network.folder

@@ -8,7 +8,7 @@ import { DEPLOYED_MAX } from '../src/contracts/code/deployed-contract.js'
 import { uploadCalls } from '../src/contracts/code/store.js'
 import { TestNetwork } from '../src/contracts/index.js'
 import { EtalonClient, readMemberKey } from '../src/entries/client.js'
-import { LocalCluster } from '../src/node/local-cluster.js'
+import { LocalCluster } from '../src/node/cluster/local-cluster.js'
 import { cpuMicrosOf, median, rounded, verifyMicros } from './figures.js'
 import { familyMicros } from './process-family.js'
 

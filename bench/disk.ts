@@ -9,7 +9,7 @@ import { assert } from '../src/base/assert.js'
 import { nativeSuite } from '../src/base/crypto/native.js'
 import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/entries/client.js'
 import { recordStatement } from '../src/metrology/rules/pki/statements.js'
-import { LocalCluster } from '../src/node/local-cluster.js'
+import { LocalCluster } from '../src/node/cluster/local-cluster.js'
 import { chargingSession } from './charging.js'
 
 export interface DiskOptions {

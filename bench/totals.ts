@@ -1,5 +1,5 @@
 import { processUsage } from '../src/apps/benchmark/process-usage.js'
-import type { ClusterReplica } from '../src/node/local-cluster.js'
+import type { ClusterReplica } from '../src/node/cluster/local-cluster.js'
 import { WASTE_MS_PER_SECOND } from '../src/replica/peering/peer-time.js'
 
 export const NOTHING = {

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { processUsage } from '../../src/apps/benchmark/process-usage.js'
-import { LocalCluster } from '../../src/node/local-cluster.js'
+import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
 import { end } from '../gateway/processes.js'
 import { BenchError } from '../report/bench-error.js'
 import { hasPostgres, Postgres } from './postgres.js'

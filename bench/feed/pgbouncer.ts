@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../../src/node/local-ports.js'
+import { freePorts } from '../../src/node/cluster/local-ports.js'
 import { end, until } from '../gateway/processes.js'
 import { AS_USER, type Postgres } from './postgres.js'
 

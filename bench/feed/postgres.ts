@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
 import type { Row } from '../../src/apps/export/tables/rows.js'
-import { freePorts } from '../../src/node/local-ports.js'
+import { freePorts } from '../../src/node/cluster/local-ports.js'
 import { until } from '../gateway/processes.js'
 
 const DEBIAN = '/usr/lib/postgresql'

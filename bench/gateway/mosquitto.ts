@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, openSync, statSync, writeFileSync } from 'node:f
 import { connect } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../../src/node/local-ports.js'
+import { freePorts } from '../../src/node/cluster/local-ports.js'
 import { end, until } from './processes.js'
 
 const PROGRAM = process.env.MOSQUITTO_BIN ?? '/usr/sbin/mosquitto'

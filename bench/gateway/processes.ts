@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { processUsage } from '../../src/apps/benchmark/process-usage.js'
 import { isDatabase } from '../../src/apps/gateway/store/open-store.js'
-import type { LocalCluster } from '../../src/node/local-cluster.js'
+import type { LocalCluster } from '../../src/node/cluster/local-cluster.js'
 
 /** The bundled command line, from the compiled benchmark and from its source. */
 export const ETALON = fileURLToPath(import.meta.url).replace(

@@ -3,7 +3,7 @@ import { sha256Of } from '../../src/apps/measuring/programs.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.js'
 import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/entries/client.js'
-import type { LocalCluster } from '../../src/node/local-cluster.js'
+import type { LocalCluster } from '../../src/node/cluster/local-cluster.js'
 import { BenchError } from '../report/bench-error.js'
 
 export const VERSION = '1.0.0'

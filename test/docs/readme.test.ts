@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../src/node/local-ports.js'
+import { freePorts } from '../../src/node/cluster/local-ports.js'
 import { temporaryFolder } from '../cli/support.js'
 import { Terminal } from '../support/terminal.js'
 

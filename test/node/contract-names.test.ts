@@ -8,7 +8,7 @@ import { logbook } from '../../src/contracts/logbook/contract.js'
 import { TestNetwork } from '../../src/contracts/test-network.js'
 import { startNetwork } from '../../src/index.js'
 import { contractNameFindings } from '../../src/node/checkup/contract-names.js'
-import { LocalCluster } from '../../src/node/local-cluster.js'
+import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
 
 const add = { handler: () => null }
 const named = (name: string, methods = { add }) => defineContract({ name, version: '9.0.0', methods })

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../scripts/releases.mjs'
-import { freePorts } from '../../src/node/local-ports.js'
+import { freePorts } from '../../src/node/cluster/local-ports.js'
 import { isLong } from '../support/search.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
 

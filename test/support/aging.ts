@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { expect, onTestFinished } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import type { LocalCluster } from '../../src/node/local-cluster.js'
+import type { LocalCluster } from '../../src/node/cluster/local-cluster.js'
 import { type ChangingNetwork, foundChanging, loseDisk, move, via } from './changing-network.js'
 import type { RealNode } from './real-node.js'
 

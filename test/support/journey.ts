@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect } from 'vitest'
-import { freePorts } from '../../src/node/local-ports.js'
+import { freePorts } from '../../src/node/cluster/local-ports.js'
 import { type Step, stepsOf } from './console.js'
 import { followPage, replacePorts, settled } from './pages.js'
 import { Terminal } from './terminal.js'

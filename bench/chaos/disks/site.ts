@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { readMemberKey } from '../../../src/entries/client.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { type ClusterReplica, LocalCluster } from '../../../src/node/local-cluster.js'
+import { type ClusterReplica, LocalCluster } from '../../../src/node/cluster/local-cluster.js'
 import { Load } from '../clients.js'
 
 export const IDS = [0, 1, 2, 3] as const

@@ -1,4 +1,4 @@
-import { freePorts } from '../../../src/node/local-ports.js'
+import { freePorts } from '../../../src/node/cluster/local-ports.js'
 import { GatewayEpisode } from './gateway.js'
 import { EPISODES, type Episode } from './history.js'
 import { REPLICAS } from './network.js'

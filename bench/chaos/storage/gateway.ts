@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LocalCluster } from '../../../src/node/local-cluster.js'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
 import { enrol } from '../../gateway/archive.js'
 import { Households } from '../../gateway/meters.js'
 import { argumentsAs, type Health, operatorHeaders, until } from '../../gateway/processes.js'

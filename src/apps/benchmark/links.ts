@@ -1,4 +1,4 @@
-import { type LinkRelay, startLinkRelay, Uplink } from '../../node/link-relay.js'
+import { type LinkRelay, startLinkRelay, Uplink } from '../../node/cluster/link-relay.js'
 
 export interface Endpoint {
   readonly address: string

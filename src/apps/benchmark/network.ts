@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
 import { hostAndPort } from '../../net/host-and-port.js'
+import { prepareObservers } from '../../node/cluster/local-observers.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import {
   createDevelopmentNetwork,
   type DevelopmentOptions,
   developmentOrganization,
 } from '../../node/config/network-files.js'
-import { prepareObservers } from '../../node/local-observers.js'
 import { parseGenesis } from '../../protocol/codec/genesis.js'
 import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
 import type { ReplicasOrder } from './agent.js'

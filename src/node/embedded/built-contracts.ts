@@ -6,7 +6,7 @@ import { hashText } from '../../contracts/engine/text.js'
 import { governance24, changes as governanceChanges } from '../../contracts/governance/v2-4/contract.js'
 import { assertInitialState, type ContractFile, runsGenesis } from '../../contracts/initial-state-check.js'
 import type { Genesis, Height } from '../../protocol/types/index.js'
-import { type Admin, deployByVotes } from '../deploy-by-votes.js'
+import { type Admin, deployByVotes } from '../governance/deploy-by-votes.js'
 import type { Node } from '../interface.js'
 
 /** Deploys the code files from `etalon code build` that a program passes to `startNetwork`. */

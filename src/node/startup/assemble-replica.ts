@@ -14,7 +14,7 @@ import {
 import type { NodeConfig } from '../config/config.js'
 import { verifyWorkersDefault } from '../config/config-defaults.js'
 import { LedgerTip } from '../embedded/ledger-tip.js'
-import { VoterForwarder } from '../forwarder.js'
+import { VoterForwarder } from '../forwarding/forwarder.js'
 import { FileKeyRing } from '../keys/key-ring.js'
 import { diskOf } from '../machine/disk.js'
 import { systemClock } from '../machine/system-clock.js'

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { LocalCluster } from '../../../dist/src/node/local-cluster.js'
+import { LocalCluster } from '../../../dist/src/node/cluster/local-cluster.js'
 import { readBuiltFile } from '../../../src/apps/code/built-file.js'
 import { loadContracts } from '../../../src/node/config/contract-modules.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'

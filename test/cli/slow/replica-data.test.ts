@@ -4,7 +4,7 @@ import { Level } from 'level'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
 import { filesIn } from '../../../dist/src/apps/operations/backup/files.js'
-import { LocalCluster } from '../../../dist/src/node/local-cluster.js'
+import { LocalCluster } from '../../../dist/src/node/cluster/local-cluster.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from '../support.js'
 
 /** Returns a text that changes whenever a process opens a ledger, because LevelDB then starts new files. */

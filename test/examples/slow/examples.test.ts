@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { anchoredRecords, EtalonClient, parseGenesis, readMemberKey } from '../../../src/entries/client.js'
-import { LocalCluster } from '../../../src/node/local-cluster.js'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
 import { isInstalled, launchBrowser } from '../../support/browser.js'
 
 const run = promisify(execFile)

@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { Random } from '../../../src/base/random.js'
-import { LocalCluster } from '../../../src/node/local-cluster.js'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
 import { temporaryFolder } from '../../cli/support.js'
 import { shortOrLong } from '../../support/search.js'
 

@@ -1,6 +1,6 @@
 import { cpSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { freePorts } from '../../../src/node/local-ports.js'
+import { freePorts } from '../../../src/node/cluster/local-ports.js'
 import { CounterMap } from '../../../src/node/monitoring/counters.js'
 import { TwinWatch } from '../../../src/replica/peering/twin-watch.js'
 import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.js'

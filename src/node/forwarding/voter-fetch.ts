@@ -1,6 +1,6 @@
-import { fetchReplica } from '../client/transport/connections.js'
-import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../client/transport/response-text.js'
-import { isTooDenseForLinks } from '../protocol/codec/view-links-density.js'
+import { fetchReplica } from '../../client/transport/connections.js'
+import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../../client/transport/response-text.js'
+import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 
 /**
  * `fetch` for an observer's requests to a voter. Responses are parsed on the main thread, so this rejects any that

@@ -1,10 +1,10 @@
-import { MIB } from '../base/units.js'
-import type { FailedAttempt } from '../client/transport/attempts.js'
-import { shownAddress } from '../client/transport/connections.js'
-import { fetchText } from '../client/transport/environment.js'
-import { readJson } from '../client/transport/requests.js'
-import type { Clock, Logger } from '../protocol/ports.js'
-import type { ForwardingTarget } from '../replica/index.js'
+import { MIB } from '../../base/units.js'
+import type { FailedAttempt } from '../../client/transport/attempts.js'
+import { shownAddress } from '../../client/transport/connections.js'
+import { fetchText } from '../../client/transport/environment.js'
+import { readJson } from '../../client/transport/requests.js'
+import type { Clock, Logger } from '../../protocol/ports.js'
+import type { ForwardingTarget } from '../../replica/index.js'
 import { fetchFromVoter } from './voter-fetch.js'
 
 /**
