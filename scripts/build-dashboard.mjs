@@ -56,7 +56,7 @@ const withoutSubmitting = {
   transform(code, id) {
     const without = (names) => code.replace(new RegExp(`^ {2}(?:${names}).*?^ {2}\\}$`, 'gms'), '')
     if (id.endsWith('/client/calls/submissions.ts')) return without('async |#send|#mayBeKept')
-    return id.endsWith('/client/client.ts') ? without('async #?(?:encode|submit|outcome)|contract<') : undefined
+    return id.endsWith('/client/client.ts') ? without('async (?:encode|submit|outcome)|contract<') : undefined
   },
 }
 /** The generated codec is one object with every message. The pages need only those that their modules name. */

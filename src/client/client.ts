@@ -1,138 +1,40 @@
-import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
-import { EtalonError } from '../base/errors.js'
-import { validityMs } from '../protocol/codec/genesis.js'
 import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
-import { decodeTransaction, isRefused } from '../protocol/codec/transaction.js'
-import type { Digest, Genesis, Height } from '../protocol/types/index.js'
-import {
-  type CallOptions,
-  checkCallOptions,
-  mergeOptions,
-  type QueryOptions,
-  type WaitOptions,
-} from './calls/call-options.js'
-import { cancellableCall, cancellableOutcome } from './calls/cancellable-call.js'
+import type { Digest, Height } from '../protocol/types/index.js'
+import { type CallOptions, mergeOptions, type QueryOptions, type WaitOptions } from './calls/call-options.js'
+import { cancellableOutcome } from './calls/cancellable-call.js'
+import { encodeWith, submitWith, validUntilMsOf } from './calls/client-calls.js'
 import { type ContractCalls, type ContractHandle, handleOf } from './calls/contract-handle.js'
-import { Submissions } from './calls/submissions.js'
-import { cancellable } from './calls/time-limit.js'
-import { type Call, type EncodedTransaction, encodeCall, type Identity } from './calls/transaction.js'
+import type { EncodedTransaction } from './calls/transaction.js'
 import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './calls/typed.js'
 import type { VerifiedReceipt } from './calls/verified-receipt.js'
+import type { ClientOptions } from './client-options.js'
 import type { ReportedStatus } from './generated/status.js'
-import { LightClient } from './light-client.js'
+import type { LightClient } from './light-client.js'
+import { type ClientParts, createParts } from './parts.js'
 import { BlockStream, type BlocksOptions } from './reads/block-stream.js'
-import { Blocks } from './reads/blocks.js'
-import { type ConfirmedQuery, Queries } from './reads/queries.js'
-import { QuorumReads, type QuorumState } from './reads/quorum-read.js'
-import {
-  abandonedRead,
-  fetchStateFile,
-  type ReadOptions,
-  type ReadTerms,
-  readState,
-  withMinHeight,
-} from './reads/reads.js'
+import { fetchContent, readHeight, readWith } from './reads/client-reads.js'
+import type { ConfirmedQuery } from './reads/queries.js'
+import type { QuorumState } from './reads/quorum-read.js'
+import { fetchStateFile, type ReadOptions, readState, withMinHeight } from './reads/reads.js'
 import type { VerifiedState } from './reads/state-answer.js'
-import { readContent, type TransactionContent } from './reads/transaction-content.js'
-import type { Channel, WebSocketLike } from './transport/channel.js'
-import type { Environment } from './transport/environment.js'
+import type { TransactionContent } from './reads/transaction-content.js'
+import type { Channel } from './transport/channel.js'
 import { dialersOf, inTurn } from './transport/failover.js'
-import { Requests, readJson } from './transport/requests.js'
-
-/** Options for `EtalonClient`. */
-export interface ClientOptions extends Environment {
-  readonly genesis: Genesis
-  /**
-   * API URLs of one or more replicas (`http://host:port` or `https://host:port`), in order of preference. List each
-   * replica only once, because the client counts URLs when f + 1 replicas must agree.
-   */
-  readonly urls: readonly string[]
-  /**
-   * The default caller for transactions. Required to submit, unless the call has its own `key`. Its key also signs read
-   * requests to replicas that restrict reads to members.
-   */
-  readonly identity?: Identity | undefined
-  /** Bearer token, if the organization's replica vouches for this client. */
-  readonly token?: string
-  /**
-   * URLs of the replica that knows the token. The token is sent only to these, and their answers to queries are
-   * believed. Required with a token if `urls` has several addresses.
-   */
-  readonly tokenUrls?: readonly string[]
-  /** The default for the {@link CallOptions} member of this name, which also applies to `encode`. */
-  readonly publishPersonalData?: boolean | undefined
-  /** The cryptographic primitives. Default: `nobleSuite`. */
-  readonly suite?: CryptoSuite
-  /** How long to wait for a replica before trying the next one, in ms. */
-  readonly timeoutMs?: number
-  /**
-   * Makes queries, state reads and `receipt` reflect this client's earlier submissions. The client tracks the height of
-   * its newest receipt and never requests older state, whichever replica answers. This does not cover submissions made
-   * through a channel, or those that a network recovery abandoned.
-   */
-  readonly readYourWrites?: boolean
-  /** Hash of the header at height 0. Required to read state from a network that has no blocks yet. */
-  readonly genesisHash?: Digest
-  /**
-   * Whether state reads, queries and `height` throw `read/behind` if only replicas that are behind or cut off answer.
-   * Pass `false` to read their old state, as in an audit. Default: `true`.
-   */
-  readonly rejectStale?: boolean | undefined
-  /**
-   * Called whenever a read is served by a replica that is behind or cut off. The result is valid, but the network may
-   * have newer state. Unless `rejectStale` is `false`, that happens only for receipts and blocks.
-   */
-  readonly onStale?: ((warning: EtalonError) => void) | undefined
-  /** Called whenever a query returns an answer that f + 1 voters did not confirm, because `urls` has too few of them. */
-  readonly onUnconfirmed?: ((warning: EtalonError) => void) | undefined
-  /** Creates a channel's WebSocket. By default, Node uses the `ws` package, and browsers use their own `WebSocket`. */
-  readonly webSocket?: (url: string, headers: Readonly<Record<string, string>>) => WebSocketLike
-}
-
-/**
- * Default validity of an SDK transaction, or three quarters of `dedupWindowMs` if that is less.
- * @limit ms. Beyond the limit: `transaction/expired`
- */
-const VALIDITY_MS = 45_000
-
-export interface ClientParts {
-  readonly identity: Identity | undefined
-  readonly suite: CryptoSuite
-  readonly requests: Requests
-  readonly blocks: Blocks
-  /** The height of the client's newest receipt, at the time of the call. */
-  readonly ownHeight: Height
-}
+import { readJson } from './transport/requests.js'
 
 /** The part of `EtalonClient` that knows no application. It has every member except `measure`. */
 export class CoreClient {
   readonly light: LightClient
-  readonly #options: ClientOptions
-  readonly #suite: CryptoSuite
-  readonly #requests: Requests
-  readonly #blocks: Blocks
-  readonly #submissions: Submissions
-  readonly #quorum: QuorumReads
-  readonly #queries: Queries
-  /** The view and height of the newest receipt for this client's own transactions. */
-  #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
+  readonly #parts: ClientParts
 
   constructor(options: ClientOptions) {
-    this.#options = options
-    this.#suite = options.suite ?? nobleSuite
-    this.light = new LightClient(options.genesis, this.#suite, options.genesisHash)
-    this.#requests = new Requests(options, this.light, this.#suite.sha256)
-    this.#blocks = new Blocks(this.#requests, this.light, this.#suite.sha256)
-    this.#submissions = new Submissions(this.#requests, this.#blocks, this.light, options.token !== undefined)
-    this.#quorum = new QuorumReads(this.#requests, this.light, this.#suite.sha256)
-    this.#queries = new Queries(this.#requests, options.onUnconfirmed)
+    this.#parts = createParts(options)
+    this.light = this.#parts.light
   }
 
   /** Lets an application send its own requests through a client. @internal */
   static partsOf(client: CoreClient): ClientParts {
-    const { identity } = client.#options
-    const [suite, requests, blocks] = [client.#suite, client.#requests, client.#blocks]
-    return { identity, suite, requests, blocks, ownHeight: client.#ownHeight }
+    return client.#parts
   }
 
   /**
@@ -141,25 +43,7 @@ export class CoreClient {
    *   network's `dedupWindowMs` if that is shorter.
    */
   async encode(contract: string, method: string, args: unknown, validForMs?: number): Promise<EncodedTransaction> {
-    return this.#encode({ contract, method, args }, {}, validForMs)
-  }
-
-  async #encode(
-    call: Omit<Call, 'validUntilMs'>,
-    options: CallOptions,
-    validForMs?: number,
-  ): Promise<EncodedTransaction> {
-    const { identity: own, genesis } = this.#options
-    const { client, key, idempotencyKey, validUntil } = options
-    const identity = key ?? (client === undefined ? own : own && { organization: own.organization, client })
-    if (identity === undefined) {
-      throw new EtalonError('client/no-identity', 'this client has no key or name')
-    }
-    const network = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
-    const durationMs = validForMs ?? validityMs(genesis.parameters, VALIDITY_MS)
-    const validUntilMs = validUntil ?? (await this.#requests.networkClock.nowMs()) + durationMs
-    const publishPersonalData = options.publishPersonalData ?? this.#options.publishPersonalData
-    return encodeCall(network, identity, { ...call, validUntilMs, idempotencyKey, publishPersonalData })
+    return encodeWith(this.#parts, { contract, method, args }, {}, validForMs)
   }
 
   /**
@@ -167,7 +51,7 @@ export class CoreClient {
    * until it is first measured, which normally happens when the first call is encoded.
    */
   get clockAheadMs(): number {
-    return this.#requests.networkClock.aheadMs
+    return this.#parts.requests.networkClock.aheadMs
   }
 
   /**
@@ -186,18 +70,9 @@ export class CoreClient {
     // Without options, the call goes through the public methods, which a subclass may override.
     const receipt =
       typeof options === 'object' && Object.keys(options ?? {}).length > 0
-        ? await this.#submitWith({ contract, method, args }, options)
+        ? await submitWith(this.#parts, { contract, method, args }, options)
         : await this.submitEncoded(await this.encode(contract, method, args))
     return receipt as VerifiedReceipt<MethodResult<C, M>>
-  }
-
-  async #submitWith(call: Omit<Call, 'validUntilMs'>, options: CallOptions): Promise<VerifiedReceipt> {
-    checkCallOptions(options)
-    const send = (transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> =>
-      options.idempotencyKey === undefined
-        ? this.#submissions.submit(transaction, false, signal)
-        : this.#submissions.submitKeyed(transaction, signal)
-    return this.#own(await cancellableCall(options, () => this.#encode(call, options), send))
   }
 
   /**
@@ -229,35 +104,8 @@ export class CoreClient {
   async submitEncoded(
     transaction: Omit<EncodedTransaction, 'validUntilMs'> & Partial<EncodedTransaction>,
   ): Promise<VerifiedReceipt> {
-    const { id, bytes, validUntilMs = this.#validUntilMsOf(bytes) } = transaction
-    return this.#own(await this.#submissions.submit({ id, bytes, validUntilMs }, false))
-  }
-
-  /**
-   * Reads the expiry from an encoded transaction. Returns 0 if the bytes are invalid, and leaves it to the replica to
-   * report why.
-   */
-  #validUntilMsOf(bytes: Uint8Array): number {
-    const read = decodeTransaction({ networkId: this.light.networkId, sha256: this.#suite.sha256 }, bytes)
-    return isRefused(read) ? 0 : read.validUntilMs
-  }
-
-  #own(receipt: VerifiedReceipt): VerifiedReceipt {
-    const { height, proven } = receipt
-    const { view } = proven.finality.certificate
-    const before = this.#newestOwn
-    // Compare views first, because after a recovery a newer receipt can have a lower height (rule T3).
-    if (view === before.view ? height > before.height : view > before.view) this.#newestOwn = { view, height }
-    return receipt
-  }
-
-  /**
-   * The height of the newest receipt for this client's own calls, not counting those sent through a channel. If a known
-   * recovery abandoned that block, it is the recovery's base height instead.
-   */
-  get #ownHeight(): Height {
-    const { view, height } = this.#newestOwn
-    return Math.min(height, this.light.recoveries.find((recovery) => recovery.view > view)?.height ?? height)
+    const { id, bytes, validUntilMs = validUntilMsOf(this.#parts, bytes) } = transaction
+    return this.#parts.ownReceipts.add(await this.#parts.submissions.submit({ id, bytes, validUntilMs }, false))
   }
 
   /**
@@ -270,9 +118,9 @@ export class CoreClient {
    */
   async outcome(transaction: EncodedTransaction, options: WaitOptions = {}): Promise<VerifiedReceipt | undefined> {
     const find = async (signal: AbortSignal): Promise<VerifiedReceipt> =>
-      (await this.#submissions.lookUp(transaction.id)) ?? this.#submissions.resubmit(transaction, signal)
+      (await this.#parts.submissions.lookUp(transaction.id)) ?? this.#parts.submissions.resubmit(transaction, signal)
     const receipt = await cancellableOutcome(options, transaction, find)
-    return receipt && this.#own(receipt)
+    return receipt && this.#parts.ownReceipts.add(receipt)
   }
 
   /**
@@ -282,8 +130,10 @@ export class CoreClient {
    */
   async receipt(transaction: Digest, options: ReadOptions = {}): Promise<VerifiedReceipt> {
     const path = `/v1/transactions/${transaction}`
-    const read = this.#submissions.receiptReader(transaction)
-    return this.#read(options, ({ least, signal }) => this.#requests.ask(withMinHeight(path, least), { signal }, read))
+    const read = this.#parts.submissions.receiptReader(transaction)
+    return readWith(this.#parts, options, ({ least, signal }) =>
+      this.#parts.requests.ask(withMinHeight(path, least), { signal }, read),
+    )
   }
 
   /**
@@ -295,14 +145,7 @@ export class CoreClient {
    * const { args } = await client.content(entry.transaction)
    */
   async content(transaction: Digest): Promise<TransactionContent> {
-    const context = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
-    const path = `/v1/transactions/${transaction}/content`
-    const { identity, token } = this.#options
-    // A replica serves content only to its own organization, so a client that cannot sign must ask the replica that
-    // knows its token.
-    const byToken = token !== undefined && (identity === undefined || !('signer' in identity))
-    const question = byToken ? ({ as: 'token' } as const) : {}
-    return this.#requests.ask(path, question, (text) => readContent(context, transaction, readJson(text)))
+    return await fetchContent(this.#parts, transaction)
   }
 
   /**
@@ -311,7 +154,7 @@ export class CoreClient {
    * @throws EtalonError `read/behind` if it is not final by then, `block/pruned`
    */
   async block(height: Height): Promise<ProvenBlockDocument> {
-    return this.#blocks.at(height)
+    return this.#parts.blocks.at(height)
   }
 
   /**
@@ -320,17 +163,7 @@ export class CoreClient {
    * @throws EtalonError `read/behind` if every replica that answers is behind or cut off, unless `rejectStale` is `false`
    */
   async height(options: Pick<ReadOptions, 'rejectStale'> = {}): Promise<Height> {
-    const rejectStale = this.#rejectsStale(options)
-    const { block, stale } = await this.#blocks.tip(rejectStale ? this.#requests.timeoutMs : 0)
-    if (stale !== undefined) {
-      if (rejectStale) throw stale
-      this.#options.onStale?.(stale)
-    }
-    return block?.height ?? 0
-  }
-
-  #rejectsStale({ rejectStale }: ReadOptions): boolean {
-    return (rejectStale ?? this.#options.rejectStale) !== false
+    return await readHeight(this.#parts, options)
   }
 
   /**
@@ -357,7 +190,7 @@ export class CoreClient {
   ): AsyncGenerator<ProvenBlockDocument> {
     const isPositional = typeof first !== 'object' || first === null
     const options = isPositional ? { from: first ?? (await this.#nextHeight()), ahead: 1, wait: true, signal } : first
-    yield* new BlockStream(this.#blocks, this.#requests, options, isPositional).read()
+    yield* new BlockStream(this.#parts.blocks, this.#parts.requests, options, isPositional).read()
   }
 
   /**
@@ -365,23 +198,7 @@ export class CoreClient {
    * early misses nothing.
    */
   async #nextHeight(): Promise<Height> {
-    return ((await this.#blocks.newest())?.height ?? 0) + 1
-  }
-
-  /** Runs a read at the height that its options require, unless it is cancelled first. */
-  #read<T>(options: ReadOptions, read: (terms: ReadTerms) => Promise<T>): Promise<T> {
-    // An answer at the certified height of a fresh read is current, whatever its replica says about itself.
-    const rejectStale = !options.fresh && this.#rejectsStale(options)
-    const catchUpMs = rejectStale ? (options.timeoutMs ?? this.#requests.timeoutMs) : 0
-    const work = async (signal: AbortSignal): Promise<T> =>
-      read({ least: await this.#least(options), rejectStale, catchUpMs, signal })
-    return cancellable(options, work, (why) => abandonedRead(options, why))
-  }
-
-  /** Returns the minimum height of the state from which a read may be answered. */
-  async #least({ minHeight = 0, fresh }: ReadOptions): Promise<Height> {
-    const certified = fresh ? await this.#quorum.height() : 0
-    return Math.max(minHeight, certified, this.#options.readYourWrites === true ? this.#ownHeight : 0)
+    return ((await this.#parts.blocks.newest())?.height ?? 0) + 1
   }
 
   /**
@@ -400,8 +217,8 @@ export class CoreClient {
     options: ReadOptions = {},
   ): Promise<QueryResult<C, Q>> {
     if (options.fresh) return (await this.confirmedQuery(contract, query, args, options)).value
-    const { value } = await this.#read(options, (terms) =>
-      this.#queries.query({ contract, query, args }, 'usual', terms),
+    const { value } = await readWith(this.#parts, options, (terms) =>
+      this.#parts.queries.query({ contract, query, args }, 'usual', terms),
     )
     return value as QueryResult<C, Q>
   }
@@ -419,8 +236,8 @@ export class CoreClient {
     options: ReadOptions = {},
   ): Promise<ConfirmedQuery<QueryResult<C, Q>>> {
     const trust = options.fresh ? 'fresh' : 'confirmed'
-    const { value, height, urls } = await this.#read(options, (terms) =>
-      this.#queries.query({ contract, query, args }, trust, terms),
+    const { value, height, urls } = await readWith(this.#parts, options, (terms) =>
+      this.#parts.queries.query({ contract, query, args }, trust, terms),
     )
     return { value: value as QueryResult<C, Q>, height, urls }
   }
@@ -432,7 +249,8 @@ export class CoreClient {
    * @throws EtalonError `read/behind` if only replicas that are behind or cut off answer
    */
   async state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
-    return this.#read(options, (terms) => readState(this.#requests, this.light, this.#suite.sha256, key, terms))
+    const { requests, light, suite } = this.#parts
+    return readWith(this.#parts, options, (terms) => readState(requests, light, suite.sha256, key, terms))
   }
 
   /**
@@ -450,14 +268,15 @@ export class CoreClient {
     after?: string,
     options: ReadOptions = {},
   ): Promise<readonly { readonly key: string; readonly value: unknown }[]> {
-    return this.#read(options, (terms) =>
-      this.#queries.entries(prefix, after, options.fresh ? 'fresh' : 'usual', terms),
+    return readWith(this.#parts, options, (terms) =>
+      this.#parts.queries.entries(prefix, after, options.fresh ? 'fresh' : 'usual', terms),
     )
   }
 
   /** Returns a state key and its proof as a file, which `readStateFile` can verify offline at any later time. */
   async stateFile(key: string, options: ReadOptions = {}): Promise<string> {
-    return this.#read(options, (terms) => fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, terms))
+    const { requests, light, suite } = this.#parts
+    return readWith(this.#parts, options, (terms) => fetchStateFile(requests, light, suite.sha256, key, terms))
   }
 
   /**
@@ -472,16 +291,16 @@ export class CoreClient {
    * @throws EtalonError `client/no-quorum`
    */
   async quorumState(key: string): Promise<QuorumState> {
-    return this.#quorum.state(key)
+    return this.#parts.quorum.state(key)
   }
 
   /** Returns one replica's self-reported status. None of it is proven. */
   async status(): Promise<ReportedStatus> {
-    return (await this.#requests.ask('/v1/status', {}, readJson)) as ReportedStatus
+    return (await this.#parts.requests.ask('/v1/status', {}, readJson)) as ReportedStatus
   }
 
   /** Opens a streaming channel to the first reachable replica. */
   async channel(): Promise<Channel> {
-    return await inTurn(dialersOf(this.#options, this.light, this.#requests))()
+    return await inTurn(dialersOf(this.#parts.options, this.light, this.#parts.requests))()
   }
 }

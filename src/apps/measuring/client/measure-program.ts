@@ -75,13 +75,15 @@ export async function measureProgram(
   { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,
   { minHeight = 0, timeoutMs, submit = (args) => client.submit('measuring', 'measureAttested', args) }: MeasureOptions,
 ): Promise<AttestedMeasurement> {
-  const { identity, suite, requests, blocks, ownHeight } = CoreClient.partsOf(client)
+  const { options, suite, light, requests, blocks, ownReceipts } = CoreClient.partsOf(client)
+  const { identity } = options
   if (identity === undefined || !('signer' in identity)) {
     const remedy = "Use a member's key. Only the organization's own replica knows a token."
     throw new EtalonError('client/no-identity', 'a request for an attestation must be signed', { remedy })
   }
   checkBytes(rawData, salt)
-  const { light } = client
+  // Reads reflect the client's own calls, in case it has just registered the system.
+  const ownHeight = ownReceipts.height
   const state = (key: string, atLeast: Height): Promise<VerifiedState> => client.state(key, { minHeight: atLeast })
   const inputHash = saltedInputHash(suite, salt, rawData)
   const question = { system, version, counter: signed?.counter, inputHash, salt, rawData, timeoutMs }
@@ -89,7 +91,6 @@ export async function measureProgram(
   await requests.views.refresh()
   for (let round = 1; ; round++) {
     const setting = await attesters.setting(height, async () => settingIn(await state(SETTINGS_KEY, height)))
-    // The client may have just registered the system.
     const least = Math.max(setting.height, ownHeight)
     const partiesAt = (atLeast: Height): Promise<readonly string[]> =>
       attesters.parties(system, () => partiesOf(system, (key) => state(key, atLeast)))

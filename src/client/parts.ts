@@ -1,0 +1,40 @@
+import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
+import { OwnReceipts } from './calls/own-receipts.js'
+import { Submissions } from './calls/submissions.js'
+import type { ClientOptions } from './client-options.js'
+import { LightClient } from './light-client.js'
+import { Blocks } from './reads/blocks.js'
+import { Queries } from './reads/queries.js'
+import { QuorumReads } from './reads/quorum-read.js'
+import { Requests } from './transport/requests.js'
+
+/** What a client's methods delegate to. */
+export interface ClientParts {
+  readonly options: ClientOptions
+  readonly suite: CryptoSuite
+  readonly light: LightClient
+  readonly requests: Requests
+  readonly blocks: Blocks
+  readonly submissions: Submissions
+  readonly ownReceipts: OwnReceipts
+  readonly quorum: QuorumReads
+  readonly queries: Queries
+}
+
+export function createParts(options: ClientOptions): ClientParts {
+  const suite = options.suite ?? nobleSuite
+  const light = new LightClient(options.genesis, suite, options.genesisHash)
+  const requests = new Requests(options, light, suite.sha256)
+  const blocks = new Blocks(requests, light, suite.sha256)
+  return {
+    options,
+    suite,
+    light,
+    requests,
+    blocks,
+    submissions: new Submissions(requests, blocks, light, options.token !== undefined),
+    ownReceipts: new OwnReceipts(light),
+    quorum: new QuorumReads(requests, light, suite.sha256),
+    queries: new Queries(requests, options.onUnconfirmed),
+  }
+}
