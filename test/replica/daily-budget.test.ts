@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.js'
+import { EtalonClient } from '../../src/entries/client.js'
 import { DailyBudget } from '../../src/replica/intake/daily-budget.js'
 import { DayCount } from '../../src/replica/intake/day-count.js'
 import { isExempt } from '../../src/replica/intake/exempt-calls.js'

@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/verify/ledger-audit.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { createRuntime } from '../../../src/contracts/index.js'
 import { verifyLedger } from '../../../src/ledger/index.js'

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/verify/ledger-audit.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { MODULUS_DIGITS } from '../../../src/base/crypto/paillier.js'
 import { verifyLedger } from '../../../src/ledger/index.js'

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { BUILT_IN_CONTRACTS, createRuntime, defineContract } from '../../../src/contracts/index.js'
+import { verifyEvidence } from '../../../src/entries/verify.js'
 import { batchStatement } from '../../../src/protocol/chain/index.js'
 import { decodeHeader, encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
 import { encodeFrame } from '../../../src/protocol/codec/frame.js'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/verify/ledger-audit.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { LightClient } from '../../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime, governanceKeys } from '../../../src/contracts/index.js'

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/client/index.js'
+import { EtalonClient } from '../../../../src/entries/client.js'
 import { heightKey } from '../../../../src/ledger/keyspaces.js'
 import { heightsFrom } from '../../../../src/protocol/types/index.js'
 import { InProcessNetwork, until } from '../../../support/in-process.js'
