@@ -45,28 +45,20 @@ export function fromHex(text: string, length: number = text.length / 2): Uint8Ar
 }
 
 /** Encodes as standard base64 with padding. */
-export function toBase64(bytes: Uint8Array): string {
-  const encode = NodeBuffer?.prototype.base64Slice
-  if (encode !== undefined) return encode.call(bytes, 0, bytes.length)
-  let text = ''
-  for (let i = 0; i < bytes.length; i += 0x2000) {
-    text += String.fromCharCode(...bytes.subarray(i, i + 0x2000))
-  }
-  return btoa(text)
-}
+export const toBase64 = (bytes: Uint8Array): string => bytes.toBase64()
 
 /** Parses base64 strictly: accepts only the encoding that `toBase64` returns. */
 export function fromBase64(text: string): Uint8Array | undefined {
-  let binary: string
+  // Callers pass members of unchecked JSON.
+  if (typeof text !== 'string') return undefined
   try {
-    binary = atob(text)
-  } catch {
-    return undefined
+    const bytes = Uint8Array.fromBase64(text)
+    // The built-in also accepts white space, missing padding and stray bits, which contracts must refuse.
+    return bytes.toBase64() === text ? bytes : undefined
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined
+    throw error
   }
-  if (btoa(binary) !== text) return undefined
-  const bytes = new Uint8Array(binary.length)
-  for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i)
-  return bytes
 }
 
 const encoder = new TextEncoder()

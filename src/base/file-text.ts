@@ -1,11 +1,34 @@
 /** Decodes the files that people edit. Windows programs add a byte order mark, and some write UTF-16. */
 
-export type FileEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
+type FileEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
 /** Returns the encoding that a byte order mark names; UTF-8 without one. */
 export function encodingOf([first, second]: Uint8Array): FileEncoding {
   if (first === 0xff && second === 0xfe) return 'utf-16le'
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8'
+}
+
+/**
+ * Chooses the encoding of a table or a record, which may have no byte order mark: UTF-16 if its zero bytes show that,
+ * else UTF-8 if it is well-formed, else Windows-1252. Stored reports and anchored records depend on the result.
+ * @param start the first four bytes of the file or more. With `mayBeBinary`, the whole file.
+ * @param isUtf8 whether the whole file is well-formed UTF-8
+ * @param mayBeBinary demands more zero bytes, because a binary record can begin like UTF-16
+ */
+export function guessEncoding(start: Uint8Array, isUtf8: boolean, mayBeBinary = false): FileEncoding | 'windows-1252' {
+  const hasZeros = mayBeBinary ? isMostlyZero : beginsWithZeros
+  const encoding = hasZeros(start, 1) ? 'utf-16le' : hasZeros(start, 0) ? 'utf-16be' : encodingOf(start)
+  return encoding === 'utf-8' && !isUtf8 ? 'windows-1252' : encoding
+}
+
+const beginsWithZeros = (bytes: Uint8Array, parity: number): boolean => bytes[parity] === 0 && bytes[parity + 2] === 0
+
+function isMostlyZero(bytes: Uint8Array, parity: number): boolean {
+  if (bytes.length % 2 !== 0) return false
+  // Leave out trailing zeros, apart from the one that may belong to the last character, since padding is no sign of UTF-16.
+  const end = bytes.findLastIndex((byte) => byte !== 0) + 1
+  const sample = bytes.subarray(0, Math.min(end + (end % 2), 256))
+  return sample.filter((byte, at) => byte === 0 && at % 2 === parity).length * 5 > sample.length * 2
 }
 
 /** Returns the text of a file without its byte order mark. */

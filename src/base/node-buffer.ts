@@ -1,7 +1,6 @@
 interface BufferConstructor {
   readonly prototype: {
     readonly hexSlice: (this: Uint8Array, start: number, end: number) => string
-    readonly base64Slice?: (this: Uint8Array, start: number, end: number) => string
     readonly utf8Slice?: (this: Uint8Array, start: number, end: number) => string
     readonly utf8Write: (this: Uint8Array, text: string, at: number, length: number) => number
   }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { formatOf } from '../../apps/records/index.js'
 import { fromUtf8, toHex } from '../../base/bytes.js'
+import { withoutMark } from '../../base/file-text.js'
 import { readContainer } from '../../metrology/formats/containers/container.js'
 import { recordFileText } from '../../metrology/formats/containers/file-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
@@ -67,5 +68,5 @@ function payloadsOf(text: string): readonly string[] {
 function messageOfFile(path: string): string {
   const bytes = new Uint8Array(readBinaryFile(path, MESSAGE_BYTES_MAX))
   const text = fromUtf8(bytes)
-  return text === undefined || text.includes('\0') ? toHex(bytes) : text.replace(/^\uFEFF/, '')
+  return text === undefined || text.includes('\0') ? toHex(bytes) : withoutMark(text)
 }

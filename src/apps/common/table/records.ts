@@ -1,7 +1,8 @@
+import { isUtf8 } from 'node:buffer'
 import { CsvError, parse } from 'csv-parse/sync'
 import type { ErrorCode } from '../../../base/error-catalogue.js'
 import { EtalonError } from '../../../base/errors.js'
-import { encodingOf, textLines } from '../../../base/file-text.js'
+import { guessEncoding, textLines } from '../../../base/file-text.js'
 import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
 import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
@@ -119,23 +120,8 @@ export async function unwrapTable(
 }
 
 /** Decodes UTF-8, UTF-16 or Windows-1252. */
-export function tableText(bytes: Uint8Array): string {
-  const utf16 = encodingOfStart(bytes)
-  if (utf16 !== undefined) return new TextDecoder(utf16).decode(bytes)
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes)
-  }
-}
-
-/** Detects UTF-16 and its byte order from the first bytes of a file, with or without a byte order mark. */
-export function encodingOfStart(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
-  const marked = encodingOf(bytes)
-  if (marked !== 'utf-8') return marked
-  if (bytes[1] === 0 && bytes[3] === 0) return 'utf-16le'
-  return bytes[0] === 0 && bytes[2] === 0 ? 'utf-16be' : undefined
-}
+export const tableText = (bytes: Uint8Array): string =>
+  new TextDecoder(guessEncoding(bytes, isUtf8(bytes))).decode(bytes)
 
 export const LINE_BREAK = /\r{0,2}\n|\r/
 

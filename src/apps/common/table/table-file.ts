@@ -2,6 +2,7 @@ import { createReadStream, type Stats, statSync } from 'node:fs'
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
 import { parse as parseText } from 'csv-parse/sync'
+import { guessEncoding } from '../../../base/file-text.js'
 import { unreadable } from '../../../node/files/bounded-file.js'
 import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
@@ -10,7 +11,6 @@ import {
   badQuotes,
   badTable,
   CSV_DIALECT,
-  encodingOfStart,
   HEAD_LINES_MAX,
   headCounter,
   LINE_BREAK,
@@ -159,16 +159,18 @@ export class TableFile {
 
   async #findEncoding(): Promise<string> {
     const strict = new TextDecoder('utf-8', { fatal: true })
-    let isFirst = true
+    let start: Uint8Array | undefined
     for await (const bytes of this.#pieces()) {
-      const utf16 = isFirst ? encodingOfStart(bytes) : undefined
-      if (utf16 !== undefined) return utf16
-      // Detecting the encoding can read the whole file, so reject a file that is not a table first.
-      if (isFirst) refuseBinary(Buffer.from(bytes).toString('latin1'))
-      isFirst = false
-      if (!succeeds(() => strict.decode(bytes, { stream: true }))) return 'windows-1252'
+      if (start === undefined) {
+        start = bytes
+        if (guessEncoding(start, true) !== 'utf-8') break
+        // Detecting the encoding can read the whole file, so reject a file that is not a table first.
+        refuseBinary(Buffer.from(bytes).toString('latin1'))
+      }
+      if (!succeeds(() => strict.decode(bytes, { stream: true }))) return guessEncoding(start, false)
     }
-    return succeeds(() => strict.decode()) ? 'utf-8' : 'windows-1252'
+    const isUtf8 = succeeds(() => strict.decode())
+    return guessEncoding(start ?? new Uint8Array(), isUtf8)
   }
 
   /** Yields the text with `\n` for every line break. */

@@ -1,5 +1,5 @@
 import { fromUtf8, toHex } from '../../../base/bytes.js'
-import { encodingOf, type FileEncoding, withoutMark } from '../../../base/file-text.js'
+import { guessEncoding, withoutMark } from '../../../base/file-text.js'
 
 /**
  * Decodes a record file or key file from UTF-8, UTF-16 (with or without a byte order mark) or Windows-1252. A binary
@@ -10,11 +10,12 @@ export const recordFileText = (bytes: Uint8Array): string => textUnlessBinary(by
 
 /** Like `recordFileText`, but returns `undefined` for a binary file. */
 export function textUnlessBinary(bytes: Uint8Array): string | undefined {
-  const encoding = unmarkedEncoding(bytes) ?? encodingOf(bytes)
-  const strict = encoding === 'utf-8' ? fromUtf8(bytes) : undefined
+  const utf8 = fromUtf8(bytes)
+  const encoding = guessEncoding(bytes, utf8 !== undefined, true)
+  const strict = encoding === 'utf-8' ? utf8 : undefined
   if (strict !== undefined && !strict.includes('\0')) return withoutMark(strict)
-  const isSingleByte = encoding === 'utf-8' && strict === undefined
-  const padded = strict ?? new TextDecoder(isSingleByte ? 'windows-1252' : encoding).decode(bytes)
+  const isSingleByte = encoding === 'windows-1252'
+  const padded = strict ?? new TextDecoder(encoding).decode(bytes)
   const text = withoutTrailingNuls(padded)
   if (BINARY.test(text)) return undefined
   if (text.length === padded.length) return text
@@ -39,20 +40,6 @@ function isMostlyAscii(bytes: Uint8Array, length: number): boolean {
  */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the purpose
 const BINARY = /[\0\x01\x04-\x08\x0e-\x19]/
-
-const SAMPLE_BYTES = 256
-
-/** Recognises UTF-16 without a byte order mark. Records are mostly ASCII, so every second byte is zero. */
-function unmarkedEncoding(bytes: Uint8Array): FileEncoding | undefined {
-  // Leave out trailing zeros, apart from the one that may belong to the last character, since padding is no sign of UTF-16.
-  const end = bytes.findLastIndex((byte) => byte !== 0) + 1
-  const sample = bytes.subarray(0, Math.min(end + (end % 2), SAMPLE_BYTES))
-  const isMostlyZero = (parity: number): boolean =>
-    sample.filter((byte, at) => byte === 0 && at % 2 === parity).length * 5 > sample.length * 2
-  if (bytes.length % 2 !== 0) return undefined
-  if (isMostlyZero(1)) return 'utf-16le'
-  return isMostlyZero(0) ? 'utf-16be' : undefined
-}
 
 /** File types that may have records inside them, identified by their magic bytes in hexadecimal. */
 const WRAPPERS: readonly (readonly [RegExp, string])[] = [
