@@ -133,7 +133,7 @@ export class VoterForwarder implements Forwarder {
   }
 
   #refuse(last: readonly FailedAttempt[], earlier: readonly FailedAttempt[], needed: number): Refusal {
-    const refusal = refusalOf({ last, earlier, needed, problem: this.problem })
+    const refusal = refusalOf({ last, earlier, needed, witnesses: this.#witnesses, problem: this.problem })
     // Count all refusals from voters under one name, because a voter could otherwise create any number of counters by
     // inventing codes.
     const isPassedOn = refusal.code === confirmedRefusal(last, needed)?.code

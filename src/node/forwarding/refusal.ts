@@ -19,6 +19,8 @@ export interface FailedForwarding {
   readonly earlier: readonly FailedAttempt[]
   /** How many matching refusals end the forwarding: f + 1, or all configured voters if there are fewer. */
   readonly needed: number
+  /** Number of matching refusals needed to be sure that one comes from a correct voter: f + 1. */
+  readonly witnesses: number
   /** Why no voter can be reached, if that is known. */
   readonly problem: string | undefined
 }
@@ -27,7 +29,7 @@ export interface FailedForwarding {
  * Decides what an observer tells its client. If a voter might still order the transaction, it reports
  * `transaction/outcome-unknown` instead of a definite refusal.
  */
-export function refusalOf({ last, earlier, needed, problem }: FailedForwarding): Omit<Refusal, 'kind'> {
+export function refusalOf({ last, earlier, needed, witnesses, problem }: FailedForwarding): Omit<Refusal, 'kind'> {
   const confirmed = confirmedRefusal(last, needed)
   const { code, message } = confirmed ?? errorOf(last)
   const detail = `a voter may have accepted it; last result: ${code}: ${message}`
@@ -37,7 +39,7 @@ export function refusalOf({ last, earlier, needed, problem }: FailedForwarding):
   if (confirmed !== undefined) {
     const { retryAfterMs } = last.find(({ error }) => error === confirmed) ?? {}
     const wait = retryAfterMs === undefined ? {} : { retryAfterMs }
-    return { code, detail: message, ...wait }
+    return { code, detail: message, ...wait, unconfirmed: needed < witnesses }
   }
 
   const retryAfterMs = busyMs(last)

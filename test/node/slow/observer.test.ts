@@ -374,3 +374,10 @@ it.each([
   await clock.nowMs()
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
 })
+
+it('a forwarded refusal is marked as unconfirmed unless f + 1 voters gave it', async () => {
+  const refusalFrom = async (urls) => forwarderTo(urls).forwarder.forward(await ofStranger(), false, () => true)
+  const code = expect.stringMatching(/^identity\//)
+  expect(await refusalFrom(observer.network.urls().slice(0, 1))).toMatchObject({ code, unconfirmed: true })
+  expect(await refusalFrom(observer.network.urls())).toMatchObject({ code, unconfirmed: false })
+})
