@@ -18,6 +18,13 @@ describe('a break of the interface', () => {
     },
   )
 
+  it('can share an entry with others that differ in one name', () => {
+    const [a, b, c] = ['A', 'B', 'C'].map((name) => `types etalon ${name}: is missing`)
+    const changelog = upgrading('- Gone. **To upgrade:** use D.\n  <!-- breaks: types etalon {A,B}: is missing -->\n')
+    expect(problems([a, b, c], changelog)).toEqual([c])
+    expect(problems([a], changelog)).toEqual([`CHANGELOG.md lists a break that does not exist: ${b}`])
+  })
+
   it('is reported unless an entry names it exactly', () => {
     const others = [`${BREAK}x`, BREAK.slice(0, -1)]
     expect(problems([BREAK, ...others], upgrading(ITEM))).toEqual(others)

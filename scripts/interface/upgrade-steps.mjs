@@ -13,8 +13,14 @@ function below(text, level, title) {
   return sections.find((it) => it.split(/\s/, 1)[0] === title) ?? ''
 }
 
+/** Expands `a {b,c} d` to `a b d` and `a c d`. @param {string} text @returns {string[]} */
+function expanded(text) {
+  const [list, names] = /\{(\w+(?:,\w+)+)\}/.exec(text) ?? []
+  return list === undefined ? [text] : names.split(',').map((name) => text.replace(list, name))
+}
+
 /** @type {(text: string) => string[]} */
-const breaksIn = (text) => [...text.matchAll(BREAK)].map(([, finding]) => finding)
+const breaksIn = (text) => [...text.matchAll(BREAK)].flatMap(([, finding]) => expanded(finding))
 
 /**
  * Returns the findings that no upgrade step covers, and what is wrong with the changelog's entries.
