@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import { type LightClient } from '../../client/index.js'
+import type { LightClient } from '../../client/index.js'
 import { type LogExport, readLogExport } from '../logbook/index.js'
 
 /** Verifies that an export of the logbook is authentic and complete. @throws EtalonError `log/not-proven` */

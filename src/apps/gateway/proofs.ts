@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
 import { evictOldest } from '../../base/evict-oldest.js'
-import { type CoreClient } from '../../client/index.js'
+import type { CoreClient } from '../../client/index.js'
 import { fleetRecordFile, instrumentStateKey } from '../records/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
 import { type ArchivedRecord, hasContent } from './archive/archive-store.js'

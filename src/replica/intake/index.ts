@@ -83,8 +83,7 @@ export function createIntake(dependencies: Dependencies, options: ReplicaOptions
       calls.sweep()
       announcer.check()
       readiness.check()
-      if (host.health.isRunning)
-        oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
+      if (host.health.isRunning) oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
     },
     halt(refusal, later) {
       submissions.stop(refusal, later)

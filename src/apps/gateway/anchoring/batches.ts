@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
-import { type VerifiedReceipt } from '../../../client/index.js'
+import type { VerifiedReceipt } from '../../../client/index.js'
 import { anchoredRootStateKey, type FleetBatch, fleetBatchOf, fleetLeaf } from '../../records/index.js'
 import { hashesIn } from '../archive/tree.js'
 import { GROUP_SIZE } from '../inbox.js'

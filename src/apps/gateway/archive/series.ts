@@ -3,7 +3,7 @@ import { nativeSuite } from '../../../base/crypto/native.js'
 import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../../../base/errors.js'
 import { HOUR_MS } from '../../../base/units.js'
-import { type CoreClient } from '../../../client/index.js'
+import type { CoreClient } from '../../../client/index.js'
 import { NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
 import {
   closingStateKey,

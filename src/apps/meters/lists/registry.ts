@@ -1,5 +1,5 @@
 import { EtalonError } from '../../../base/errors.js'
-import { type CoreClient } from '../../../client/index.js'
+import type { CoreClient } from '../../../client/index.js'
 import { isPassing, waitToRetry } from '../../../client/transport/busy-retry.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
