@@ -1044,8 +1044,8 @@ export const ERROR_GROUPS = {
         remedy:
           'Clients: use another replica. Operators: free space, or stop the replica and run `etalon ledger prune`. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
       },
-      // The `identity/` prefix and status 403 make clients of release 0.5.0 give up immediately. With status 429, they
-      // would retry and then report an unknown outcome.
+      // The `identity/` prefix and status 403 make clients give up immediately. With status 429, they would
+      // retry and then report an unknown outcome.
       'identity/over-budget': {
         status: 403,
         title: 'The organization has used up its daily budget',

@@ -85,6 +85,6 @@ it("a method type-checks only if its contract declares all of the method's refus
   expectTypeOf({ method }).toExtend<Contract<'own/unknown' | 'own/exists'>['methods']>()
   expectTypeOf({ method }).not.toExtend<Contract<'own/exists'>['methods']>()
   expectTypeOf({ method }).toExtend<Contract['methods']>()
-  // Programs written for release 0.1.0 treat the codes as a list of arbitrary strings.
+  // Programs may treat the codes as a list of arbitrary strings.
   expectTypeOf(method.refusals.includes('any text')).toBeBoolean()
 })

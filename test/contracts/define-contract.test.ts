@@ -156,7 +156,7 @@ describe('a contract added by vote', () => {
     expect(switchTo(network, next)).toBe(997)
   })
 
-  it('starts empty and has a different code hash if it is defined as in 0.4.0, without genesisWhenAdded', () => {
+  it('starts empty and has a different code hash if it is defined without genesisWhenAdded', () => {
     expect(switchTo(new TestNetwork([asIn040], { versions: { tokens: null } }), asIn040)).toBe(-1)
     expect(codeHashOf(asIn040, nativeSuite)).not.toBe(codeHashOf(tokens, nativeSuite))
   })

@@ -277,7 +277,7 @@ describe('a query', () => {
     })
   })
 
-  it('has the response size limit and error code of release 0.4.0 if it is defined without defineContract', async () => {
+  it('has the lower response size limit, and fails as a contract fault, if it is defined without defineContract', async () => {
     const probe = probeOf(file, (ctx) => reports.list(ctx))
     const { unlisted: _, ...asIn040 } = probe.queries.ask
     const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })

@@ -205,7 +205,7 @@ describe("an authority's update to an instrument", () => {
     ] as const) {
       expect(chain.life('correctEndorsement', from, { sinceMs }).value).toMatchObject({ key: 1, activeSinceMs })
       steps.push([chain.height, activeSinceMs])
-      // The rule of docs/reference/proofs.md, which earlier releases apply.
+      // The rule of docs/reference/proofs.md.
       const activations = chain.stored().history.filter(({ event }) => event === 'activated')
       expect(Math.min(...activations.map((it) => it.sinceMs))).toBe(activeSinceMs)
     }

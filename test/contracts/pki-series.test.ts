@@ -44,7 +44,7 @@ it('in pki 2.1.0, anchoring a record changes only one state key', async () => {
   expect(await countersOf(chain)).toEqual([11])
 })
 
-it('once a batch is anchored, pki 2.1.0 also writes the separate counter entry that release 0.1.0 reads', async () => {
+it('once a batch is anchored, pki 2.1.0 also writes the separate counter entry of pki 2.0.0', async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 1)
   expect(chain.batch(chain.batchOf('meter', 1, 9), one).code).toBe('pki/counter-replayed')
@@ -99,7 +99,7 @@ it.each(['2.1.0', '2.2.0'])(
   },
 )
 
-it('pki 2.2.0 writes every counter to two state keys, so that releases 0.1.0 and 0.2.0 can both read it', () => {
+it('pki 2.2.0 writes every counter to two state keys, in the layouts of both 2.0.0 and 2.1.0', () => {
   const chain = chainOf('2.2.0')
   const sends = [
     [1, () => chain.own('meter', one, 1)],

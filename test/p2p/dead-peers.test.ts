@@ -36,7 +36,7 @@ it("the transport skips a peer's unresponsive DNS names, and falls back to the l
   await connected()
 })
 
-it('the transport falls back to IPv4 if a /dns6 name has no IPv6 address, as earlier releases did', async () => {
+it('the transport falls back to IPv4 if a /dns6 name has no IPv6 address', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await connected()

@@ -12,7 +12,7 @@ import { ManualClock } from '../support/manual-clock.js'
 
 const STEP_MS = 10
 
-/** A server that does not pace its replies, like 0.7.0. */
+/** A server that does not pace its replies. */
 interface Peer {
   readonly bytesPerMs: number
   readonly claims?: number

@@ -24,7 +24,7 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     'types EtalonClient.quorumState: is missing',
   ],
   'a new required option': [
-    'client/client.d.ts',
+    'client/client-options.d.ts',
     CLIENT_OPTIONS,
     '$& readonly region: string;',
     'types ClientOptions.region: is now required',
@@ -278,7 +278,7 @@ export const PYTHON_CHANGES: Readonly<Record<string, Plant>> = {
 const ADDITIONS: readonly Plant[] = [
   ['index.d.ts', END, '\nexport declare const planted: number'],
   ['index.js', END, '\nexport const planted = 1'],
-  ['client/client.d.ts', CLIENT_OPTIONS, '$& readonly planted?: string;'],
+  ['client/client-options.d.ts', CLIENT_OPTIONS, '$& readonly planted?: string;'],
   ['node/monitoring/logger.d.ts', /(function createLogger\([^)]+)\)/, '$1, planted?: string)'],
   ['client/calls/verified-receipt.d.ts', 'export interface ReceiptFacts {', '$& readonly planted?: string;'],
   ['replica/interface.d.ts', 'readonly heldBytes: number;', '$& readonly planted: string;'],

@@ -33,8 +33,8 @@ export interface ProgramFile {
   readonly hash: Digest
   readonly kind: ProgramKind
   /**
-   * The profile that the program runs under (see docs/reference/program-profile.md). Without one, the program runs as
-   * it did in release 0.6.0.
+   * The profile that the program runs under (see docs/reference/program-profile.md). Without one, the host deviates
+   * from WASI.
    */
   readonly profile?: Profile | undefined
 }

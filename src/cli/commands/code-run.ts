@@ -38,7 +38,7 @@ export const run = command('run')
   .argument('<input>', 'JSON or a file: the raw data of an algorithm or a program, or {"calls": […]} for a contract')
   .option('--parameters <file>', 'JSON or a JSON file: the parameters of an algorithm (default: {})')
   .option('--attested', 'run a built algorithm as a program, with the larger budget that attesting voters give it')
-  .option('--no-profile', 'run a program without a profile, as in release 0.6.0')
+  .option('--no-profile', 'run a program without a profile, as measuring 1.2.0 does')
   .action(async (path, input, { parameters, attested, profile, json }) => {
     if (attested === true || isBinaryFile(path)) {
       const file = readProgramFile(path)

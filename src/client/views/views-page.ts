@@ -5,10 +5,7 @@ import type { ViewId } from '../../protocol/types/index.js'
 import { type Environment, fetchText } from '../transport/environment.js'
 import { problemError } from '../transport/problem-error.js'
 
-/**
- * Maximum size of a page of view links. It fits a full page of the largest views, because releases before 0.7.0 did not
- * limit a page's size.
- */
+/** Maximum size of a page of view links. It fits a full page of the largest views. */
 const PAGE_BYTES_MAX = 4 * MIB
 
 /** A response to `GET /v1/views`. Nothing in it is verified yet. */

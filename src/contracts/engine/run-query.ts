@@ -50,8 +50,8 @@ export async function runQuery(
 }
 
 /**
- * Returns the failure for an oversized answer, or `undefined` if it fits. For compatibility with earlier releases,
- * queries that do not come from `defineContract` or deployed code have the lower limit and fail as a contract fault.
+ * Returns the failure for an oversized answer, or `undefined` if it fits. Queries that do not come from
+ * `defineContract` or deployed code have the lower limit, and fail as a contract fault.
  */
 function tooLarge({ unlisted }: Query, length: number): QueryOutcome | undefined {
   const lengthMax = unlisted === true ? ANSWER_LENGTH_MAX : OUTPUT_LENGTH_MAX

@@ -134,10 +134,7 @@ export class Extent implements ExtentParts {
   }
 }
 
-/**
- * The contents of the `history` row: the ranges below the newest gap, and the backfilled ones. Releases up to 0.6.0
- * support neither.
- */
+/** The contents of the `history` row: the ranges below the newest gap, and the backfilled ones. */
 type Older = Pick<ExtentParts, 'blocks' | 'headers' | 'filled'>
 
 function readOlder(reader: RowReader): Older {

@@ -12,7 +12,7 @@ export type NoteName = typeof DAMAGE_NOTE | typeof SCRUB_NOTE
 
 /**
  * Small JSON files about the condition of a ledger. They are stored beside LevelDB's files, so they can be written when
- * LevelDB cannot, and older releases ignore them. A lost note only delays a repair until the damage is found again.
+ * LevelDB cannot. A lost note only delays a repair until the damage is found again.
  */
 export interface Notes {
   /** Returns a note's fields, or an empty object if the note is missing or unreadable. */

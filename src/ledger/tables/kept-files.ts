@@ -6,7 +6,7 @@ import type { DatabaseFolder } from './table-list.js'
 
 /**
  * The subfolder of a database that keeps the originals of replaced tables. LevelDB's repair moves the tables that it
- * cannot read there too, and no older release deletes from it.
+ * cannot read there too.
  */
 export const KEPT_FOLDER = 'lost'
 /** Release 0.8.0 leaves its originals in the second folder if it crashes during a repair. */

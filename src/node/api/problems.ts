@@ -34,8 +34,8 @@ export function reportedProblem(code: string, detail: string, retryAfterMs?: num
 }
 
 /**
- * Changes a forwarded refusal's status to 502, unless it is already retryable. Clients up to 0.5.0 would otherwise
- * count the observer's refusal as if it came from a voter.
+ * Changes a forwarded refusal's status to 502, unless it is already retryable. A client could otherwise count the
+ * observer's refusal as if it came from a voter.
  */
 export const asForwarded = (problem: Problem): Problem =>
   problem.status >= 500 || problem.status === 429 ? problem : { ...problem, status: 502 }

@@ -5,7 +5,7 @@ import type { TimeMs } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
 import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
 
-/** The `addresses` file has one hint per line. Release 0.7.0 writes and reads only the first two fields. */
+/** The `addresses` file has one hint per line. Lines written by release 0.7.0 have only the first two fields. */
 
 /** An address at which a peer has authenticated with its transport key. */
 export interface Hint {

@@ -259,6 +259,6 @@ export class VoterSearch {
 function reasonOf(error: unknown, source: ViewSource | undefined): string {
   if (error instanceof BadAnswer || error instanceof DialError) return error.message
   if (source === undefined || source.peerId === '') return 'no answer'
-  if ((error as Error).name === 'UnsupportedProtocolError') return 'it runs another network, or a release before 0.7.0'
+  if ((error as Error).name === 'UnsupportedProtocolError') return 'it runs another network'
   return 'it closed the connection, probably because no vote has admitted this replica'
 }

@@ -13,7 +13,7 @@ export interface Release {
   readonly version: string
   /** The contract versions that the replica has, excluding the built-in ones from release 0.1.0. */
   readonly contracts: readonly ContractVersion[]
-  /** Set if the replica cannot run deployed code. Releases before 0.6.0 do not check this, and never set it. */
+  /** Set if the replica cannot run deployed code. */
   readonly lacksSandbox?: true
 }
 

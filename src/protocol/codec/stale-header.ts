@@ -1,7 +1,7 @@
 /** The HTTP header with which a replica that is behind or cut off marks its answers. Its value is the reason. */
 export const STALE_HEADER = 'etalon-stale'
 
-/** The HTTP header that gives the same reason as a `StaleCode`. Replicas up to release 0.8.0 do not send it. */
+/** The HTTP header that gives the same reason as a `StaleCode`. */
 export const STALE_CODE_HEADER = 'etalon-stale-code'
 
 /**

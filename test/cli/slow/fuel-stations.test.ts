@@ -284,7 +284,7 @@ describe('the evidence on a dispenser', () => {
     expect(await warns()).toBe(true)
   })
 
-  it('shows all dispensers in the region if the file names no dispenser, as in earlier releases', async () => {
+  it('shows all dispensers in the region if the file names no dispenser', async () => {
     await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
     const { stdout } = await inProcess('verify', at('unmarked.json'))
     expect(stdout).toContain('findings on 3 dispensers of the region north')

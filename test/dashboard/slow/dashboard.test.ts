@@ -358,7 +358,7 @@ test.skipIf(!isInstalled)('the measuring page runs deployed code in the sandbox'
   await page.getByRole('definition').getByText('24.17 EUR').waitFor()
   await row.getByText('24.17 EUR').waitFor()
   expect(await page.getByLabel('Or type the salt').count()).toBe(0)
-  // The files begin with the columns of release 0.4.0.
+  // The first columns keep their positions, because programs read these files.
   for (const [title, header] of [
     ['Software', /^\W*Software\W+Version\W+Status\W+Algorithm\W+Hash of the code\W+Hash of the parameters\W/],
     ['Measuring systems', /^\W*System\W+Software\W+Operator\W+Registered\W[^\n]*Instrument\W*$/],

@@ -233,7 +233,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await table().getByText('the record is dated before the revocation').waitFor()
   })
 
-  it('exports a CSV file that keeps the columns of earlier releases, and appends columns for the signed time and for a note on omitted records', async () => {
+  it('exports a CSV file that keeps its first columns in place, and appends columns for the signed time and for a note on omitted records', async () => {
     const rows = await csvOf('stolen?signedFrom=2026-02-11&signedTo=2026-02-28')
     expect(Object.keys(rows[0] ?? {}).join()).toBe(
       'Time,Counter,Last counter of the batch,Value,Unit,Expanded uncertainty,Key at that time,Findings,Transaction,' +

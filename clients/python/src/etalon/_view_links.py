@@ -14,7 +14,7 @@ LAST_VIEW = 999_999_999
 """No view follows this one, so a replica responds with only the number of its current view."""
 PAGE_LINKS_MAX = 100
 PAGE_BYTES_MAX = 4 * 2**20
-"""Enough for a full page of the largest views, which releases before 0.7.0 did not cut short."""
+"""Enough for a full page of the largest views."""
 LINKS_PER_TIMEOUT = 32
 """Each time this many links are proven, a download gets one more timeout. A full page has more."""
 

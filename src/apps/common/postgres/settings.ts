@@ -31,7 +31,7 @@ const VARIABLES = {
   sslkey: 'PGSSLKEY',
   sslpassword: '',
   fallback_application_name: '',
-  // These node-postgres parameters are supported for compatibility with release 0.2.0.
+  // These parameters belong to node-postgres, and stored URLs contain them.
   ssl: '',
   uselibpqcompat: '',
   statement_timeout: '',
@@ -161,8 +161,8 @@ const isLocal = ({ name, address }: Place): boolean =>
 function usualSslMode(place: Place, given: Parameters, all: Parameters): SslMode {
   // With any weaker mode, whatever answers at that address could ask for the password.
   if (!isLocal(place) || all.sslrootcert === 'system') return 'verify-full'
-  // Default to `require` if there is a client certificate or `sslnegotiation` is `direct`, because release 0.2.0 never
-  // connected without TLS in those cases.
+  // Default to `require` if there is a client certificate or `sslnegotiation` is `direct`, because both make sense
+  // only with TLS.
   return given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'
 }
 

@@ -202,7 +202,7 @@ export class Archiver {
       health.report('archive', error)
       return
     }
-    // A gateway that cannot make closings still anchors records, as release 0.2.0 did, so it counts as healthy.
+    // A gateway that cannot make closings still anchors records, so it counts as healthy.
     health.clear('archive')
     health.warn(
       'not-closing',

@@ -62,8 +62,8 @@ export interface Command {
   readonly stdin: Uint8Array
   readonly surroundings: Surroundings
   /**
-   * Whether the program has a profile. If not, the host deviates from WASI in the same ways as earlier releases,
-   * because approved programs may rely on that.
+   * Whether the program has a profile. If not, the host deviates from WASI in ways that cannot change, because
+   * approved programs may rely on them.
    */
   readonly hasProfile: boolean
 }

@@ -58,7 +58,7 @@ export const propose = submitting('propose')
     'device parameter of an earlier version whose stored values this one ignores; may be repeated',
     collect,
   )
-  .option('--no-profile', 'propose a program without a profile, which runs as in release 0.6.0')
+  .option('--no-profile', 'propose a program without a profile, which runs as under measuring 1.2.0')
   .option('--source <archive>', "a program's sources and build instructions; their SHA-256 is recorded")
   .requiredOption('--certificate <reference>', 'reference of the approval certificate')
   .option('--certificate-file <file>', 'certificate file; its SHA-256 is recorded')

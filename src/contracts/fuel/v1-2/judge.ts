@@ -14,10 +14,7 @@ import {
 import type { JudgedStation } from '../v1-1/queries.js'
 import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from '../v1-1/records.js'
 
-/**
- * Judges stations in version 1.2.0. Stored results have the same meaning as in version 1.1.0, so a program from release
- * 0.4.0 reaches the same verdict.
- */
+/** Judges stations in version 1.2.0. Stored results have the same meaning as in version 1.1.0. */
 
 type Rules = StationEvidence['rules']
 

@@ -6,7 +6,7 @@ import type { ProgramRecord, TestVector } from '../v1-2/records.js'
 
 /** State that 1.3.0 adds: a program's profile, and each instrument's device parameters. */
 
-/** The rules under which a program runs. A version without a profile runs as it did in release 0.6.0. */
+/** The rules under which a program runs. A version without a profile runs as under measuring 1.2.0. */
 export type Profile = 1
 
 /** The profile of new proposals. */

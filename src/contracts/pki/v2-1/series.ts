@@ -10,7 +10,7 @@ export const ends = table<ChainEnd>(recordChains.name)
 /**
  * The layout of pki 2.1.0. The counters of the key that signed last are stored in the chain's tail, so that anchoring a
  * record changes only one state key. The other keys' counters stay in the 2.0.0 table. An instrument that has a batch,
- * or a record anchored by 2.0.0, keeps the 2.0.0 layout, because programs from release 0.1.0 read its counters there.
+ * or a record anchored by 2.0.0, keeps the 2.0.0 layout.
  */
 export const seriesInChain: OpenSeries = (state, instrument, key) => {
   const end = ends.get(state, instrument)

@@ -56,8 +56,7 @@ export const exchange = defineMethod({
     const problem = exchangeProblem(old, next, sinceMs)
     if (problem !== undefined) return ctx.refuse('pki/bad-exchange', problem)
     const cause = causeOf(ctx, instrument, reason)
-    // Retire the keys 1 ms later, so that a final reading at the time of the exchange still counts. Verifiers from
-    // earlier releases see only the retirement.
+    // Retire the keys 1 ms later, so that a final reading at the time of the exchange still counts.
     const after = { sinceMs: sinceMs + 1 }
     const keys = old.keys.filter(({ number }) => !isOver(statusAt(old, number, after.sinceMs)))
     ctx.emit('pki/exchanged', { ...cause, successor, sinceMs })

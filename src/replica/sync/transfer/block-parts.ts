@@ -20,7 +20,7 @@ import { openHead, openWhole } from './snapshot-window.js'
  * those hashes, so they can come from any peer.
  */
 
-/** The largest block that fits into a frame of a transfer, in bytes. Older releases read only whole blocks. */
+/** The largest block that fits into a frame of a transfer, in bytes. */
 const WHOLE_BYTES_MAX = 16 * 1024 * 1024 - 64
 
 /** Encodes a whole block, or only its first part (the body and the receipt hashes) if it does not fit in a frame. */

@@ -100,7 +100,7 @@ export const PROGRAMS = {
 export const DEVICES = {
   measuring_profiles: eventTable({
     about:
-      'One row per proposed program with a profile. Other programs keep the host of release 0.6.0. Requires measuring 1.3.0.',
+      'One row per proposed program with a profile. Other programs keep the host of measuring 1.2.0. Requires measuring 1.3.0.',
     added: 6,
     events: ['measuring/proposed'],
     only: ['result.profile', 1],
