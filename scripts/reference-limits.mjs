@@ -19,17 +19,20 @@ These are the limits that an operator, a client or a contract can reach. [Errors
 /** A limit belongs to the first section that matches its file. */
 const SECTIONS = [
   ['Transactions and networks', /^protocol\/(types\/|codec\/commands)/],
-  ['API and SDK', /^(node\/api|client)\/|^protocol\/codec\/(channel|idempotency|receipt-code|view-links)/],
-  ['Replica', /^(replica|node(?!\/files)|ledger|p2p)\/|^protocol\/codec\/recovery/],
-  ['Names and addresses', /^(net|apps\/postgres)\//],
+  [
+    'API and SDK',
+    /^(node\/api|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(channel|idempotency|receipt-code|view-links)/,
+  ],
+  ['Replica', /^(replica|node(?!\/files)|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/recovery/],
+  ['Names and addresses', /^(net|apps\/common\/postgres)\//],
   ['Gateway', /^apps\/gateway\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],
   ['Any contract', /^contracts\/engine\//],
   ['Code on the ledger', /^contracts\/(code|debug|sandbox)\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
-  ['Formats', /^(metrology|sealed|base\/crypto)\/|^base\/(file-json|json-limits)|^apps\/verify\/loose-keys/],
-  ['Calibration certificates', /^apps\/verify\/dcc\//],
-  ['Signers and time stamps', /^apps\/(timestamp|verify\/(age|x509))\//],
+  ['Formats', /^(metrology|sealed|base\/crypto)\/|^base\/(file-json|json-limits)|^apps\/records\/offline\/loose-keys/],
+  ['Calibration certificates', /^apps\/certificates\/dcc\//],
+  ['Signers and time stamps', /^apps\/(timestamp|common\/x509)\//],
   ['Command-line files and tables', /^(cli|apps|node\/files)\//],
 ]
 

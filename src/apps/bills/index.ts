@@ -34,19 +34,16 @@ export { byCounter, isNextCharge } from './series/counters.js'
 export { chargeKey, type SeriesCharge } from './series/energy.js'
 export {
   parseSeries,
-  SERIES_CLOSINGS_MAX,
-  SERIES_ENTRIES_MAX,
-  SERIES_LENGTH_MAX,
   SERIES_TIME_MS_MAX,
   type SeriesClosing,
   type SeriesEntry,
   type SeriesFile,
-  tooLarge,
 } from './series/file.js'
 export { makesIncomplete, type Period, type SeriesFinding } from './series/findings.js'
 export { fitsName, fitsOutlet, SESSION_APART_MS } from './series/line.js'
 export { cleanAmount, withPlaces } from './series/precision.js'
 export type { SignatureCheck } from './series/records.js'
+export { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX, tooLarge } from './series/size.js'
 export type { BillLine } from './series/sources.js'
 export { type SeriesSum, sumSeries } from './series/sum.js'
 export { isPlausible, statedTimeOf } from './series/uncertain-time.js'

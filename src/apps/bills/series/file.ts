@@ -7,24 +7,10 @@ import { integer, list, optional, record, type Shape, text } from '../../../base
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { Digest, TimeMs } from '../../../protocol/types/index.js'
 import { entryProblem } from '../../records/index.js'
+import { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX, tooLarge, VALUES_MAX } from './size.js'
 
 /** The series file format: an instrument's records for a period, with the proof that none is omitted. */
 
-/**
- * Maximum length of a series file. A year of 15-minute readings takes about half of this.
- * @limit characters. Beyond the limit: `proof/too-large`
- */
-export const SERIES_LENGTH_MAX = 33_554_432
-/**
- * Maximum number of entries in a series, whether disclosed or hidden.
- * @limit entries. Beyond the limit: `proof/too-large`
- */
-export const SERIES_ENTRIES_MAX = 131_072
-/**
- * Maximum number of closings in a series.
- * @limit closings. Beyond the limit: `proof/too-large`
- */
-export const SERIES_CLOSINGS_MAX = 8_192
 /** The latest time that a series can contain: the last millisecond of the year 9999. */
 export const SERIES_TIME_MS_MAX = 253_402_300_799_999
 
@@ -107,12 +93,6 @@ const series = record<SeriesFile>({
 })
 
 /**
- * Creates the error for an oversized series.
- * @param excess the limit that it exceeds, such as `has more than 8192 closings`
- */
-export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/too-large', `the series ${excess}`)
-
-/**
  * Parses a series and validates its structure, without verifying any proof.
  * @throws EtalonError `proof/too-large`, `proof/not-a-proof`, `proof/not-proven`, `release/newer`
  */
@@ -136,13 +116,6 @@ export function parseSeries(content: string): SeriesFile {
   return file as SeriesFile
 }
 
-/**
- * Maximum number of JSON values in a series, which is more than a valid one has.
- *
- * Parsing many millions of values takes seconds and gigabytes.
- * @limit values. Beyond the limit: `proof/too-large`
- */
-const VALUES_MAX = SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10
 /**
  * Maximum nesting depth of a series.
  * @limit levels. Beyond the limit: `proof/too-large`

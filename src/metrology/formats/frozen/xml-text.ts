@@ -4,7 +4,7 @@ import type { Problem } from './problem.js'
  * A strict XML parser for meter records. It rejects document type declarations, and therefore custom entities, and
  * limits the nesting and the number of elements. The caller must limit the length. Namespace prefixes are dropped from
  * element names, because senders use different ones. Calibration certificates need canonical XML, so they use
- * verify/dcc/xml.ts instead.
+ * apps/certificates/dcc/xml.ts instead.
  */
 export interface XmlElement {
   /** The local name, without a namespace prefix. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX } from '../../../../src/apps/bills/series/file.js'
+import { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX } from '../../../../src/apps/bills/series/size.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { LightClient, parseGenesis, readSeries, SERIES_FINDINGS } from '../../../../src/entries/client.js'
 import { testGenesis } from '../../../support/in-process.js'
