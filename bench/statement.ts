@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
-import { inventStations, statementLines } from '../src/apps/fuel/demo/statements.js'
+import { inventStations, statementLines } from '../src/apps/fuel/invented/statements.js'
 import { Random } from '../src/base/random.js'
 
 /** What it costs to survey a fleet's large statement. */

@@ -28,7 +28,7 @@ function lastSixMonths() {
  * @returns {Promise<{ register: string, level: string, counter: string }>}
  */
 export async function inventSurveys(load) {
-  const { inventStations, registerText, statementLines } = await load('apps/fuel/demo/statements.js')
+  const { inventStations, registerText, statementLines } = await load('apps/fuel/invented/statements.js')
   const { Random } = await load('base/random.js')
   const random = new Random(1)
   const stations = inventStations(random, 8, 0.003)
@@ -44,8 +44,8 @@ export async function inventSurveys(load) {
  * @param {string} folder
  */
 export async function inventClub(load, folder) {
-  const { inventStations, registerText } = await load('apps/fuel/demo/statements.js')
-  const { writeDriver } = await load('apps/fuel/demo/club.js')
+  const { inventStations, registerText } = await load('apps/fuel/invented/statements.js')
+  const { writeDriver } = await load('apps/fuel/invented/club.js')
   const { Random } = await load('base/random.js')
   const random = new Random(2)
   const stations = inventStations(random, 8, 0.003)
@@ -81,7 +81,7 @@ function germanRow(level, odometer) {
  * @returns {Promise<{ register: string, statements: Buffer[] }>}
  */
 export async function inventPumps(load) {
-  const { inventStations, registerText, statementLines } = await load('apps/fuel/demo/statements.js')
+  const { inventStations, registerText, statementLines } = await load('apps/fuel/invented/statements.js')
   const { Random } = await load('base/random.js')
   const stations = inventStations(new Random(3), 8, 0.003).map((it, i) => ({
     ...it,

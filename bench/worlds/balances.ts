@@ -1,4 +1,4 @@
-import { inventStations } from '../../src/apps/fuel/demo/statements.js'
+import { inventStations } from '../../src/apps/fuel/invented/statements.js'
 import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
 import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.js'
 import { Random } from '../../src/base/random.js'

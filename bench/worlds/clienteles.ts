@@ -5,7 +5,7 @@ import {
   normal,
   popularStation,
   uniform,
-} from '../../src/apps/fuel/demo/statements.js'
+} from '../../src/apps/fuel/invented/statements.js'
 import type { Random } from '../../src/base/random.js'
 import { DAY_MS } from '../../src/base/units.js'
 

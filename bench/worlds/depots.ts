@@ -3,7 +3,7 @@ import {
   type InventedStation,
   statementLines,
   uniform,
-} from '../../src/apps/fuel/demo/statements.js'
+} from '../../src/apps/fuel/invented/statements.js'
 import type { Random } from '../../src/base/random.js'
 import { HOUR_MS } from '../../src/base/units.js'
 

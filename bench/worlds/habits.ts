@@ -1,4 +1,4 @@
-import { type InventedStation, normal, uniform } from '../../src/apps/fuel/demo/statements.js'
+import { type InventedStation, normal, uniform } from '../../src/apps/fuel/invented/statements.js'
 import type { Random } from '../../src/base/random.js'
 import { DAY_MS, HOUR_MS } from '../../src/base/units.js'
 import type { SurveyMethod } from '../../src/contracts/index.js'

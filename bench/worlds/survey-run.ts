@@ -6,7 +6,7 @@ import {
   type InventedStation,
   inventStations,
   statementLines,
-} from '../../src/apps/fuel/demo/statements.js'
+} from '../../src/apps/fuel/invented/statements.js'
 import { placeKey } from '../../src/apps/fuel/readers/places.js'
 import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
 import { readStatement } from '../../src/apps/fuel/readers/statement.js'

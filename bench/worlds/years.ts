@@ -1,4 +1,4 @@
-import { type InventedStation, inventStations } from '../../src/apps/fuel/demo/statements.js'
+import { type InventedStation, inventStations } from '../../src/apps/fuel/invented/statements.js'
 import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
 import { monthOf } from '../../src/apps/fuel/surveys/period.js'
 import { sumOf } from '../../src/apps/fuel/surveys/statistics.js'

@@ -1,4 +1,4 @@
-import { type InventedFleet, inventStations, statementLines } from '../../src/apps/fuel/demo/statements.js'
+import { type InventedFleet, inventStations, statementLines } from '../../src/apps/fuel/invented/statements.js'
 import { Random } from '../../src/base/random.js'
 
 export const STATIONS = inventStations(new Random(1), 16, 0.003)

@@ -1,4 +1,4 @@
-import { normal, uniform } from '../../src/apps/fuel/demo/statements.js'
+import { normal, uniform } from '../../src/apps/fuel/invented/statements.js'
 import { Random } from '../../src/base/random.js'
 import { DAY_MS, HOUR_MS } from '../../src/base/units.js'
 import { SHORT, STATIONS } from './statements.js'

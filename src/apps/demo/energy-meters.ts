@@ -1,8 +1,8 @@
 import { timedRecordStatement } from '../../metrology/rules/pki/statements.js'
-import type { Stage } from '../common/stage.js'
 import { anchoredRecords } from '../records/index.js'
 import { approveType, enrollMeter } from './enrollment.js'
 import { type Meter, signText } from './meter.js'
+import type { Stage } from './stage.js'
 
 /** A simulated energy meter. */
 export interface EnergyMeter extends Meter {

@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey } from 'node:crypto'
 import type { MethodArgs } from '../../client/index.js'
-import type { Stage } from '../common/stage.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
+import type { Stage } from './stage.js'
 
 /** How the demo's instruments enter legal service: type approval, registration, endorsement and verification. */
 

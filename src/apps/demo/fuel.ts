@@ -6,8 +6,8 @@ import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import type { Random } from '../../base/random.js'
 import type { MemberKey } from '../../client/index.js'
 import { createSigner } from '../../node/keys/signer.js'
-import type { Scene, Stage } from '../common/stage.js'
 import { commitArguments, commitReading, revealArguments } from '../fuel/index.js'
+import type { Scene, Stage } from './stage.js'
 
 /** The stations of the analysed region, and those of a second region where an inspection found under-delivery. */
 const STATIONS = ['airport', 'bridge', 'harbour', 'market']

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { DAY_MS } from '../../base/units.js'
 import { replaceFile } from '../../platform/replace-file.js'
-import type { Stage } from '../common/stage.js'
 import { approveType, enroll } from './enrollment.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
 import { energyReading, ocmfRecord } from './ocmf.js'
+import type { Stage } from './stage.js'
 
 /** Households whose meters send a reading every 15 minutes to a gateway. The manufacturer operates them. */
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { MethodArgs } from '../../client/index.js'
-import type { Scene } from '../common/stage.js'
+import type { Scene } from './stage.js'
 
 type Entry = MethodArgs<'logbook', 'record'>
 

@@ -1,5 +1,5 @@
-import type { Scene } from '../common/stage.js'
 import { approveType, enrollMeter } from './enrollment.js'
+import type { Scene } from './stage.js'
 
 const APPROVAL = 'DE-26-MI004-0017'
 

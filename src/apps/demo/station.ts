@@ -2,11 +2,11 @@ import { createPrivateKey, sign } from 'node:crypto'
 import { join } from 'node:path'
 import { DAY_MS, HOUR_MS } from '../../base/units.js'
 import { replaceFile } from '../../platform/replace-file.js'
-import type { Stage } from '../common/stage.js'
 import { approveType, enroll } from './enrollment.js'
 import { callDemoGateway } from './households.js'
 import { makeMeter, newKey, proposal } from './meter.js'
 import { ocmfRecord, ocmfTime } from './ocmf.js'
+import type { Stage } from './stage.js'
 
 /** A charging station that signs each session as a single OCMF record, as many stations in Germany do. */
 

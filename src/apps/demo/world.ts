@@ -8,7 +8,6 @@ import { CoreClient, type Identity, type VerifiedReceipt } from '../../client/in
 import type { Entries } from '../../node/api/responses.js'
 import type { LocalCluster } from '../../node/cluster/local-cluster.js'
 import { createSigner } from '../../node/keys/signer.js'
-import type { Scene, Stage, Submit } from '../common/stage.js'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
 import { fuelScene } from './fuel.js'
 import { governanceScene } from './governance.js'
@@ -19,6 +18,7 @@ import { measuringScene } from './measuring.js'
 import { privacyScene } from './privacy.js'
 import { recallScene } from './recall.js'
 import { downloadFromSmartMeter } from './smart-meter.js'
+import type { Scene, Stage, Submit } from './stage.js'
 import { chargeAtStation, saveSession } from './station.js'
 
 const PAUSE_MS = 200

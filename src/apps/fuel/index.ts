@@ -1,7 +1,15 @@
 /** Fuel dispenser surveillance: reads statements and tank logs, runs surveys, and reports their results. */
 
 export { commitArguments, commitReading, revealArguments } from './commitments.js'
-export { DEMO_CLUB, DEMO_REGION, DEMO_STATEMENT, surveyScene } from './demo/survey.js'
+export { writeDriver } from './invented/club.js'
+export {
+  type InventedFleet,
+  type InventedStation,
+  inventStations,
+  type PumpPicker,
+  registerText,
+  statementLines,
+} from './invented/statements.js'
 export { pumpOf } from './readers/pumps.js'
 export { fileName } from './readers/refuel.js'
 export { LOCATED_COLUMNS, REGISTER_COLUMNS, readLocatedStations, readRegister } from './readers/register.js'

@@ -3,14 +3,17 @@ import { join, sep } from 'node:path'
 import type { CodeFile } from '../../apps/code/index.js'
 import { isBuiltFile, readBuiltFile } from '../../apps/code/index.js'
 import {
+  DEMO_CLUB,
+  DEMO_REGION,
+  DEMO_STATEMENT,
   DemoWorld,
   HOUSEHOLD_OPERATOR,
   SERIES_FILE,
   SESSION_FILE,
   SMART_METER_FILE,
   startDemoGateway,
+  surveyScene,
 } from '../../apps/demo/index.js'
-import { DEMO_CLUB, DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../apps/fuel/index.js'
 import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/index.js'
 import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.js'
 import { type ClusterReplica, LocalCluster } from '../../node/cluster/local-cluster.js'

@@ -8,8 +8,8 @@ import {
   DuckDBTimestampTZValue,
   type DuckDBValue,
 } from '@duckdb/node-api'
-import type { Submit } from '../../../src/apps/common/stage.js'
 import { type Meter, makeMeter, proposal, signText } from '../../../src/apps/demo/meter.js'
+import type { Submit } from '../../../src/apps/demo/stage.js'
 import type { Row } from '../../../src/apps/export/tables/rows.js'
 import { TABLE_NAMES, TABLES, type TableName } from '../../../src/apps/export/tables/schema.js'
 import { toHex } from '../../../src/base/bytes.js'

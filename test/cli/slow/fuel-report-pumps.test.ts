@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { registerText } from '../../../src/apps/fuel/demo/statements.js'
+import { registerText } from '../../../src/apps/fuel/invented/statements.js'
 import { monthOf } from '../../../src/apps/fuel/surveys/period.js'
 import { readReportFile, surveyIdOf } from '../../../src/apps/fuel/surveys/report-file.js'
 import { Random } from '../../../src/base/random.js'

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { normal, uniform } from '../../../../src/apps/fuel/demo/statements.js'
+import { normal, uniform } from '../../../../src/apps/fuel/invented/statements.js'
 import { placeKey } from '../../../../src/apps/fuel/readers/places.js'
 import { readStatement } from '../../../../src/apps/fuel/readers/statement.js'
 import { resultsOf } from '../../../../src/apps/fuel/surveys/results.js'

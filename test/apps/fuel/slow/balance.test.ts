@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { HABIT_STATIONS, HABITS, type Habit, habitStatement } from '../../../../bench/worlds/habits.js'
-import { inventStations } from '../../../../src/apps/fuel/demo/statements.js'
+import { inventStations } from '../../../../src/apps/fuel/invented/statements.js'
 import type { Refuel } from '../../../../src/apps/fuel/readers/refuel.js'
 import { readStatement } from '../../../../src/apps/fuel/readers/statement.js'
 import { balanceOf } from '../../../../src/apps/fuel/surveys/balance/balance.js'

@@ -1,21 +1,24 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Random } from '../../../base/random.js'
-import { monthNumber, monthStartMs } from '../../../contracts/fuel/v1-1/months.js'
-import type { Scene } from '../../common/stage.js'
-import { readRegister } from '../readers/register.js'
-import { listStations, planImport } from '../surveys/listings.js'
-import { prepareReport, submitReport } from '../surveys/report.js'
-import { defaultPathOf, keepReport } from '../surveys/report-file.js'
-import { writeDriver } from './club.js'
+import { Random } from '../../base/random.js'
+import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import {
+  defaultPathOf,
   type InventedFleet,
   type InventedStation,
   inventStations,
+  keepReport,
+  listStations,
   type PumpPicker,
+  planImport,
+  prepareReport,
+  readRegister,
   registerText,
   statementLines,
-} from './statements.js'
+  submitReport,
+  writeDriver,
+} from '../fuel/index.js'
+import type { Scene } from './stage.js'
 
 export const DEMO_REGION = 'exampleton'
 /** File names. The register is in the network's folder, and each statement in its organization's folder. */
