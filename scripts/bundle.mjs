@@ -1,5 +1,5 @@
 // Bundles the CLI and the library with their dependencies. Node loads a few large files several times faster than 2,000
-// small ones.
+// small ones, and npm need not install what the bundles contain. Other bundlers, also for browsers, start from them too.
 
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
@@ -14,12 +14,23 @@ import { pureDoors } from './pure-doors.mjs'
 import { leaveOutUnreached } from './unreached.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-/** Packages that load native code or workers by their path. */
-const EXTERNAL = ['level', /^libxml2-wasm/, /^rolldown/, 'sodium-native']
+/** Packages that load native code or workers by their path, and `leven`, which is in the tarball (see prepare.mjs). */
+const EXTERNAL = ['level', 'leven', /^libxml2-wasm/, /^rolldown/, 'sodium-native']
 /** pino is one of them too. Fastify's `require` of it becomes an import, which the bundler of a host program can follow. */
 const pinoOutside = () => esmExternalRequirePlugin({ external: ['pino'] })
 /** The host program decides what these resolve to: its platform's WebSocket, and its own copy of the tracing API. */
 const CHOSEN_BY_THE_HOST = ['#web-socket', '@opentelemetry/api']
+
+/**
+ * The library's `require`, for the Node modules that its CommonJS dependencies load. The bundler's own imports
+ * `node:module` into every chunk, which no browser has, and needs `import.meta.url`, which a host's CommonJS bundle
+ * lacks. It throws for anything else, so that `ws` does without its optional add-ons.
+ */
+const REQUIRE_BUILT_IN = `function require(name) {
+	const found = process.getBuiltinModule(name);
+	if (found === undefined) throw new Error("Cannot find module " + name);
+	return found;
+}`
 
 const COMPILED = join(root, 'dist/src/')
 const SEALED = join(COMPILED, 'sealed/')
@@ -50,10 +61,10 @@ const hostChoosesOutside = {
  * Writes dist/bundle/NAME. Its entry points share their chunks, so each class exists once.
  * @param {string} name
  * @param {Record<string, string>} input the compiled module of each entry point
- * @param {{ plugins?: readonly import('rolldown').Plugin[], keepNames?: boolean }} options
+ * @param {{ plugins?: readonly import('rolldown').Plugin[] } & import('rolldown').OutputOptions} options
  * @returns {Promise<string>} the licenses of the bundled packages
  */
-async function writeBundle(name, input, { plugins = [], keepNames = false } = {}) {
+async function writeBundle(name, input, { plugins = [], ...options } = {}) {
   // As deep as the folders of dist/src, so that URLs relative to a module remain valid.
   const folder = join(root, 'dist/bundle', name)
   const bundle = await rolldown({
@@ -69,7 +80,7 @@ async function writeBundle(name, input, { plugins = [], keepNames = false } = {}
   })
   rmSync(folder, { recursive: true, force: true })
   const comments = { jsdoc: false, legal: true }
-  const { output } = await bundle.write({ dir: folder, chunkFileNames: '[name].js', comments, keepNames })
+  const { output } = await bundle.write({ dir: folder, chunkFileNames: '[name].js', comments, ...options })
   for (const file of output) {
     if (file.type === 'chunk') writeFileSync(join(folder, file.fileName), escapeBeyondLatin1(file.code))
   }
@@ -77,22 +88,24 @@ async function writeBundle(name, input, { plugins = [], keepNames = false } = {}
   return licensesOf(output)
 }
 
-/** @returns {Record<string, string>} the module behind each bundled entry point in `exports` */
+/** @returns {Record<string, string>} the compiled module behind each entry point in `exports` */
 function libraryEntries() {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  return Object.fromEntries(Object.values(exports).map((entry) => [basename(entry.node, '.js'), entry.default]))
+  const inputOf = (entry) => [basename(entry.default, '.js'), entry.types.replace(/\.d\.ts$/, '.js')]
+  return Object.fromEntries(Object.values(exports).map(inputOf))
 }
 
 const libraryLicenses = await writeBundle(
   'library',
   { ...libraryEntries(), ...SIGNATURE_WORKER },
   // Programs can read the names of exported classes and functions.
-  { plugins: [hostChoosesOutside], keepNames: true },
+  { plugins: [hostChoosesOutside], keepNames: true, polyfillRequire: false, intro: REQUIRE_BUILT_IN },
 )
 writeFileSync(join(root, 'dist/bundle/library/licenses.txt'), libraryLicenses)
 
 const cliLicenses = await writeBundle('cli', {
   main: 'dist/src/cli/main.js',
+  attacker: 'dist/src/apps/benchmark/attacker/main.js',
   'judge-worker': 'dist/src/apps/gateway/sorting/judge-worker.js',
   ...SIGNATURE_WORKER,
   'program-host': 'dist/src/apps/measuring/attestation/program-host.js',

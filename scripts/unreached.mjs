@@ -1,15 +1,10 @@
-// Keeps compiled modules out of the package if no program can load them. The command line has its own bundle.
+// Keeps compiled modules out of the package if no program can load them. The command line and the library have bundles.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { portablePath } from '../dist/src/platform/files.js'
 
-/** What the bundle of the command line loads by its path. */
-const LOADED_BY_THE_COMMAND = [
-  'sealed/',
-  'contracts/sandbox/guest/',
-  'apps/benchmark/ordering-contract.js',
-  'apps/benchmark/attacker/main.js',
-]
+/** What the bundles load by its path. It may import no package, because npm installs almost none. */
+const LOADED_BY_PATH = ['sealed/', 'contracts/sandbox/guest/', 'apps/benchmark/ordering-contract.js']
 /** A relative path in an import, an export or the URL of a worker. */
 const RELATIVE_PATH = /(?:from |import |import\(|new URL\()['"](\.\.?\/[^'"]+)\.js['"]/g
 
@@ -39,13 +34,13 @@ function compiledFiles(root) {
   const compiled = join(root, 'dist/src')
   const { exports, imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const targets = [...Object.values(exports), imports['#web-socket']].flatMap(Object.values)
-  const named = targets.filter((path) => path.startsWith('./')).map((path) => join(root, path))
+  const named = targets.filter((path) => path.startsWith('./dist/src/')).map((path) => join(root, path))
   const files = readdirSync(compiled, { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.(js|d\.ts)$/.test(name))
     .map((name) => join(compiled, name))
   const nameOf = (file) => portablePath(compiled, file)
   const loaded = files.filter(
-    (file) => file.endsWith('.js') && LOADED_BY_THE_COMMAND.some((it) => nameOf(file).startsWith(it)),
+    (file) => file.endsWith('.js') && LOADED_BY_PATH.some((it) => nameOf(file).startsWith(it)),
   )
   return { files, reached: reachedFrom([...named, ...loaded]) }
 }

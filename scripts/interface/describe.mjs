@@ -120,8 +120,9 @@ export async function describeBuild(build) {
   const load = (path) => import(pathToFileURL(join(build, 'dist/src', path)).href)
   const { exports, bin } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8'))
   const values = []
-  for (const [entry, { default: path }] of Object.entries(exports)) {
-    const module = await import(pathToFileURL(join(build, path)).href)
+  for (const [entry, { types }] of Object.entries(exports)) {
+    // The compiled module, like all that is described here. A bundle may be older.
+    const module = await import(pathToFileURL(join(build, types.replace(/\.d\.ts$/, '.js'))).href)
     values.push(
       ...Object.entries(module).map(([name, value]) => [`${join('etalon', entry)} ${typeof value}s`, [`.${name}`]]),
     )

@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest'
 interface Manifest {
   readonly version: string
   readonly dependencies?: Readonly<Record<string, string>>
+  readonly devDependencies?: Readonly<Record<string, string>>
 }
 
 const manifestOf = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
@@ -43,7 +44,8 @@ describe('consensus-critical packages', async () => {
       .map((file) => join(folder, file)),
   )
   const packages = await packagesOf(sources)
-  const pinned = manifestOf('.').dependencies ?? {}
+  // The bundles contain most of them, and an installation from git builds the bundles.
+  const pinned = { ...manifestOf('.').dependencies, ...manifestOf('.').devDependencies }
 
   it('are detected even if they are imported indirectly or loaded with `require`', () => {
     expect(packages).toEqual(expect.arrayContaining(['@scure/base', 'protobufjs', 'sodium-native', 'typebox']))

@@ -8,9 +8,9 @@ import { describe, expect, it } from 'vitest'
 
 const FOLDER = 'dist/bundle/library'
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'))
-const ENTRIES = Object.entries<{ default: string }>(exports).map(([path, entry]) => ({
+const ENTRIES = Object.entries<{ types: string }>(exports).map(([path, entry]) => ({
   name: join('etalon', path),
-  unbundled: entry.default,
+  unbundled: entry.types.replace(/\.d\.ts$/, '.js'),
 }))
 
 /** Runs the body of an async function in a new process, and returns its result. */

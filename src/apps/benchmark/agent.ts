@@ -95,7 +95,7 @@ type Progress = Pick<NodeStatus, 'leader' | 'regency' | 'finalized'> & { readonl
 /** Counters of a replica since its process started. */
 export type Counters = Readonly<Record<'bytesSent' | 'transactions', number>>
 
-const ATTACKER = compiledFile('src/apps/benchmark/attacker/main.js')
+const ATTACKER = compiledFile('bundle/cli/attacker.js')
 /** How long a slow replica runs between two pauses. */
 const AWAKE_MS = 50
 

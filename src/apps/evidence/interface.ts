@@ -4,14 +4,16 @@ import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import type { SeriesOptions, SeriesVerdict, SmartMeterVerdict } from '../bills/index.js'
 import type { CertificateVerdict } from '../certificates/index.js'
-import type { Undecided } from '../common/undecided.js'
-import type { FuelEvidence } from '../fuel/index.js'
+import type { FuelEvidence } from '../fuel/reports/evidence.js'
 import type { LogExport } from '../logbook/index.js'
 import type { BatchRecordVerdict, FleetRecordVerdict } from '../records/index.js'
+import type { Age } from '../timestamp/age/report.js'
 import type { ExportSummary } from './block-export.js'
 import type { DivergenceVerdict } from './divergence-verdict.js'
 import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
+
+export type { Age }
 
 /**
  * Options for `verifyEvidence`, including what the caller trusts. Each option applies to certain file types, and

@@ -1,6 +1,6 @@
 import { MIB } from '../../base/units.js'
 import type { Digest } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../replica/index.js'
+import type { ReplicaContext, ReplicaModules } from '../../replica/context.js'
 import type { AttestationAnswer, NodeStatus } from './responses.js'
 
 export interface ProgramLimits {

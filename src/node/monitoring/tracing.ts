@@ -24,6 +24,15 @@ interface Traced {
 /** Handles a replica event. `written` holds the blocks that the event reports as written. */
 export type Observer = (event: ReplicaEvent, now: number, written: ReadonlyMap<Height, BlockTimes>) => void
 
+async function loadOpenTelemetry(): Promise<OpenTelemetry> {
+  // Only a `try` tells webpack that the package is optional.
+  try {
+    return await import('@opentelemetry/api')
+  } catch (cause) {
+    throw new EtalonError('config/no-opentelemetry', 'cannot load @opentelemetry/api', { cause })
+  }
+}
+
 /**
  * Returns an observer that writes spans of sampled transactions, or `undefined` if the config does not ask for traces.
  * @throws EtalonError `config/no-opentelemetry`
@@ -34,9 +43,7 @@ export async function createTracing(
   logger: Logger,
 ): Promise<Observer | undefined> {
   if (share === 0) return undefined
-  const api = await import('@opentelemetry/api').catch((cause: unknown) => {
-    throw new EtalonError('config/no-opentelemetry', 'cannot load @opentelemetry/api', { cause })
-  })
+  const api = await loadOpenTelemetry()
   const probe = api.trace.getTracer('etalon').startSpan('probe')
   if (!api.isSpanContextValid(probe.spanContext())) {
     logger.warn({}, 'no OpenTelemetry SDK is registered, so no traces are written; see docs/how-to/monitor.md')
