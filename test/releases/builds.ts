@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { RELEASES, releasesFolder } from '../../scripts/releases.mjs'
@@ -16,7 +16,9 @@ export function releaseFolder(release: string): string {
   return folder
 }
 
-/** Imports a compiled module of a released build, such as `src/contracts/index.js`. */
-export async function importReleased<T>(release: string, path: string): Promise<T> {
-  return (await import(/* @vite-ignore */ pathToFileURL(join(releaseFolder(release), 'dist', path)).href)) as T
+/** Imports an entry point of a released build, such as `./client`. Its file differs between releases. */
+export async function importReleased<T>(release: string, entry: string): Promise<T> {
+  const folder = releaseFolder(release)
+  const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+  return (await import(/* @vite-ignore */ pathToFileURL(join(folder, exports[entry].default)).href)) as T
 }

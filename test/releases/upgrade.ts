@@ -96,8 +96,8 @@ async function replace(id: number, release: string): Promise<void> {
 
 /** A network that the previous release founds and runs, under a load from the client of that release. */
 async function found(): Promise<void> {
-  const { LocalCluster } = await importReleased<typeof Node>(PREVIOUS, 'src/index.js')
-  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(PREVIOUS, 'src/entries/client.js')
+  const { LocalCluster } = await importReleased<typeof Node>(PREVIOUS, '.')
+  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(PREVIOUS, './client')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
   released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(PREVIOUS), 'dist/bundle/cli/main.js'), 'start'])

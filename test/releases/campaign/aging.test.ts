@@ -12,7 +12,7 @@ const RUNS = releasesSince('5a07349').flatMap((release) => agingSeeds(6).map((se
 it.each(RUNS)(
   'a new replica fetches the whole history of a network that was founded with release %s, seed %i',
   async (release, seed) => {
-    const { LocalCluster: founder } = await importReleased<typeof Node>(release, 'src/index.js')
+    const { LocalCluster: founder } = await importReleased<typeof Node>(release, '.')
     const program = etalonStart(join(releaseFolder(release), 'dist/bundle/cli/main.js'))
     const hasPruneWait = releasesSince('7b6623d').includes(release)
     await ageAndJoin(seed, { program, founder, hasPruneWait, isPrevious: release === PREVIOUS })
