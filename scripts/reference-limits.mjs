@@ -1,5 +1,5 @@
 // Generates docs/reference/limits.md from the constants whose doc comment ends with a tag of the form
-// `@limit UNIT. Beyond the limit: CONSEQUENCE`.
+// `@limit UNIT. Beyond the limit: CONSEQUENCE`, and docs/internals/bounds.md from those with `@bound` in its place.
 import { readdirSync, readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import ts from 'typescript'
@@ -14,7 +14,12 @@ const SOURCES = new URL('../src/', import.meta.url)
 const HEADER = `# Limits
 
 These are the limits that an operator, a client or a contract can reach. [Errors](errors.md) explains the codes. The genesis file sets further limits, the
-[network parameters](configuration.md#network-parameters). \`npm run codegen\` generates this page from the code.`
+[network parameters](configuration.md#network-parameters). \`npm run codegen\` generates this page from the code, and another with the [internal bounds](../internals/bounds.md).`
+
+const BOUNDS_HEADER = `# Internal bounds
+
+These bounds protect a process from faulty peers and crafted files, size its caches and queues, or shorten its reports. Ordinary use does not reach them, or
+needs no action when it does. [Limits](../reference/limits.md) has those that users can meet. \`npm run codegen\` generates both pages from the code.`
 
 /** A limit belongs to the first section that matches its file. */
 const SECTIONS = [
@@ -59,16 +64,17 @@ function commentOf(node) {
   const [, text = ''] = /.*\/\*\*(.*?)\*\/\s*$/s.exec(comment) ?? []
   // Paragraphs after the first explain the value to maintainers.
   return text
-    .replace(/\n\s*\*\n.*?(?=@limit)/s, ' ')
+    .replace(/\n\s*\*\n.*?(?=@limit|@bound)/s, ' ')
     .replace(/\s*\n\s*\*?\s*/g, ' ')
     .trim()
 }
 
 /**
  * Returns the limits of one source file. A value may be computed from units, and from other constants of the same file.
+ * @param {'@limit' | '@bound'} tag
  * @throws if a tag is malformed, or is not at a constant or at a property of one
  */
-export function limitsOf(file, text) {
+export function limitsOf(file, text, tag = '@limit') {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true)
   const constants = source.statements.filter(ts.isVariableStatement).map((node) => {
     const [{ name, initializer }] = node.declarationList.declarations
@@ -88,10 +94,10 @@ export function limitsOf(file, text) {
   }
   const limits = [...constants, ...properties].flatMap(({ node, name, initializer }) => {
     const comment = (file.startsWith('sealed/') ? SEALED[name?.getText()] : commentOf(node)) ?? ''
-    const [, meaning, unit, beyond] = /^(.+) @limit ([^.]+)\. Beyond the limit: (.+)$/.exec(comment) ?? []
+    const [, meaning, unit, beyond] = new RegExp(`^(.+) ${tag} ([^.]+)\\. Beyond the limit: (.+)$`).exec(comment) ?? []
     return meaning === undefined ? [] : [{ file, meaning, limit: amount(Number(evaluate(initializer)), unit), beyond }]
   })
-  if (limits.length < text.split('@limit').length - 1) throw new Error(`${file}: a @limit is malformed or misplaced`)
+  if (limits.length < text.split(tag).length - 1) throw new Error(`${file}: a ${tag} is malformed or misplaced`)
   return limits
 }
 
@@ -125,13 +131,13 @@ function tablesOf(rows) {
   return others.length === 0 ? shared : [table(['what', 'limit', 'beyond the limit'], others), ...shared]
 }
 
-function sections() {
+function sections(tag) {
   const limits = readdirSync(SOURCES, { recursive: true })
     .filter((file) => file.endsWith('.ts'))
     .sort()
     .map((file) => [file, readFileSync(new URL(file, SOURCES), 'utf8')])
-    .filter(([file, text]) => file.startsWith('sealed/') || text.includes('@limit'))
-    .flatMap(([file, text]) => limitsOf(file, text))
+    .filter(([file, text]) => file.startsWith('sealed/') || text.includes(tag))
+    .flatMap(([file, text]) => limitsOf(file, text, tag))
   const rows = new Map(SECTIONS.map(([title]) => [title, []]))
   for (const { file, meaning, limit, beyond } of limits) {
     const [title] = SECTIONS.find(([, files]) => files.test(file)) ?? []
@@ -193,4 +199,6 @@ Each file was generated, and read by a new process of Node 26 on 64-bit Linux. T
 Peak memory is the process's largest resident set (\`VmHWM\`), of which Node and etalon take about 70 MiB. A command also needs heap for what it keeps,
 such as a survey's refuels or a logbook export's entries.`
 
-export const limitsPage = () => `${[HEADER, ...sections(), MEMORY, costs(), budgets()].join('\n\n')}\n`
+export const limitsPage = () => `${[HEADER, ...sections('@limit'), MEMORY, costs()].join('\n\n')}\n`
+
+export const boundsPage = () => `${[BOUNDS_HEADER, ...sections('@bound'), budgets()].join('\n\n')}\n`

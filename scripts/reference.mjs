@@ -17,6 +17,7 @@ const PAGES = {
   'docs/reference/errors.md': async (text) => (await import('./reference-errors.mjs')).errorsPage(text),
   'docs/reference/http-api.md': async () => (await import('./reference-api.mjs')).httpApiPage(),
   'docs/reference/limits.md': async () => (await import('./reference-limits.mjs')).limitsPage(),
+  'docs/internals/bounds.md': async () => (await import('./reference-limits.mjs')).boundsPage(),
   'docs/reference/metrics.md': async () => (await import('./reference-api.mjs')).metricsPage(),
   'docs/reference/tables.md': async (text) => (await import('./reference-tables.mjs')).tablesPage(text),
   'clients/python/src/etalon/generated/contracts.py': async () =>

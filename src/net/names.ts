@@ -7,7 +7,7 @@ const FRESH_MS = 1_000
 const AVOIDED_MS = 10_000
 /**
  * Time to wait for a DNS lookup when there is a fallback, such as the name's last addresses, or another replica.
- * @limit ms. Beyond the limit: The fallback is used, and the lookup continues.
+ * @bound ms. Beyond the limit: The fallback is used, and the lookup continues.
  */
 export const DETOUR_MS_MAX = 500
 /**
@@ -26,7 +26,7 @@ export const LAST_ADDRESSES_MS_MAX = 3 * DAY_MS
  * Connection timeout per address, if the name has more addresses.
  *
  * Node's default of 250 ms is too short for an intercontinental round trip.
- * @limit ms. Beyond the limit: The next address is tried.
+ * @bound ms. Beyond the limit: The next address is tried.
  */
 export const ADDRESS_MS_MAX = 1_500
 

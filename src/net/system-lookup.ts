@@ -2,7 +2,7 @@ import { type ChildProcess, nodeProcess } from '../base/node-process.js'
 
 /**
  * Timeout for one DNS lookup with `getent`.
- * @limit ms. Beyond the limit: The lookup fails.
+ * @bound ms. Beyond the limit: The lookup fails.
  */
 export const LOOKUP_MS_MAX = 60_000
 

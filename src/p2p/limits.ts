@@ -84,7 +84,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
 
 /**
  * Maximum total size of the frames queued for an observer in one traffic class. A single larger frame is still sent.
- * @limit bytes. Beyond the limit: Further frames are dropped, and the observer asks again.
+ * @bound bytes. Beyond the limit: Further frames are dropped, and the observer asks again.
  */
 export const OBSERVER_OUTBOX_BYTES_MAX = 2 * MIB
 
@@ -125,7 +125,7 @@ export const SMALL_CHUNK_BYTES = 4 * KIB
 /**
  * CPU time budget for a peer's new connections, its requests for view links, and frames that it abandons or sends while
  * paused.
- * @limit ms per second. Beyond the limit: The peer is banned until its budget recovers, for at least 5 s.
+ * @bound ms per second. Beyond the limit: The peer is banned until its budget recovers, for at least 5 s.
  */
 export const CHURN_MS_PER_SECOND = 20
 /** Burst capacity of a peer's `CHURN_MS_PER_SECOND` budget, in ms. */
@@ -138,7 +138,7 @@ export const VIEWS_RESERVE_MS = CHURN_MS_MAX / 2
 
 /**
  * Maximum rate of handshakes from a peer's host, after an initial burst of 256.
- * @limit per second. Beyond the limit: Further sockets are closed. The replica still dials the peer.
+ * @bound per second. Beyond the limit: Further sockets are closed. The replica still dials the peer.
  */
 export const PEER_HOST_HANDSHAKES_PER_SECOND = 8
 /** Burst capacity for handshakes from a peer's host. */

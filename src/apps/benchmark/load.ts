@@ -53,7 +53,7 @@ export type MixedWorkload = Workload<Next | NextQuery>
 export const USUAL_CLIENTS = 100
 /**
  * Maximum number of unanswered open-loop transactions per load generator.
- * @limit transactions. Beyond the limit: Further ones wait in the generator, and that time counts as latency.
+ * @bound transactions. Beyond the limit: Further ones wait in the generator, and that time counts as latency.
  */
 const PENDING_MAX = 200_000
 /** How long the generator waits for outstanding responses at the end of a measurement. */

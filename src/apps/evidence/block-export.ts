@@ -48,7 +48,7 @@ export interface ExportSummary {
 export const EXPORT_LINE_LENGTH_MAX = 128 * 1_048_576
 /**
  * Maximum number of lines in a block export that are empty or shorter than 32 characters.
- * @limit lines. Beyond the limit: `proof/too-large`
+ * @bound lines. Beyond the limit: `proof/too-large`
  */
 const SHORT_LINES_MAX = 1_048_576
 const SHORT_LENGTH = 32

@@ -22,7 +22,7 @@ import type { Change } from './store/store.js'
 const GAPS_MAX = 256
 /**
  * Maximum number of registers per key and stream whose last value a gateway remembers.
- * @limit registers. Beyond the limit: A decrease in any other register shows only in a series.
+ * @bound registers. Beyond the limit: A decrease in any other register shows only in a series.
  */
 const WATCHED_REGISTERS_MAX = 16
 

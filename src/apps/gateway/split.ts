@@ -30,7 +30,7 @@ const DAMAGED_MAX = 100
 /**
  * Number of parts that are too short for a record, at which a gateway stops reading a large file. Only the
  * first 100 are set aside one by one.
- * @limit parts. Beyond the limit: The rest is not read, and the set-aside entry says so.
+ * @bound parts. Beyond the limit: The rest is not read, and the set-aside entry says so.
  */
 const SHORT_MAX = 262_144
 

@@ -21,7 +21,7 @@ const TOO_MANY = `it has more than ${DELIVERY_RECORDS_MAX} records`
  * Maximum total length of the source, instrument and public key over all records of a delivery.
  *
  * A delivery states them once, but they are stored with each record, so a long topic or key is multiplied.
- * @limit characters. Beyond the limit: It is set aside as `gateway/unreadable`.
+ * @bound characters. Beyond the limit: It is set aside as `gateway/unreadable`.
  */
 const LABELS_LENGTH_MAX = 8_388_608
 const LABELS_TOO_LONG = `its source, instrument and key, repeated for each record, have more than ${LABELS_LENGTH_MAX} characters`

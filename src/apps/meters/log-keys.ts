@@ -40,7 +40,7 @@ const UNNAMED_KEYS_MAX = 1_024
 
 /**
  * Maximum number of unreadable keys in an OCPP log whose lines are listed.
- * @limit keys. Beyond the limit: The others are only counted.
+ * @bound keys. Beyond the limit: The others are only counted.
  */
 const UNREADABLE_KEYS_MAX = 1_000
 

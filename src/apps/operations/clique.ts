@@ -3,7 +3,7 @@ import type { ReplicaId } from '../../protocol/types/index.js'
 /**
  * Maximum number of steps in the search for a quorum whose voters are all connected to each other. This suffices for
  * any pattern of missing links among 40 voters.
- * @limit steps. Beyond the limit: `status --safe-to-stop` fails as if no such quorum existed.
+ * @bound steps. Beyond the limit: `status --safe-to-stop` fails as if no such quorum existed.
  */
 const SEARCH_STEPS_MAX = 10_000
 

@@ -8,7 +8,7 @@ import { SCHEMAS } from '../../node/api/generated/schemas.js'
 
 /**
  * Maximum number of entries that a command accepts in any one list of a replica's status.
- * @limit entries. Beyond the limit: The command shows `client/unexpected-answer` for that replica.
+ * @bound entries. Beyond the limit: The command shows `client/unexpected-answer` for that replica.
  */
 const ENTRIES_MAX = 2_048
 /** Maximum length of a string in a status, in characters. */

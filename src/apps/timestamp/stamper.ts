@@ -27,7 +27,7 @@ export interface StamperOptions {
 
 /**
  * Maximum number of segments, of up to 2,048 blocks each, that one time stamp covers.
- * @limit segments. Beyond the limit: A longer history takes several requests.
+ * @bound segments. Beyond the limit: A longer history takes several requests.
  */
 const ROUND_SEGMENTS_MAX = 2_048
 /**

@@ -11,12 +11,12 @@ import type { EncodedTransaction } from './transaction.js'
 
 /**
  * Maximum number of transactions in flight during a bulk submission.
- * @limit transactions. Beyond the limit: Further rows wait.
+ * @bound transactions. Beyond the limit: Further rows wait.
  */
 export const IN_FLIGHT_MAX = 1_024
 /**
  * Maximum time that a bulk submission waits for a replica to finalize any of its calls.
- * @limit ms. Beyond the limit: It continues with the next replica.
+ * @bound ms. Beyond the limit: It continues with the next replica.
  */
 const NO_PROGRESS_MS_MAX = 15_000
 const PAUSES = { pauseMsMin: 250, pauseMsMax: 5_000 }

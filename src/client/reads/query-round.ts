@@ -6,7 +6,7 @@ import { isAnswer, isCurrent, isResult, type Reply, saysSame, type Trust } from 
 
 /**
  * Maximum time that a query waits for its preferred replica, and then for the others to reach that one's height.
- * @limit ms. Beyond the limit: The others decide, and that replica is asked last for a minute.
+ * @bound ms. Beyond the limit: The others decide, and that replica is asked last for a minute.
  */
 const PREFERRED_WAIT_MS_MAX = 2_000
 

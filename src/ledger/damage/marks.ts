@@ -17,7 +17,7 @@ import { DAMAGE_NOTE, type Notes } from './notes.js'
 
 /**
  * Maximum number of separate ranges of blocks that are marked as damaged.
- * @limit ranges. Beyond the limit: The highest ones are merged. Their intact blocks stay readable.
+ * @bound ranges. Beyond the limit: The highest ones are merged. Their intact blocks stay readable.
  */
 const MARKED_RANGES_MAX = 1_000
 /** Once this many findings are queued for the log, further damaged blocks are still marked, but not logged. */

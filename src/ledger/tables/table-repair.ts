@@ -16,7 +16,7 @@ import { type DamagedTable, findDamage, lossText, type TableLoss } from './table
 
 /**
  * Maximum total size of a database's table files whose checksums are verified at every startup, newest first.
- * @limit bytes. Beyond the limit: Older tables get only a size check, unless they are marked as damaged.
+ * @bound bytes. Beyond the limit: Older tables get only a size check, unless they are marked as damaged.
  */
 const CHECKED_AT_START_BYTES_MAX = 32 * MIB
 

@@ -8,7 +8,7 @@ import { findDamage, lossText } from './table-loss.js'
 
 /**
  * Number of consecutive scrub attempts, a minute apart, in which a table with state may fail with an I/O error.
- * @limit attempts. Beyond the limit: `ledger/state-damaged`
+ * @bound attempts. Beyond the limit: `ledger/state-damaged`
  */
 const STATE_READ_FAILURES_MAX = 5
 

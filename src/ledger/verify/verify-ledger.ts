@@ -38,7 +38,7 @@ import { Coverage } from './coverage.js'
  * Maximum number of problems that ledger verification lists.
  *
  * For a badly damaged ledger, the first ones are enough.
- * @limit problems. Beyond the limit: Further ones are left out of the list.
+ * @bound problems. Beyond the limit: Further ones are left out of the list.
  */
 export const PROBLEMS_MAX = 1000
 

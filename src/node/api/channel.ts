@@ -36,7 +36,7 @@ export const CHANNELS_MAX = 256
 export const CHANNEL_PING_MS = 10_000
 /**
  * Number of consecutive unanswered pings after which a channel is considered dead.
- * @limit pings. Beyond the limit: The channel is closed.
+ * @bound pings. Beyond the limit: The channel is closed.
  */
 export const MISSED_PINGS_MAX = 2
 const RESUME_CHECK_MS = 20

@@ -27,7 +27,7 @@ export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
 /**
  * Maximum total size of the unread events buffered for all streams. It is checked whenever a stream exceeds its own
  * limit, so many smaller backlogs can add up to twice as much.
- * @limit bytes. Beyond the limit: The stream with the most unread bytes is closed.
+ * @bound bytes. Beyond the limit: The stream with the most unread bytes is closed.
  */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
 /** Maximum number of encoded messages that are cached, so that listeners can share them. */

@@ -13,7 +13,7 @@ import { forwardingProblem, VoterReach } from './voter-reach.js'
 
 /**
  * Time that an observer waits for a voter's answer to a forwarded transaction.
- * @limit ms. Beyond the limit: It also sends the transaction to the next voter.
+ * @bound ms. Beyond the limit: It also sends the transaction to the next voter.
  */
 export const FORWARD_WAIT_MS_MAX = 2_500
 

@@ -15,7 +15,7 @@ import { reportedProblem } from '../api/problems.js'
 
 /**
  * Maximum number of transactions that an observer has in flight to one voter over HTTP, where each needs a connection.
- * @limit transactions. Beyond the limit: The voter counts as busy.
+ * @bound transactions. Beyond the limit: The voter counts as busy.
  */
 export const FORWARDED_REQUESTS_MAX = 64
 /**

@@ -18,7 +18,7 @@ const RECHECK_MS = 2_000
 const CHECK_TIMEOUT_MS = 5_000
 /**
  * Maximum size of a voter's response to an observer's periodic check.
- * @limit bytes. Beyond the limit: The voter counts as unreachable.
+ * @bound bytes. Beyond the limit: The voter counts as unreachable.
  */
 const CHECK_BYTES_MAX = MIB
 

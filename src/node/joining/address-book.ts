@@ -14,12 +14,12 @@ import { type Hint, isAnnounced, readHints, writeHints } from './hint-file.js'
 const FOUND_PER_KEY_MAX = 2
 /**
  * Maximum number of addresses remembered for one peer that announced them itself.
- * @limit addresses. Beyond the limit: The oldest is dropped.
+ * @bound addresses. Beyond the limit: The oldest is dropped.
  */
 export const ANNOUNCED_MAX = 8
 /**
  * Maximum number of discovered peer addresses that a replica remembers.
- * @limit addresses. Beyond the limit: The oldest address from the source that has reported the most is dropped.
+ * @bound addresses. Beyond the limit: The oldest address from the source that has reported the most is dropped.
  */
 export const FOUND_MAX = 200
 /**
@@ -31,7 +31,7 @@ export const HINT_AGE_MS_MAX = 7 * 86_400_000
 const RECENT_MS = 300_000
 /**
  * Time for which a discovered peer address is passed on to other replicas after it last worked.
- * @limit ms. Beyond the limit: It is not passed on until it works again.
+ * @bound ms. Beyond the limit: It is not passed on until it works again.
  */
 export const SHARED_MS_MAX = 900_000
 

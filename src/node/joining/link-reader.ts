@@ -9,7 +9,7 @@ import { readViewsPage } from './views-page.js'
 
 /**
  * Timeout per handshake or page during voter discovery.
- * @limit ms. Beyond the limit: The address is asked again in the next search.
+ * @bound ms. Beyond the limit: The address is asked again in the next search.
  */
 export const ANSWER_MS_MAX = 10_000
 /**

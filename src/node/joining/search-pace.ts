@@ -12,7 +12,7 @@ const CUT_OFF_PAUSE_MS_MAX = 4_000
 /**
  * Maximum number of times that a change in one peer's connection can trigger an immediate search for the voters. The
  * allowance refills by one every ten minutes.
- * @limit changes. Beyond the limit: Further changes wait for the next regular search, at most 30 s later.
+ * @bound changes. Beyond the limit: Further changes wait for the next regular search, at most 30 s later.
  */
 export const PEER_CHANGES_MAX = 8
 const PEER_CHANGES_PER_SECOND = 1 / 600

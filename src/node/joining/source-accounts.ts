@@ -16,7 +16,7 @@ import {
  *
  * The limit is needed because all hints could lead to the same correct voter, which bans a replica that connects too
  * often (rule P4).
- * @limit addresses. Beyond the limit: The rest are tried in later searches.
+ * @bound addresses. Beyond the limit: The rest are tried in later searches.
  */
 export const HINT_DIALS_MAX = 16
 const HINT_DIALS_PER_SECOND = 0.5

@@ -9,12 +9,12 @@ import { isPeerAddress } from '../config/config.js'
 
 /**
  * Maximum number of addresses read from one response during voter discovery.
- * @limit addresses. Beyond the limit: The rest are ignored.
+ * @bound addresses. Beyond the limit: The rest are ignored.
  */
 export const HINTS_MAX = 200
 /**
  * Maximum number of the responding replica's own peer ports that are read from one response during voter discovery.
- * @limit ports. Beyond the limit: The rest are ignored.
+ * @bound ports. Beyond the limit: The rest are ignored.
  */
 export const PEER_PORTS_MAX = 8
 

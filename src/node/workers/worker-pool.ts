@@ -15,7 +15,7 @@ const WORKER_JOBS_MIN = 4
 const YOUNG_MIB = 8
 /**
  * Timeout for a worker thread to exit when its replica stops.
- * @limit ms. Beyond the limit: It is terminated.
+ * @bound ms. Beyond the limit: It is terminated.
  */
 const WORKER_END_MS_MAX = 10_000
 

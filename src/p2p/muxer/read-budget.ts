@@ -6,7 +6,7 @@ import { TokenBucket } from '../../base/token-bucket.js'
  * CPU time budget for a connection's small chunks, and for received bytes that no stream reads.
  *
  * It is enough for 4,000 small writes per second.
- * @limit ms per second. Beyond the limit: The replica pauses reading from the connection.
+ * @bound ms per second. Beyond the limit: The replica pauses reading from the connection.
  */
 const READ_MS_PER_SECOND = 40
 /**

@@ -14,7 +14,7 @@ import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
 
 /**
  * Maximum number of sockets at a replica's WebSocket listener that have not completed their HTTP upgrade.
- * @limit sockets. Beyond the limit: The oldest one is closed.
+ * @bound sockets. Beyond the limit: The oldest one is closed.
  */
 const UNUPGRADED_SOCKETS_MAX = 128
 

@@ -10,13 +10,13 @@ import { KIB, MIB } from '../../base/units.js'
 const SENT_MESSAGE_BYTES = 64 * KIB
 /**
  * Maximum size of one WebSocket message from a peer.
- * @limit bytes. Beyond the limit: The connection is closed.
+ * @bound bytes. Beyond the limit: The connection is closed.
  */
 const WEB_SOCKET_MESSAGE_BYTES_MAX = 256 * KIB
 /**
  * Maximum rate of WebSocket messages from a peer. A ping, a pong, or a message during the handshake counts as 100
  * messages.
- * @limit per second. Beyond the limit: The connection is closed.
+ * @bound per second. Beyond the limit: The connection is closed.
  */
 const WEB_SOCKET_MESSAGES_MAX = 20_000
 const RARE_MESSAGE_COST = 100

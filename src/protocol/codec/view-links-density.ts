@@ -3,7 +3,7 @@ import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } f
 /**
  * Base limit on the number of JSON values in the view links received from a replica. One more value is allowed for
  * every 32 bytes of JSON.
- * @limit values. Beyond the limit: The links are rejected without being parsed.
+ * @bound values. Beyond the limit: The links are rejected without being parsed.
  */
 export const LINK_VALUES_MAX = 65_536
 /**
@@ -12,7 +12,7 @@ export const LINK_VALUES_MAX = 65_536
 const VALUE_BYTES_MIN = 32
 /**
  * Maximum nesting depth of the view links received from a replica.
- * @limit levels. Beyond the limit: The links are rejected without being parsed.
+ * @bound levels. Beyond the limit: The links are rejected without being parsed.
  */
 const LINK_DEPTH_MAX = 64
 

@@ -59,7 +59,7 @@ export const LIMITS = {
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
    * Maximum number of chunks per snapshot, each with up to 1 MiB of state.
-   * @limit chunks. Beyond the limit: The snapshot is not served.
+   * @bound chunks. Beyond the limit: The snapshot is not served.
    */
   snapshotChunksMax: 65_536,
   /** Size of state rows, in bytes, above which a subtree is split into several chunks. A single row may be larger. */

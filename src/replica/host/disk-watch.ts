@@ -10,7 +10,7 @@ export const FREE_BYTES_MIN = 256 * 1024 * 1024
 /**
  * Upper bound on the disk reserve that old blocks may not use. The reserve is three times the minimum free space, at
  * least 64 MiB, and comes on top of that minimum.
- * @limit bytes. Beyond the limit: Backfill pauses, pruning stops waiting for full replicas, and older snapshots are
+ * @bound bytes. Beyond the limit: Backfill pauses, pruning stops waiting for full replicas, and older snapshots are
  * dropped.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3

@@ -5,7 +5,7 @@
 /**
  * Maximum estimated time for a replica to order the transactions that it has accepted. The estimate uses its own
  * throughput or the voters' average, whichever is higher.
- * @limit ms. Beyond the limit: Further transactions are queued. `replica.submit` and `wait=accepted` get
+ * @bound ms. Beyond the limit: Further transactions are queued. `replica.submit` and `wait=accepted` get
  * `replica/busy`.
  */
 export const QUEUE_MS_MAX = 500

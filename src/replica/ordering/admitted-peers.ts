@@ -11,7 +11,7 @@ import type { Candidate } from './candidates.js'
 
 /**
  * Maximum number of former members that a replica still serves.
- * @limit replicas. Beyond the limit: Those that left first cannot connect.
+ * @bound replicas. Beyond the limit: Those that left first cannot connect.
  */
 const FORMER_PEERS_MAX = 32
 

@@ -3,12 +3,12 @@ import type { Evidence } from '../../protocol/types/index.js'
 
 /**
  * Maximum number of proofs of misbehaviour that a replica keeps.
- * @limit proofs. Beyond the limit: The oldest is dropped.
+ * @bound proofs. Beyond the limit: The oldest is dropped.
  */
 const EVIDENCE_MAX = 64
 /**
  * Maximum number of proofs kept against any one replica, so that they cannot displace the evidence against others.
- * @limit proofs. Beyond the limit: Further evidence is only counted.
+ * @bound proofs. Beyond the limit: Further evidence is only counted.
  */
 const EVIDENCE_PER_REPLICA_MAX = 8
 

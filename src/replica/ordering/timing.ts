@@ -12,7 +12,7 @@ export const COSTLY_BATCH_MS = 10
 
 /**
  * Time for which an unacknowledged batch is assumed to be in transit to a peer.
- * @limit ms. Beyond the limit: It may be sent again.
+ * @bound ms. Beyond the limit: It may be sent again.
  */
 export const IN_TRANSIT_MS_MAX = 10_000
 /** Target for the queueing delay that a lane causes on the links to a quorum, in ms. */
@@ -40,13 +40,13 @@ export const DELAY_VALID_MS = 1_000
 /**
  * Maximum estimated time for the uplink to send all accepted transactions to all voters, not counting an allowance of
  * three round trips.
- * @limit ms. Beyond the limit: Further transactions are queued.
+ * @bound ms. Beyond the limit: Further transactions are queued.
  */
 export const SENDING_MS_MAX = 2_000
 /**
  * Maximum estimated time for the uplink to send the transactions accepted from callers that cannot be queued
  * (`replica.submit` and `wait=accepted`). This limit applies only while the uplink is the bottleneck.
- * @limit ms. Beyond the limit: `replica/busy`
+ * @bound ms. Beyond the limit: `replica/busy`
  */
 export const UNQUEUED_SENDING_MS_MAX = 6_000
 

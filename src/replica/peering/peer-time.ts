@@ -14,37 +14,37 @@ type Work = FrameClass | 'tasks' | 'views'
 export const WASTE_MS_PER_SECOND = {
   /**
    * CPU time budget for a peer's votes, except its first vote of each kind at each height.
-   * @limit ms per second. Beyond the limit: The replica pauses reading from the peer.
+   * @bound ms per second. Beyond the limit: The replica pauses reading from the peer.
    */
   votes: 25,
   /**
    * CPU time budget for a peer's certificates, STOPDATA, SYNCs and evidence.
-   * @limit ms per second. Beyond the limit: The replica pauses reading from the peer.
+   * @bound ms per second. Beyond the limit: The replica pauses reading from the peer.
    */
   proofs: 15,
   /**
    * CPU time budget for a peer's batches that are never finalized.
-   * @limit ms per second. Beyond the limit: The replica pauses reading from the peer.
+   * @bound ms per second. Beyond the limit: The replica pauses reading from the peer.
    */
   batches: 70,
   /**
    * CPU time budget for a peer's repeated fetches and useless replies.
-   * @limit ms per second. Beyond the limit: The replica pauses reading from the peer.
+   * @bound ms per second. Beyond the limit: The replica pauses reading from the peer.
    */
   pulls: 50,
   /**
    * CPU time budget for a peer's status messages.
-   * @limit ms per second. Beyond the limit: The replica pauses reading from the peer.
+   * @bound ms per second. Beyond the limit: The replica pauses reading from the peer.
    */
   status: 20,
   /**
    * Worker thread CPU time budget for the tasks in a peer's batches that are never finalized.
-   * @limit ms per second. Beyond the limit: The tasks run only when their block is executed.
+   * @bound ms per second. Beyond the limit: The tasks run only when their block is executed.
    */
   tasks: 10,
   /**
    * CPU time budget for processing the responses from one peer or configured address during voter discovery.
-   * @limit ms per second. Beyond the limit: The replica sends it no requests until its budget recovers.
+   * @bound ms per second. Beyond the limit: The replica sends it no requests until its budget recovers.
    */
   views: 5,
 } as const

@@ -8,7 +8,7 @@
 export const NON_VOTER_FRAME_MS = 0.1
 /**
  * A voter's main-thread CPU time budget for all observers, candidates and former voters together.
- * @limit ms per second. Beyond the limit: The voter pauses reading from those that use more than their share.
+ * @bound ms per second. Beyond the limit: The voter pauses reading from those that use more than their share.
  */
 export const NON_VOTERS_MS_PER_SECOND = 80
 /**

@@ -14,7 +14,7 @@ export const SILENT_MS_MAX = 10_000
  * Time allowed for a reply with blocks or snapshot chunks, while its bytes keep arriving.
  *
  * Backfill allows the same time for a large block that arrives in many replies.
- * @limit ms. Beyond the limit: Another peer is asked too, and the first valid reply counts.
+ * @bound ms. Beyond the limit: Another peer is asked too, and the first valid reply counts.
  */
 export const ARRIVING_MS_MAX = 120_000
 /**
@@ -37,7 +37,7 @@ export const PEER_BACKOFF_MS = 10_000
 /**
  * Extra time for which a snapshot transfer skips a peer, per full MiB of the peer's invalid reply. It is added to the
  * base time of 10 s.
- * @limit ms. Beyond the limit: The peer is asked again.
+ * @bound ms. Beyond the limit: The peer is asked again.
  */
 export const BAN_MS_PER_MIB = 60_000
 
@@ -83,7 +83,7 @@ export const RECHECK_PAUSE_MS = 5_000
 /**
  * Maximum pause between two replies with blocks or snapshot chunks to one peer. The pause leaves room for votes and
  * batches.
- * @limit ms. Beyond the limit: The next reply is sent.
+ * @bound ms. Beyond the limit: The next reply is sent.
  */
 export const REPLY_PAUSE_MS_MAX = 10_000
 /** Interval at which an unanswered probe is resent while a request is waiting. Frames can be lost on a reconnect. */
@@ -95,12 +95,12 @@ export const ORDERING_MS = 5_000
 
 /**
  * How long a superseded snapshot is retained for a peer that neither requests a part of it nor reports a new block.
- * @limit ms. Beyond the limit: The snapshot is dropped.
+ * @bound ms. Beyond the limit: The snapshot is dropped.
  */
 export const LEASE_IDLE_MS_MAX = 120_000
 /**
  * How long a superseded snapshot is retained in total. It takes up disk space, and holds back pruning.
- * @limit ms. Beyond the limit: The snapshot is dropped, and the peer starts over with a newer one.
+ * @bound ms. Beyond the limit: The snapshot is dropped, and the peer starts over with a newer one.
  */
 export const RETAINED_MS_MAX = DAY_MS
 /** Default of `pruneWaitMs`: 30 days. */

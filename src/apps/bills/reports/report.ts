@@ -78,7 +78,7 @@ export function seriesReport(
 
 /**
  * Maximum number of firmware changes that the report on a series lists.
- * @limit changes. Beyond the limit: The others are only counted. `--json` lists all.
+ * @bound changes. Beyond the limit: The others are only counted. `--json` lists all.
  */
 const FIRMWARE_CHANGES_LISTED_MAX = 8
 
@@ -134,7 +134,7 @@ export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
 
 /**
  * Maximum number of cards, and of outlets, that the verdict on a bill lists.
- * @limit names. Beyond the limit: The others are only counted. `--json` lists all.
+ * @bound names. Beyond the limit: The others are only counted. `--json` lists all.
  */
 const PARTIES_LISTED_MAX = 8
 
@@ -172,7 +172,7 @@ export const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row
 
 /**
  * Maximum number of findings per code that the report on a series lists.
- * @limit findings. Beyond the limit: The others are only counted. `--json` lists all.
+ * @bound findings. Beyond the limit: The others are only counted. `--json` lists all.
  */
 export const SERIES_FINDINGS_LISTED_MAX = 10
 

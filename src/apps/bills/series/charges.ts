@@ -30,7 +30,7 @@ export interface Charge {
 
 /**
  * Maximum number of charges tracked per meter that are in progress at once, or that share a reading.
- * @limit charges. Beyond the limit: No further readings are assigned to the oldest one.
+ * @bound charges. Beyond the limit: No further readings are assigned to the oldest one.
  */
 const PARALLEL_CHARGES_MAX = 16
 

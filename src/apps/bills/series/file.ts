@@ -118,7 +118,7 @@ export function parseSeries(content: string): SeriesFile {
 
 /**
  * Maximum nesting depth of a series.
- * @limit levels. Beyond the limit: `proof/too-large`
+ * @bound levels. Beyond the limit: `proof/too-large`
  */
 const DEPTH_MAX = 64
 

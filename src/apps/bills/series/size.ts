@@ -19,7 +19,7 @@ export const SERIES_CLOSINGS_MAX = 8_192
  * Maximum number of JSON values in a series, which is more than a valid one has.
  *
  * Parsing many millions of values takes seconds and gigabytes.
- * @limit values. Beyond the limit: `proof/too-large`
+ * @bound values. Beyond the limit: `proof/too-large`
  */
 export const VALUES_MAX = SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10
 

@@ -12,7 +12,7 @@ type Row = BillReport['summary'][number]
 
 /**
  * Maximum number of meters, and of registers, that the verdict on a smart meter gateway export names.
- * @limit names. Beyond the limit: The others are left out. `--json` lists all.
+ * @bound names. Beyond the limit: The others are left out. `--json` lists all.
  */
 const NAMES_LISTED_MAX = 32
 

@@ -29,7 +29,7 @@ export const SI_NAMESPACE = 'https://ptb.de/si'
 const VERSIONS = /^(2\.[1-4]|3\.[0-4])\.\d+(-[0-9A-Za-z.-]{1,16})?$/
 /**
  * Maximum number of non-D-SI units that a report names.
- * @limit units. Beyond the limit: Further ones are not named.
+ * @bound units. Beyond the limit: Further ones are not named.
  */
 const FOREIGN_UNITS_MAX = 16
 

@@ -10,18 +10,18 @@ import { bufferOf, overLimit } from './part.js'
 export const PDF_OBJECTS_MAX = 1_000_000
 /**
  * Maximum size of an object in a PDF document, without its stream, and of a stream of objects or cross-references.
- * @limit bytes. Beyond the limit: The file is rejected.
+ * @bound bytes. Beyond the limit: The file is rejected.
  */
 export const PDF_OBJECT_BYTES_MAX = 8 * 1_048_576
 /**
  * Maximum number of strings, arrays and dictionaries in one object of a PDF document, or in one stream of objects.
- * @limit values. Beyond the limit: The file is rejected.
+ * @bound values. Beyond the limit: The file is rejected.
  */
 const PDF_NESTED_MAX = 262_144
 /**
  * Maximum number of values in the objects that lead to a PDF document's pages and attachments. A page has about 70.
  * It also limits the strings, arrays and dictionaries in the whole document, outside of streams.
- * @limit values. Beyond the limit: The file is rejected.
+ * @bound values. Beyond the limit: The file is rejected.
  */
 const PDF_VALUES_MAX = 4_194_304
 

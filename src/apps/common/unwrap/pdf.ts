@@ -17,7 +17,7 @@ import { checkObjects, countValues, PDF_OBJECT_BYTES_MAX, PDF_OBJECTS_MAX } from
 
 /**
  * Maximum nesting depth of a PDF document's page tree.
- * @limit levels. Beyond the limit: The file is rejected.
+ * @bound levels. Beyond the limit: The file is rejected.
  */
 const PAGE_TREE_DEPTH_MAX = 1_000
 

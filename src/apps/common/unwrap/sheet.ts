@@ -34,7 +34,7 @@ interface Cell {
 const LAST_ROW = 1_048_576
 /**
  * Maximum number of ranges of merged cells in a sheet.
- * @limit ranges. Beyond the limit: The file is rejected.
+ * @bound ranges. Beyond the limit: The file is rejected.
  */
 const RANGES_MAX = 1_048_576
 const GENERAL = numberText('General', 1900)

@@ -9,13 +9,13 @@ import { eachElement, WORKBOOK_TEXT_MAX, xmlText } from './xml-elements.js'
 
 /**
  * Maximum number of cell styles in a workbook.
- * @limit styles. Beyond the limit: The file is rejected.
+ * @bound styles. Beyond the limit: The file is rejected.
  */
 const STYLES_MAX = 65_536
 
 /**
  * Maximum number of shared strings in a workbook. The largest sheet uses fewer.
- * @limit strings. Beyond the limit: The file is rejected.
+ * @bound strings. Beyond the limit: The file is rejected.
  */
 const STRINGS_MAX = 8_388_608
 

@@ -13,18 +13,18 @@ export interface Element {
 
 /**
  * Maximum nesting depth of the XML in a workbook.
- * @limit levels. Beyond the limit: The file is rejected as damaged.
+ * @bound levels. Beyond the limit: The file is rejected as damaged.
  */
 const WORKBOOK_DEPTH_MAX = 64
 
 /**
  * Maximum length of a cell in a workbook, and of a tag with the text that follows it.
- * @limit characters. Beyond the limit: The file is rejected.
+ * @bound characters. Beyond the limit: The file is rejected.
  */
 export const WORKBOOK_TEXT_MAX = 1_048_576
 /**
  * Maximum number of tags in one XML file of a workbook. The largest sheet has fewer.
- * @limit tags. Beyond the limit: The file is rejected.
+ * @bound tags. Beyond the limit: The file is rejected.
  */
 const WORKBOOK_TAGS_MAX = 50_331_648
 

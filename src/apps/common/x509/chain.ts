@@ -26,7 +26,7 @@ const CERTIFICATES_MAX = 100
  * stamp.
  *
  * CAs that certify each other form exponentially many chains.
- * @limit issuers. Beyond the limit: The search stops. The signer is not trusted unless a valid chain was already found.
+ * @bound issuers. Beyond the limit: The search stops. The signer is not trusted unless a valid chain was already found.
  * The time stamp is invalid.
  */
 export const LINKS_MAX = 1000

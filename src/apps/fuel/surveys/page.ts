@@ -20,7 +20,7 @@ import type { Survey } from './survey.js'
 
 /**
  * Maximum number of results on a survey's web page.
- * @limit results. Beyond the limit: The page says how many more there are. `--json` lists all.
+ * @bound results. Beyond the limit: The page says how many more there are. `--json` lists all.
  */
 const PAGE_RESULTS_MAX = 200
 /** Maximum number of results in the plot. */

@@ -17,7 +17,7 @@ import { addPages } from './batches.js'
 
 /**
  * Maximum number of instruments whose records a gateway anchors concurrently, when each record has its own transaction.
- * @limit instruments. Beyond the limit: The others wait their turn.
+ * @bound instruments. Beyond the limit: The others wait their turn.
  */
 const IN_FLIGHT_MAX = 256
 

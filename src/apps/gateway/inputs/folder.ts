@@ -21,7 +21,7 @@ const SETTLED_MS = 2_000
 const WATCHED_MS = 600_000
 /**
  * Number of files read per folder scan, oldest first.
- * @limit files. Beyond the limit: Newer ones wait for the next scan.
+ * @bound files. Beyond the limit: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000
 /** The files that were already read are checked for changes once in this many scans. */

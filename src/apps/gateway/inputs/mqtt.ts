@@ -11,7 +11,7 @@ import type { Topics } from './topics.js'
 
 /**
  * Maximum number of MQTT messages that a gateway has received but not yet acknowledged.
- * @limit messages. Beyond the limit: The broker keeps the others.
+ * @bound messages. Beyond the limit: The broker keeps the others.
  */
 const UNACKNOWLEDGED_MAX = 1_024
 /** Reading from the connection pauses while the unacknowledged messages exceed this size. */

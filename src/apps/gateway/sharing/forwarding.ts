@@ -9,7 +9,7 @@ import type { Term } from './term.js'
 /**
  * Maximum number of unanswered requests (closings, erasures and holds) that other gateways have forwarded to their
  * leader.
- * @limit requests. Beyond the limit: `gateway/busy`
+ * @bound requests. Beyond the limit: `gateway/busy`
  */
 const FORWARDED_REQUESTS_MAX = 64
 

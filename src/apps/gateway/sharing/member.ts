@@ -17,7 +17,7 @@ import { Term } from './term.js'
 const SILENT_BEATS_MAX = 10
 /**
  * Maximum number of consecutive heartbeats during which the leading gateway's requests to the replicas may fail.
- * @limit heartbeats. Beyond the limit: It hands over to another gateway, if there is one, which may be able to reach
+ * @bound heartbeats. Beyond the limit: It hands over to another gateway, if there is one, which may be able to reach
  * them.
  */
 const FAILING_BEATS_MAX = 30

@@ -3,7 +3,7 @@ import { type Judged, type Judging, judgeAll } from './judge.js'
 
 /**
  * Size of the cache of imported public keys in each gateway thread that checks signatures. It holds about 36,000 keys.
- * @limit bytes. Beyond the limit: Other instruments' keys are imported for every record, which costs more than checking
+ * @bound bytes. Beyond the limit: Other instruments' keys are imported for every record, which costs more than checking
  * its signature.
  */
 export const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024

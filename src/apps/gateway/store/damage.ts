@@ -12,7 +12,7 @@ import type { Change, Store } from './store.js'
 
 /**
  * Maximum number of damaged rows that a gateway lists.
- * @limit rows. Beyond the limit: Further ones are refused too, and listed when they are read after others are repaired.
+ * @bound rows. Beyond the limit: Further ones are refused too, and listed when they are read after others are repaired.
  */
 const DAMAGED_ROWS_MAX = 64
 /** Number of rows that one task checks. It is small because a page or a run can have a megabyte. */

@@ -25,7 +25,7 @@ export const STORE_FOLDER = 'store'
 export const DAMAGE_NOTE = 'damage-found'
 /**
  * Time for which a gateway checks the tables of its store before it starts.
- * @limit ms. Beyond the limit: It checks the others while it runs.
+ * @bound ms. Beyond the limit: It checks the others while it runs.
  */
 export const START_CHECK_MS = 5_000
 const LEVEL_OPTIONS = {

@@ -22,7 +22,7 @@ const OPEN_BYTES_MAX = 9 * MIB
 const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX
 /**
  * Idle timeout of a program's process.
- * @limit ms. Beyond the limit: The next request starts a new one.
+ * @bound ms. Beyond the limit: The next request starts a new one.
  */
 const IDLE_MS_MAX = 60_000
 const RETRY_AFTER_MS = 250

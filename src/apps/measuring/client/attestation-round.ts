@@ -10,7 +10,7 @@ import { Answers, type ReplicaAttestation } from './attestation-answers.js'
 
 /**
  * Time after which the SDK treats a replica's attestation as overdue, unless other voters are just as slow.
- * @limit ms. Beyond the limit: It also asks the next replica.
+ * @bound ms. Beyond the limit: It also asks the next replica.
  */
 export const PATIENCE_MS = 30_000
 /** The longest pause that a busy replica can request, in ms. */

@@ -14,7 +14,7 @@ import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './
 /**
  * Maximum memory for HTTP calls with an `Idempotency-Key` that wait for a restarted replica's first batch. Each call
  * counts as 256 bytes plus its encoded size.
- * @limit bytes. Beyond the limit: `replica/busy`
+ * @bound bytes. Beyond the limit: `replica/busy`
  */
 export const KEYED_CALL_BYTES_MAX = 256 * 1024 * 1024
 const ENTRY_BYTES = 256

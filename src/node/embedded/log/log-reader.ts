@@ -17,7 +17,7 @@ import type { LogPosition } from './types.js'
 
 /**
  * Maximum size of the final commands that wait in memory for one service's `apply`.
- * @limit bytes. Beyond the limit: The service reads further blocks from the ledger.
+ * @bound bytes. Beyond the limit: The service reads further blocks from the ledger.
  */
 export const BUFFERED_BYTES_MAX = 16 * 1024 * 1024
 /** Size charged for each buffered block and transaction, besides its commands, to cap their number. */

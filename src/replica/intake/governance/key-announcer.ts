@@ -12,7 +12,7 @@ import { governanceCall } from './governance-call.js'
 /**
  * Maximum number of announced keys that one process replaces. Without it, two processes with the same identity would
  * keep replacing each other's keys until their key files overflowed.
- * @limit keys. Beyond the limit: `etalon doctor` reports the missing key until the replica restarts.
+ * @bound keys. Beyond the limit: `etalon doctor` reports the missing key until the replica restarts.
  */
 export const KEY_REPLACEMENTS_MAX = 4
 

@@ -22,7 +22,7 @@ import type { SnapshotTransfer } from './snapshot-transfer.js'
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 /**
  * Maximum total size of the downloaded blocks that wait for earlier ones or for execution.
- * @limit bytes. Beyond the limit: Requests must start at the next needed block. At twice this size, replies further
+ * @bound bytes. Beyond the limit: Requests must start at the next needed block. At twice this size, replies further
  * ahead are dropped.
  */
 const BUFFERED_BYTES_MAX = 16 * MIB

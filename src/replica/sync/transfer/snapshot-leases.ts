@@ -6,7 +6,7 @@ import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.js'
 /**
  * Maximum number of superseded snapshots that a replica retains for peers that are still using them. One faulty peer
  * can occupy only one of these slots.
- * @limit snapshots. Beyond the limit: The newest superseded one is dropped, and its peer starts over with another.
+ * @bound snapshots. Beyond the limit: The newest superseded one is dropped, and its peer starts over with another.
  */
 export const RETAINED_SNAPSHOTS_MAX = 2
 

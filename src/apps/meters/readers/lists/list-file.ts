@@ -14,7 +14,7 @@ import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
 export const LIST_ROWS_MAX = 1_048_576
 /**
  * Maximum number of state keys that the dry run of a list keeps in memory.
- * @limit keys. Beyond the limit: The older half is dropped, with any changes that earlier rows made to them.
+ * @bound keys. Beyond the limit: The older half is dropped, with any changes that earlier rows made to them.
  */
 export const DRY_RUN_KEYS_MAX = 65_536
 
