@@ -58,6 +58,23 @@ describe('libp2p transport', () => {
     expect(tls.transport.connected()).toEqual([3])
   })
 
+  it('takes no frames from a banned peer, even over a connection that it dialled itself', async () => {
+    const [a, b] = [await open(1), await open(2)]
+    const deliver = () => {
+      a.transport.send(2, 'consensus', frameOf(10))
+      return b.inbox.length > 0
+    }
+    b.transport.ban(1, 600_000)
+    a.transport.setPeers([{ ...b.info(), addresses: [] }])
+    b.transport.setPeers([a.info()])
+    await until('it has dialled', () => b.transport.connected().length > 0)
+    const untilMs = performance.now() + 500
+    await until('the banned peer has had time to send', () => deliver() || performance.now() > untilMs)
+    expect(b.inbox).toEqual([])
+    b.transport.ban(1, 0)
+    await until('a frame arrives after the ban', deliver)
+  })
+
   it('reports the port that the operating system assigned when listening on port 0', async () => {
     const node = await open(1)
     expect(node.transport.addresses()).toHaveLength(1)
