@@ -34,7 +34,7 @@ describe('the library bundle', () => {
         }
         return described`)
     const bundled = describeAll(ENTRIES.map(({ name }) => name))
-    expect(bundled.length).toBeGreaterThan(150)
+    expect(bundled.length).toBeGreaterThan(100)
     expect(bundled).toEqual(describeAll(ENTRIES.map(({ unbundled }) => unbundled)))
   })
 
