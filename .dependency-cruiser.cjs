@@ -98,14 +98,14 @@ const subsystemRules = SUBSYSTEMS.flatMap((names, layer) =>
   }),
 )
 
-/**
- * Other code imports only an application's `index.ts`, or the dashboard its `browser.ts`. The entry points name single
- * files instead, so that a program which imports one of them loads no more than it exports.
- */
+/** These name single files, so that a program loads and type-checks no more than the package exports. */
+const PUBLIC_INTERFACE = '^src/(entries/|apps/evidence/interface\\.ts$)'
+
+/** Other code imports only an application's `index.ts`, or the dashboard its `browser.ts`. */
 const applicationRules = APPLICATIONS.flat().map((name) => ({
   name: `apps/${name}-is-used-through-its-index`,
   severity: 'error',
-  from: { path: '^(src|dashboard)/', pathNot: `^src/(apps/${name}|entries)/` },
+  from: { path: '^(src|dashboard)/', pathNot: [`^src/apps/${name}/`, PUBLIC_INTERFACE] },
   to: { path: `^src/apps/${name}/`, pathNot: `^src/apps/${name}/(index|browser)\\.ts$` },
 }))
 

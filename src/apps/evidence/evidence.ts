@@ -10,12 +10,12 @@ import { WRAPPER_BYTES_MAX } from '../common/unwrap/part.js'
 import { unwrap, type Wrapper } from '../common/unwrap/unwrap.js'
 import type { NamedBytes, TrustStore } from '../common/x509/trust.js'
 import { GivenKeys, type KeySource, parseKeyList } from '../records/index.js'
-import { RecordingClient } from '../timestamp/index.js'
 import { type Age, badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import { type EvidenceKind, evidenceBytesMax, KINDS, kindOf } from './kind.js'
 import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
+import { RecordingClient } from './recording-client.js'
 
 /**
  * Detects the type of an evidence file and verifies it offline. Rely on the file only if `valid` is true. Throws if the

@@ -7,12 +7,12 @@ import type { Digest, Genesis, Height } from '../../protocol/types/index.js'
 import { readSeries } from '../bills/index.js'
 import { fuelEvidenceOf } from '../fuel/index.js'
 import { outcomeOf, readBatchRecord, readFleetRecord } from '../records/index.js'
-import { RecordingClient } from '../timestamp/index.js'
 import { verifyExport } from './block-export.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import type { EvidenceKind } from './kind.js'
 import { verifyLogExport } from './log-export.js'
 import { verifyReceipt } from './receipt.js'
+import { RecordingClient } from './recording-client.js'
 
 /**
  * Verifies a file, and returns the headers on which its verdict rests.

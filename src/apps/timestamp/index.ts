@@ -1,6 +1,5 @@
 /** Obtains time stamps for blocks, and verifies the age of evidence by them. */
 
-export { RecordingClient } from './age/recording-client.js'
 export type { Age } from './age/report.js'
 export { judgeAge } from './age/verdict.js'
 export { attachments, writeAttachments } from './attach.js'
