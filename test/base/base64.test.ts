@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { fromBase64, toBase64 } from '../../src/base/bytes.js'
 
-it('base64 round-trips any bytes', () => {
-  fc.assert(
+it('base64 round-trips any bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(toBase64(bytes)).toBe(Buffer.from(bytes).toString('base64'))
       expect(fromBase64(toBase64(bytes))).toEqual(bytes)
