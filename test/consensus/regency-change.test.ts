@@ -214,6 +214,8 @@ describe('R3: the STOPs for a new regency', () => {
   it('are sent with the SYNC to a peer that reports a lower regency', () => {
     const one = new OneReplica(SELF)
     one.changeTo(3, THREE)
+    // Another member answers the first status (rule L6).
+    expect(one.hear(0, { regency: 1 })).toEqual([])
     const effects = one.hear(0, { regency: 1 })
     expect(all(effects, 'send-installation')).toMatchObject([{ to: [0] }])
     expect(all(effects, 'relay')).toMatchObject([{ to: [0], message: { sender: 3, message: { kind: 'sync' } } }])
