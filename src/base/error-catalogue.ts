@@ -773,6 +773,20 @@ export const ERROR_GROUPS = {
       },
     },
   },
+  services: {
+    title: 'Replicated services',
+    errors: {
+      'checkpoint/diverged': {
+        title: "A service's state differs from the one that a quorum has attested",
+        remedy:
+          'Keep the state to find the cause: an edit, a damaged disk, an `apply` that is not deterministic, or a `save` that is not canonical. Then start the service without `after`, so that it loads a stable checkpoint.',
+      },
+      'checkpoint/unavailable': {
+        title: 'No peer has supplied a stable checkpoint',
+        remedy: 'Check that voters with a service are running and connected. The service keeps trying.',
+      },
+    },
+  },
   timestamp: {
     title: 'Time stamps',
     intro:

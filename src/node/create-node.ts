@@ -114,7 +114,15 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     stopping ??= shutDown(running, { api, attester }, run)
     return stopping
   }
-  const services = programServices({ context, ledger, replica, runtime, tip, logger: options.logger })
+  const services = programServices({
+    context,
+    ledger,
+    replica,
+    runtime,
+    tip,
+    logger: options.logger,
+    checkpoints: undefined as never,
+  })
   const embedded = nodeReplica({ ...parts, reads: config.api.reads })
   return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }
 }

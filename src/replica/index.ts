@@ -14,6 +14,7 @@ export { GuardedClock } from './host/guarded-clock.js'
 export { CLOCK_STEP_MS_MAX, ROOM_CHECK_MS } from './host/timing.js'
 export { DayCount } from './intake/day-count.js'
 export type { CallSlot, OrderedCall } from './intake/ordered-calls.js'
+export { replicaCall } from './intake/replica-call.js'
 export type {
   Forwarder,
   OnOutcome,

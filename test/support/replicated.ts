@@ -2,8 +2,8 @@ import { vi } from 'vitest'
 import { BUILT_IN_CONTRACTS, type CommandLog, defineLog } from '../../src/contracts/index.js'
 import type { EtalonError, LogBlock, LogPosition, ReplicateOptions } from '../../src/index.js'
 import { LedgerTip } from '../../src/node/embedded/ledger-tip.js'
+import type { ServiceModules } from '../../src/node/embedded/log/modules.js'
 import { replicate } from '../../src/node/embedded/log/replicate.js'
-import type { ServiceModules } from '../../src/node/embedded/log/service.js'
 import { InProcessNetwork, silent } from './in-process.js'
 
 export const orders = defineLog({ name: 'orders' })

@@ -321,4 +321,6 @@ export interface Contract<R extends string = string> {
    * of one transaction. Without this field, a contract added by vote starts empty. Set by {@link defineContract}.
    */
   readonly genesisWhenAdded?: true
+  /** The number of blocks between a log's checkpoints. Set by `defineLog`. */
+  readonly checkpointEvery?: number
 }

@@ -86,6 +86,9 @@ export interface RuntimeOptions {
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }
 
+/** One version of a log of commands. */
+export type LogVersion = Pick<Contract, 'name' | 'version' | 'checkpointEvery'>
+
 /** Description of all the contracts in a runtime. */
 export interface Description {
   readonly contracts: readonly ContractDescription[]
@@ -110,6 +113,8 @@ export interface Runtime {
   readonly contractSetHash: Digest
   /** Every installed contract version that this runtime can execute. Deployed contracts are not included. */
   readonly versions: readonly ContractVersion[]
+  /** The installed versions of logs. */
+  readonly logs: readonly LogVersion[]
   /**
    * The entries of `versions` that define a `genesis` function, but would start with an empty state if they were added
    * by vote.

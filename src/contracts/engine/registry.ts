@@ -140,12 +140,13 @@ function declarationText(contract: Contract): string {
 }
 
 function declarationOf(contract: Contract): Json {
-  const { name, version, follows, reads, writes, methods, settings, genesisWhenAdded } = contract
+  const { name, version, follows, reads, writes, methods, settings, genesisWhenAdded, checkpointEvery } = contract
   return {
     name,
     version,
     ...(follows === undefined ? {} : { follows }),
     ...(genesisWhenAdded === true ? { genesisWhenAdded } : {}),
+    ...(checkpointEvery === undefined ? {} : { checkpointEvery }),
     reads,
     ...(writes === undefined ? {} : { writes }),
     methods: Object.fromEntries(Object.entries(methods).map(([method, it]) => [method, declaration(it)])),

@@ -11,7 +11,17 @@ import { canonicalBytes } from './canonical.js'
 import type { Contract, Json, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
 import { genesisEntries } from './initial-state.js'
-import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
+import type {
+  Answer,
+  Block,
+  ContractsInForce,
+  Description,
+  Execution,
+  LogVersion,
+  Runtime,
+  RuntimeOptions,
+} from './interface.js'
+import { isLog } from './is-log.js'
 import type { QueryReader } from './query-context.js'
 import { type CodeHashes, Registry, versionOf } from './registry.js'
 import { runQuery } from './run-query.js'
@@ -48,6 +58,7 @@ class ContractRuntime implements Runtime {
   readonly #network: Digest
   readonly contractSetHash: Digest
   readonly versions: readonly ContractVersion[]
+  readonly logs: readonly LogVersion[]
   readonly withoutInitialState: readonly ContractVersion[]
 
   constructor(options: EngineOptions) {
@@ -62,6 +73,7 @@ class ContractRuntime implements Runtime {
     this.#settings = new Settings(governance, options.suite)
     this.#versions = new Versions(options.system, this.#registry, options.initial)
     this.versions = this.#registry.names.flatMap((name) => this.#registry.versions(name).map(versionOf))
+    this.logs = options.contracts.filter(isLog)
     this.#network = toHex(networkIdOf(options.suite.sha256, options.genesis))
     this.#admissions = new Admissions(options.system.identity, this.#registry, this.#versions)
     const parts = { registry: this.#registry, versions: this.#versions, settings: this.#settings, supervisor }

@@ -34,6 +34,20 @@ export function attributionAt(runtime: Runtime, state: StateReader, height: Heig
   }
 }
 
+/** Returns a contract's version at a height. @param state the state after that block, or any later one */
+export const contractVersionAt = (
+  runtime: Runtime,
+  state: StateReader,
+  contract: string,
+  height: Height,
+): string | undefined =>
+  versionAt(
+    runtime,
+    stateOf((key) => readText(state, key), GOVERNANCE),
+    contract,
+    height,
+  )
+
 function memberAt(identity: StateView, { organization, authentication }: Call, height: Height): string | undefined {
   if (authentication.mode === 'vouched') return authentication.client
   const key = memberKeys.get(identity, authentication.publicKey)

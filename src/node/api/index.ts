@@ -1,5 +1,5 @@
 export { REQUESTS_PER_SECOND_MAX } from './access.js'
-export { attributionAt } from './call-attribution.js'
+export { attributionAt, contractVersionAt } from './call-attribution.js'
 export type { ApiModules, ApiOptions, BlockTimes } from './modules.js'
 export { explainExpiry } from './retries/invalid-calls.js'
 export { findReceipt, settleExpired } from './retries/settlement.js'

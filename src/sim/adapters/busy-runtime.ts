@@ -29,6 +29,7 @@ export function busyRuntime(
     ahead: (...transactions) => runtime.ahead(...transactions),
     execute: (...block) => runtime.execute(...block),
     versions: runtime.versions,
+    logs: runtime.logs,
     inForce: (...at) => runtime.inForce(...at),
     highestCostOf: (transaction) => runtime.highestCostOf(transaction),
     codeCostOf: (...transaction) => runtime.codeCostOf?.(...transaction) ?? 0,

@@ -2,11 +2,12 @@ import { setImmediate } from 'node:timers/promises'
 import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
 import { decodeReceipt } from '../../../protocol/codec/block.js'
-import { LOG_METHOD } from '../../../protocol/codec/commands.js'
+import { ATTEST_METHOD, LOG_METHOD } from '../../../protocol/codec/commands.js'
 import {
   type Digest,
   type Height,
   hasHeight,
+  REPLICA_CLIENT,
   type SealedHeader,
   type Transaction,
 } from '../../../protocol/types/index.js'
@@ -32,10 +33,15 @@ export type LogEntry = Pick<Transaction, 'id' | 'organization' | 'args'>
 export interface LogSegment {
   readonly sealed: SealedHeader
   readonly entries: readonly LogEntry[]
+  /** Whether this block, and any that were skipped before it, had nothing but attestations of checkpoints. */
+  readonly isIdle: boolean
 }
 
 const sizeOf = ({ entries }: LogSegment): number =>
   entries.reduce((bytes, { args }) => bytes + args.length + OVERHEAD_BYTES, OVERHEAD_BYTES)
+
+const isAttestation = ({ method, authentication }: Transaction): boolean =>
+  method === ATTEST_METHOD && authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT
 
 const entryOf = ({ id, organization, args }: Transaction): LogEntry => ({
   id,
@@ -52,6 +58,7 @@ const entryOf = ({ id, organization, args }: Transaction): LogEntry => ({
 export class LogReader {
   readonly #modules: CallModules
   readonly #log: string
+  readonly #mayLoad: () => boolean
   readonly #buffered = new Map<Height, LogSegment>()
   #bufferedBytes = 0
   /** The last block that was read. Only the genesis needs no hash. */
@@ -59,7 +66,9 @@ export class LogReader {
   #wake: (() => void) | undefined
   #isClosed = false
 
-  constructor(modules: CallModules, log: string, after: LogPosition | undefined) {
+  /** @param mayLoad whether a checkpoint can replace a missing block, which is faster than waiting for backfill */
+  constructor(modules: CallModules, log: string, after: LogPosition | undefined, mayLoad: () => boolean) {
+    this.#mayLoad = mayLoad
     this.#modules = modules
     this.#log = log
     this.#last = after ?? { height: 0 }
@@ -73,7 +82,7 @@ export class LogReader {
     if (sealed.header.height <= this.#last.height) return
     const isEntry = (transaction: Transaction, index: number): boolean =>
       this.#isToLog(transaction) && decodeReceipt(receipts[index] as Uint8Array)?.status === 'done'
-    const segment = { sealed, entries: executed.filter(isEntry).map(entryOf) }
+    const segment = { sealed, entries: executed.filter(isEntry).map(entryOf), isIdle: executed.every(isAttestation) }
     this.#buffered.set(sealed.header.height, segment)
     this.#bufferedBytes += sizeOf(segment)
   }
@@ -107,9 +116,10 @@ export class LogReader {
 
   /**
    * Returns the next final block, as soon as there is one.
+   * @param _until the reader may skip blocks without commands, but not this one
    * @throws EtalonError `block/pruned`, `ledger/corrupt`, `replica/halted`
    */
-  async next(): Promise<LogSegment> {
+  async next(_until: Height): Promise<LogSegment> {
     const { replica } = this.#modules
     const height = this.#last.height + 1
     // Yield to the event loop before each past block, so that a long replay does not starve the replica.
@@ -141,7 +151,8 @@ export class LogReader {
     this.#assertOpen()
     const { sealed, calls } = executedCalls(this.#modules, height)
     const accepted = calls.filter(({ transaction, receipt }) => this.#isToLog(transaction) && receipt.status === 'done')
-    return { sealed, entries: accepted.map(({ transaction }) => entryOf(transaction)) }
+    const isIdle = calls.every(({ transaction }) => isAttestation(transaction))
+    return { sealed, entries: accepted.map(({ transaction }) => entryOf(transaction)), isIdle }
   }
 
   /** Waits until a height is final here, or a quorum has confirmed that it is not final anywhere. */
@@ -171,7 +182,7 @@ export class LogReader {
   async #awaitBackfill(height: Height): Promise<void> {
     const { ledger, replica } = this.#modules
     this.#assertOpen()
-    if (!replica.mayBackfill(height)) throw prunedError(ledger, height)
+    if (!replica.mayBackfill(height) || this.#mayLoad()) throw prunedError(ledger, height)
     const timer = setTimeout(() => this.#wake?.(), BACKFILL_POLL_MS)
     await this.#change().finally(() => clearTimeout(timer))
   }

@@ -2,7 +2,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { badOption, type CallerOptions, checkCallOptions } from '../../../client/calls/call-options.js'
 import { alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.js'
 import { CommandPacker } from '../../../protocol/codec/commands.js'
-import type { Digest } from '../../../protocol/types/index.js'
+import type { Digest, Height } from '../../../protocol/types/index.js'
 import type { CallModules } from '../modules.js'
 import { type Outbox, Pack } from './pack.js'
 import type { CommandOptions } from './types.js'
@@ -34,7 +34,7 @@ export class LogWriter {
   #flushing: NodeJS.Immediate | undefined
 
   constructor(modules: CallModules, log: string, caller: CallerOptions) {
-    this.#outbox = { modules, log, pending: new Set(), byId: new Map() }
+    this.#outbox = { modules, log, pending: new Set(), byId: new Map(), loaded: 0 }
     this.#caller = caller
   }
 
@@ -57,6 +57,12 @@ export class LogWriter {
   /** Passes replies to the callers of a transaction's commands, if this service sent it. */
   reply(transaction: Digest, replies: readonly unknown[], first: number): void {
     this.#outbox.byId.get(transaction)?.reply(replies, first)
+  }
+
+  /** Fails the commands up to a height, whose blocks the service has skipped by loading a checkpoint. */
+  skipTo(height: Height): void {
+    this.#outbox.loaded = height
+    for (const pack of this.#outbox.pending) pack.endIfSkipped()
   }
 
   /** Fails every command that lacks its reply, except for those in the transactions that are being applied. */

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { assert } from '../../../base/assert.js'
-import type { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.js'
 import type { CallerOptions } from '../../../client/calls/call-options.js'
 import { abandonedCall } from '../../../client/calls/cancellable-call.js'
 import { OutcomeUnknownError } from '../../../client/calls/outcome-unknown.js'
@@ -8,7 +8,7 @@ import type { Abandonment } from '../../../client/calls/time-limit.js'
 import { type Call, type EncodedTransaction, encodeBytes, type Identity } from '../../../client/calls/transaction.js'
 import { LOG_METHOD, packCommands, unpackCommands } from '../../../protocol/codec/commands.js'
 import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.js'
-import type { Digest } from '../../../protocol/types/index.js'
+import type { Digest, Height } from '../../../protocol/types/index.js'
 import { PendingCall } from '../calls.js'
 import { type CallModules, refusalError } from '../modules.js'
 
@@ -23,6 +23,8 @@ export interface Outbox {
   readonly pending: Set<Pack>
   /** The pending packs that are encoded, by transaction id. */
   readonly byId: Map<Digest, Pack>
+  /** Height of the newest checkpoint that the service has loaded, or 0. */
+  loaded: Height
 }
 
 /**
@@ -38,7 +40,7 @@ export class Pack {
   #waiting = 0
   #call: PendingCall | undefined
   #transaction: EncodedTransaction | undefined
-  #isFinal = false
+  #finalHeight: Height | undefined
   /** Encodes the transaction with other arguments. */
   #encode: ((args: Uint8Array) => EncodedTransaction | Promise<EncodedTransaction>) | undefined
   /** All commands, including the removed ones. Set only once the transaction had to be packed again. */
@@ -81,8 +83,9 @@ export class Pack {
       this.#call = new PendingCall(modules, call, this.caller, { encode, queue: `log ${log}` })
       this.#call.receipt().then(
         (receipt) => {
-          this.#isFinal = true
+          this.#finalHeight = receipt.height
           if (receipt.status !== 'done') this.#reject(refusalError(modules, receipt))
+          else this.endIfSkipped()
         },
         (error: unknown) => this.#reject(error),
       )
@@ -113,10 +116,18 @@ export class Pack {
     this.#reject(sent === undefined ? error : new OutcomeUnknownError(sent, error.message, error, error.code))
   }
 
+  /** Fails all commands if the service has loaded a state that includes them, and so will never have their replies. */
+  endIfSkipped(): void {
+    const { loaded } = this.#outbox
+    if ((this.#finalHeight ?? Number.POSITIVE_INFINITY) > loaded) return
+    const message = `the command is part of checkpoint ${loaded}, which the service loaded, so its reply is unknown`
+    this.end(new EtalonError('block/pruned', message))
+  }
+
   /** Gives up the whole transaction. Returns whether it will never execute. */
   #withdraw(why: Abandonment): boolean {
     this.#forget()
-    return !(this.#call?.abandon(why) instanceof OutcomeUnknownError || this.#isFinal)
+    return !(this.#call?.abandon(why) instanceof OutcomeUnknownError || this.#finalHeight !== undefined)
   }
 
   /** Returns whether commands can still be removed. If the transaction is queued, it is packed again in its place. */

@@ -1,11 +1,12 @@
 import { EtalonError } from '../../../base/errors.js'
 import { badOption } from '../../../client/calls/call-options.js'
-import { isLog } from '../../../contracts/engine/define-log.js'
+import { isLog } from '../../../contracts/engine/is-log.js'
 import { type CommandLog, codeHashOf } from '../../../contracts/index.js'
-import { Service, type ServiceModules } from './service.js'
+import type { ServiceModules } from './modules.js'
+import { Service } from './service.js'
 import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.js'
 
-const OPTIONS: readonly string[] = ['after', 'apply', 'onHalt', 'client', 'key']
+const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'onHalt', 'client', 'key']
 
 /**
  * Implements `Node.replicate`.
@@ -22,11 +23,27 @@ export function replicate<Reply>(
   // A misspelt `after` would apply the whole log again.
   const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name))
   if (unknown !== undefined) throw badOption('option', unknown, `only ${OPTIONS.join(', ')}`)
-  if (options.onHalt !== undefined && typeof options.onHalt !== 'function')
-    throw badOption('onHalt', options.onHalt, 'a function')
+  for (const name of ['save', 'load', 'onHalt'] as const) {
+    if (options[name] !== undefined && typeof options[name] !== 'function')
+      throw badOption(name, options[name], 'a function')
+  }
+  const checkpointed = modules.runtime.logs.find((it) => it.name === log.name && it.checkpointEvery !== undefined)
+  const missing = (['save', 'load'] as const).find((name) => options[name] === undefined)
+  if (checkpointed !== undefined && missing !== undefined)
+    throw badOption(missing, undefined, `a function, because ${log.name} ${checkpointed.version} has checkpoints`)
   if (modules.tip.isClosed) throw new EtalonError('replica/stopping', 'the node has stopped')
-  const apply: typeof options.apply = (block) => options.apply(block)
-  const service = new Service(modules, log.name, { ...options, apply, after: positionOf(options.after) })
+  // The functions may be methods of a class.
+  const [apply, save, load] = [options.apply.bind(options), options.save?.bind(options), options.load?.bind(options)]
+  const checkpoints = checkpointed && { save, load }
+  const given = {
+    ...options,
+    apply,
+    save: undefined,
+    load: undefined,
+    ...checkpoints,
+    after: positionOf(options.after),
+  }
+  const service = new Service(modules, log.name, given)
   return {
     submit: (command, given) => service.submit(command, given),
     sync: (given) => service.sync(given),

@@ -4,17 +4,16 @@ import { shield } from '../../../base/shield.js'
 import { badOption, checkWaitOptions, type WaitOptions } from '../../../client/calls/call-options.js'
 import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.js'
 import { unpackCommands } from '../../../protocol/codec/commands.js'
-import type { Logger } from '../../../protocol/ports.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { type CallModules, refusalError } from '../modules.js'
+import { type Height, hasHeight } from '../../../protocol/types/index.js'
+import { refusalError } from '../modules.js'
 import { CATCH_UP_MS_MAX } from '../queries.js'
+import { Checkpointer } from './checkpoints/checkpointer.js'
+import { fetchStable, stableAbove } from './checkpoints/fetch-stable.js'
 import { type LogEntry, LogReader, type LogSegment } from './log-reader.js'
+import { logVersionAt } from './log-version.js'
 import { callerOf, LogWriter } from './log-writer.js'
-import type { CommandOptions, LogCommand, ReplicateOptions } from './types.js'
-
-export interface ServiceModules extends CallModules {
-  readonly logger: Logger
-}
+import { type ServiceModules, textOf } from './modules.js'
+import type { CommandOptions, LogCommand, LogPosition, ReplicateOptions } from './types.js'
 
 /** A call of `sync`. */
 interface Sync {
@@ -25,26 +24,36 @@ interface Sync {
   cancelRead?: () => void
 }
 
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : 'a value that is not an error')
+const isPromise = (reply: unknown): reply is PromiseLike<unknown> =>
+  typeof (reply as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function'
 
 /**
  * Runs a program's `apply` on the blocks of a log, and passes the replies to the callers.
  *
  * Invariants:
- * - `apply` runs once per block with commands, in order of height, and never concurrently.
+ * - `apply` runs once per block with commands, in order of height, unless a loaded checkpoint includes that block.
+ * - `apply`, `save` and `load` never run concurrently.
  * - No `apply` starts after the service has ended, and every command and sync is settled once the last has returned.
  */
 export class Service<Reply> {
   readonly #modules: ServiceModules
   readonly #log: string
   readonly #options: ReplicateOptions<Reply>
-  readonly #reader: LogReader
+  #reader: LogReader
+  readonly #checkpointer: Checkpointer | undefined
+  readonly #ending = new AbortController()
   readonly #writer: LogWriter
   readonly #syncs = new Set<Sync>()
   readonly #unobserve: () => void
   readonly #running: Promise<void>
   /** The last height that was applied, or -1 until `after` is verified. */
   #applied: Height = -1
+  /** The block of the service's state. Unlike `#applied`, it is known before it is verified. */
+  #position: Height
+  /** What the service waits for while it fetches or loads a checkpoint. */
+  #loading: string | undefined
+  /** Ends the backfill of the blocks above a loaded checkpoint. */
+  #endBackfill: (() => void) | undefined
   /** The transactions of the running `apply`. */
   #applying: readonly LogEntry[] = []
   /** Why the service has stopped or halted. */
@@ -55,10 +64,17 @@ export class Service<Reply> {
     this.#log = log
     this.#options = options
     this.#writer = new LogWriter(modules, log, callerOf(options))
-    this.#reader = new LogReader(modules, log, options.after ?? undefined)
+    this.#position = options.after?.height ?? 0
+    this.#reader = this.#readerAfter(options.after ?? undefined)
+    const { save } = options
+    const onDiverged = (error: EtalonError): void => this.#halt(error)
+    this.#checkpointer =
+      save && new Checkpointer(modules, { log, save, after: this.#position, signal: this.#ending.signal, onDiverged })
     this.#unobserve = modules.tip.onChange((event) => {
       if (event.kind === 'closing') this.#end(new EtalonError('replica/stopping', 'the node has stopped'))
       else this.#reader.observe(event)
+      // The event precedes the change to the ledger's tip.
+      if (event.kind === 'written' || event.kind === 'adopted') queueMicrotask(() => this.#compare())
     })
     this.#running = this.#run()
   }
@@ -105,17 +121,94 @@ export class Service<Reply> {
 
   async #run(): Promise<void> {
     try {
-      await this.#reader.start()
-      this.#advance(this.#options.after?.height ?? 0)
+      // `onHalt` must not run before `replicate` has returned.
+      await undefined
+      this.#compare()
+      let after = this.#options.after ?? (await this.#load())
       while (this.#ended === undefined) {
-        const segment = await this.#reader.next()
-        if (this.#ended !== undefined) return
-        if (segment.entries.length > 0) await this.#apply(segment)
-        this.#advance(segment.sealed.header.height)
+        try {
+          await this.#follow(after)
+        } catch (error) {
+          if (!(error instanceof EtalonError) || error.code !== 'block/pruned') throw error
+          after = await this.#load()
+          // Backfill may have been faster than the checkpoint.
+          if (after === undefined && !hasHeight(this.#modules.ledger.held(), this.#position + 1)) throw error
+        }
       }
     } catch (error) {
       // Ending the service interrupts the reader, which is not a failure.
-      if (this.#ended === undefined || this.#applying.length > 0) this.#halt(error)
+      if (this.#ended === undefined || this.#applying.length > 0) this.#halt(error, [])
+    }
+    this.#endBackfill?.()
+    await this.#checkpointer?.close()
+  }
+
+  /** Applies the blocks after a position, until the service ends or lacks one. */
+  async #follow(after: LogPosition | undefined): Promise<void> {
+    const checkpointer = this.#checkpointer
+    await this.#reader.start()
+    this.#advance(this.#position)
+    // The service may have stopped between applying a block and saving it.
+    if (after !== undefined && after === this.#options.after && checkpointer?.isDue(after.height))
+      await checkpointer.save(after)
+    while (this.#ended === undefined) {
+      const segment = await this.#reader.next(checkpointer?.nextAfter(this.#position) ?? Number.POSITIVE_INFINITY)
+      if (this.#ended !== undefined) return
+      const { hash, header } = segment.sealed
+      const { height } = header
+      if (segment.entries.length > 0) await this.#apply(segment)
+      this.#advance(height)
+      checkpointer?.note(height, segment.isIdle)
+      if (checkpointer?.isDue(height)) await checkpointer.save({ height, hash })
+    }
+  }
+
+  /** Replaces the state with the newest stable checkpoint. @returns its block, or `undefined` if there is none to load */
+  async #load(): Promise<LogPosition | undefined> {
+    const [modules, log, { load }, { signal }] = [this.#modules, this.#log, this.#options, this.#ending]
+    if (load === undefined || this.#ended !== undefined || !this.#mayLoad()) return undefined
+    this.#loading = 'it is fetching a checkpoint'
+    try {
+      const fetched = await fetchStable(modules, { log, applied: this.#position, signal }, (it) => (this.#loading = it))
+      if (fetched === undefined) return undefined
+      const { checkpoint, held } = fetched
+      const { height, hash } = checkpoint
+      this.#endBackfill?.()
+      this.#endBackfill = modules.checkpoints.backfillAbove(height)
+      this.#loading = `it is loading checkpoint ${height}`
+      try {
+        signal.throwIfAborted()
+        await load(held.read(), { height, hash, version: logVersionAt(modules, log, height).version })
+      } catch (cause) {
+        held.release()
+        throw this.#applyError(`\`load\` failed at block ${height}: ${textOf(cause)}`, cause)
+      }
+      modules.logger.info({ log, height, bytes: checkpoint.size }, 'a replicated service loaded a checkpoint')
+      this.#position = height
+      this.#checkpointer?.adopt(checkpoint, held)
+      this.#writer.skipTo(height)
+      this.#reader.close()
+      if (this.#ended === undefined) this.#reader = this.#readerAfter({ height, hash })
+      return { height, hash }
+    } finally {
+      this.#loading = undefined
+    }
+  }
+
+  #mayLoad(): boolean {
+    return this.#options.load !== undefined && stableAbove(this.#modules, this.#log, this.#position) !== undefined
+  }
+
+  #readerAfter(after: LogPosition | undefined): LogReader {
+    return new LogReader(this.#modules, this.#log, after, () => this.#mayLoad())
+  }
+
+  #compare(): void {
+    if (this.#ended !== undefined) return
+    try {
+      this.#checkpointer?.compare()
+    } catch (error) {
+      this.#halt(error)
     }
   }
 
@@ -132,10 +225,11 @@ export class Service<Reply> {
     // Count first, because `apply` may change the array.
     const count = commands.length
     const { apply } = this.#options
-    let replies: readonly Reply[]
+    const { version } = logVersionAt(this.#modules, this.#log, height)
+    let replies: readonly unknown[]
     this.#applying = entries
     try {
-      replies = await apply({ height, hash: sealed.hash, timeMs, commands })
+      replies = await apply({ height, hash: sealed.hash, version, timeMs, commands })
     } catch (cause) {
       throw this.#applyError(`\`apply\` failed at block ${height}: ${textOf(cause)}`, cause)
     }
@@ -143,12 +237,21 @@ export class Service<Reply> {
       const returned = Array.isArray(replies) ? `${replies.length} replies` : 'no array of replies'
       throw this.#applyError(`\`apply\` returned ${returned} for the ${count} commands of block ${height}`)
     }
+    if (replies.some(isPromise)) {
+      // Nobody else awaits them, so a rejection would end the process.
+      for (const reply of replies) if (isPromise(reply)) reply.then(undefined, () => undefined)
+      const advice = 'Await each command before the next, and return the values'
+      throw this.#applyError(
+        `\`apply\` returned a promise as a reply in block ${height}, so commands could overlap. ${advice}`,
+      )
+    }
     this.#applying = []
     for (const [index, { id }] of entries.entries()) this.#writer.reply(id, replies, starts[index] as number)
   }
 
   #advance(height: Height): void {
     this.#applied = height
+    this.#position = height
     for (const sync of this.#syncs) if (sync.height !== undefined && sync.height <= height) sync.resolve()
   }
 
@@ -168,12 +271,13 @@ export class Service<Reply> {
     return new EtalonError('client/no-quorum', `${failed}: ${this.#modules.replica.freshProblem()}`, { remedy })
   }
 
-  #halt(cause: unknown): void {
+  /** @param applying the transactions whose replies will still come */
+  #halt(cause: unknown, applying = this.#applying): void {
     const { logger } = this.#modules
     const log = this.#log
     const error = cause instanceof EtalonError ? cause : this.#applyError(textOf(cause), cause)
     logger.error({ log, code: error.code, problem: error.message }, 'a replicated service halted')
-    this.#applying = []
+    this.#applying = applying
     this.#end(error)
     shield(this.#options.onHalt ?? (() => undefined), (problem) =>
       logger.error({ callback: 'onHalt', log, problem }, 'a callback in the embedding program failed'),
@@ -182,6 +286,7 @@ export class Service<Reply> {
 
   #end(error: EtalonError): void {
     this.#ended ??= error
+    this.#ending.abort(this.#ended)
     this.#unobserve()
     this.#reader.close()
     this.#writer.end(error, this.#applying)

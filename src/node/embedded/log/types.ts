@@ -8,6 +8,12 @@ export interface LogPosition {
   readonly hash: Digest
 }
 
+/** A block, with the version of the log that is in force at it. */
+export interface VersionedPosition extends LogPosition {
+  /** The behaviour of `apply` and the format of `save` must depend on this, and not on the program's release. */
+  readonly version: string
+}
+
 /** A command in a final block. */
 export interface LogCommand {
   /** The submitted bytes. The service may keep or change them. */
@@ -17,21 +23,42 @@ export interface LogCommand {
 }
 
 /** A final block with its commands to one log, of which it has at least one. */
-export interface LogBlock extends LogPosition {
+export interface LogBlock extends VersionedPosition {
   /** The block time, in Unix milliseconds. It is the only clock on which all services agree. */
   readonly timeMs: TimeMs
   readonly commands: readonly LogCommand[]
 }
 
+/** One reply per command. A promise is never a reply, because the next block would start before it has settled. */
+export type Replies<Reply> = readonly (Reply extends PromiseLike<unknown> ? never : Reply)[]
+
+/** A service's state as bytes. How an iterable splits them does not matter. */
+export type SavedState = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+
 /** Options for `Node.replicate`. `client` and `key` select the caller, unless `submit` names another. */
 export interface ReplicateOptions<Reply> extends CallerOptions {
-  /** The last block that the service has applied. Without it, the service starts at the beginning of the log. */
+  /**
+   * The last block that the service has applied. Without it, the service loads a stable checkpoint if there is one,
+   * and otherwise starts at the beginning of the log.
+   */
   readonly after?: LogPosition | null | undefined
   /**
    * Applies a block's commands in order, and returns one reply for each. It is never called concurrently. Its effects
-   * must depend only on the commands and the service's state, which nothing checks. If it throws, the service halts.
+   * must depend only on the commands and the service's state. Only checkpoints check that. If it throws, the service halts.
    */
-  readonly apply: (block: LogBlock) => readonly Reply[] | PromiseLike<readonly Reply[]>
+  readonly apply: (block: LogBlock) => Replies<Reply> | PromiseLike<Replies<Reply>>
+  /**
+   * Returns the state after a block. Equal states must give equal bytes. Required if the log has `checkpointEvery`.
+   *
+   * `apply` waits until an array is stored, or until an iterable has yielded its first part. The iterable must
+   * therefore read a snapshot. If `save` throws, the service misses that checkpoint and keeps running.
+   */
+  readonly save?: ((position: VersionedPosition) => SavedState | PromiseLike<SavedState>) | undefined
+  /**
+   * Replaces the whole state with the verified bytes of a stable checkpoint, and stores `position` with it, atomically.
+   * Required if the log has `checkpointEvery`. If it throws, the service halts.
+   */
+  readonly load?: ((bytes: AsyncIterable<Uint8Array>, position: VersionedPosition) => unknown) | undefined
   /** Called once if the service halts. If `apply` threw, the error's `cause` is what it threw. */
   readonly onHalt?: ((error: EtalonError) => void) | undefined
 }
@@ -56,4 +83,14 @@ export interface ReplicatedService<Reply> {
   sync(options?: WaitOptions): Promise<void>
   /** Ends the service, and waits for a running `apply`. Commands that still lack their reply then throw. */
   stop(): Promise<void>
+}
+
+/** The checkpoints of one service. */
+export interface CheckpointStatus {
+  /** Height of the newest checkpoint that the service has saved or loaded since it started, or 0. */
+  readonly saved: Height
+  /** How long `apply` waited for the last `save`, or has waited for the running one, in ms. */
+  readonly pauseMs: number
+  /** Why the newest checkpoint was missed. */
+  readonly problem?: string
 }

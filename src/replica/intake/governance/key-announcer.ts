@@ -6,8 +6,8 @@ import { keyStatement } from '../../../protocol/codec/key-statement.js'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
 import { tipRecord } from '../../common/tip-record.js'
 import type { Dependencies } from '../dependencies.js'
+import { replicaCall } from '../replica-call.js'
 import type { Submissions } from '../submissions.js'
-import { governanceCall } from './governance-call.js'
 
 /**
  * Maximum number of announced keys that one process replaces. Without it, two processes with the same identity would
@@ -82,7 +82,10 @@ export class KeyAnnouncer {
     assert(signer !== undefined, 'the key ring must hold its next key')
     const signature = toHex(signer.sign(utf8(keyStatement(self, consensusKey))))
     this.#waiting = true
-    const call = governanceCall(this.#modules.context, submissions.timeMs, 'announceKey', { consensusKey, signature })
+    const call = replicaCall(this.#modules.context, submissions.timeMs, 'governance', 'announceKey', {
+      consensusKey,
+      signature,
+    })
     submissions.submit(call, { client: REPLICA_CLIENT }, () => {
       this.#waiting = false
     })

@@ -6,9 +6,9 @@ import { readyStatement } from '../../../protocol/codec/ready-statement.js'
 import { REPLICA_CLIENT, type ReplicaId } from '../../../protocol/types/index.js'
 import { tipRecord } from '../../common/tip-record.js'
 import type { Dependencies } from '../dependencies.js'
+import { replicaCall } from '../replica-call.js'
 import type { Submissions } from '../submissions.js'
 import { READINESS_RENEW_MS, READINESS_RESUBMIT_MS } from '../timing.js'
-import { governanceCall } from './governance-call.js'
 
 export interface ReadinessModules extends Dependencies {
   readonly submissions: Submissions
@@ -83,7 +83,7 @@ export class Readiness {
     if (nowMs < carryMs) return
     this.#carryMs.set(replica, nowMs + READINESS_RESUBMIT_MS)
     const args = { replica, ...said, signature: toHex(signature) }
-    const call = governanceCall(this.#modules.context, submissions.timeMs, 'ready', args)
+    const call = replicaCall(this.#modules.context, submissions.timeMs, 'governance', 'ready', args)
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
   }
 

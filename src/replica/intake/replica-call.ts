@@ -1,32 +1,33 @@
-import { assert } from '../../../base/assert.js'
-import { utf8 } from '../../../base/bytes.js'
-import { validityMs } from '../../../protocol/codec/genesis.js'
-import { taggedHash } from '../../../protocol/codec/statements.js'
+import { assert } from '../../base/assert.js'
+import { utf8 } from '../../base/bytes.js'
+import { validityMs } from '../../protocol/codec/genesis.js'
+import { taggedHash } from '../../protocol/codec/statements.js'
 import {
   decodeTransaction,
   encodeTransaction,
   encodeTransactionBody,
   isRefused,
-} from '../../../protocol/codec/transaction.js'
-import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import { OWN_CALL_VALIDITY_MS } from '../timing.js'
+} from '../../protocol/codec/transaction.js'
+import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import { OWN_CALL_VALIDITY_MS } from './timing.js'
 
 /**
- * Encodes a `governance` call that this replica submits and vouches for itself.
+ * Encodes a call that this replica submits and vouches for itself.
  * @param nowMs the network time
  */
-export function governanceCall(
+export function replicaCall(
   { networkId, organization, sha256, genesis }: ReplicaContext,
   nowMs: TimeMs,
-  method: 'announceKey' | 'ready' | 'retireKeys',
+  contract: string,
+  method: string,
   args: object,
 ): Uint8Array {
   const text = JSON.stringify(args)
   const body = encodeTransactionBody(networkId, {
     organization,
     authentication: { mode: 'vouched', client: REPLICA_CLIENT },
-    contract: 'governance',
+    contract,
     method,
     args: utf8(text),
     validUntilMs: nowMs + validityMs(genesis.parameters, OWN_CALL_VALIDITY_MS),
@@ -37,7 +38,7 @@ export function governanceCall(
 
 /** Returns a transaction that expired in 1970. It can be ordered, but never executes. */
 export function expiredCall(context: ReplicaContext): Transaction {
-  const transaction = decodeTransaction(context, governanceCall(context, 0, 'ready', {}))
+  const transaction = decodeTransaction(context, replicaCall(context, 0, 'governance', 'ready', {}))
   assert(!isRefused(transaction), "a replica's own call must be well-formed")
   return transaction
 }

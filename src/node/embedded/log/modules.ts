@@ -1,0 +1,13 @@
+import type { Logger } from '../../../protocol/ports.js'
+import type { CallModules } from '../modules.js'
+import type { CheckpointFiles } from './checkpoints/files.js'
+
+/** What a replicated service uses of its node. */
+export interface ServiceModules extends CallModules {
+  readonly logger: Logger
+  readonly checkpoints: CheckpointFiles
+}
+
+/** Describes what a program's function threw. */
+export const textOf = (error: unknown): string =>
+  error instanceof Error ? error.message : 'a value that is not an error'
