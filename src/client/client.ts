@@ -22,7 +22,11 @@ import type { Channel } from './transport/channel.js'
 import { dialersOf, inTurn } from './transport/failover.js'
 import { readJson } from './transport/requests.js'
 
-/** The part of `EtalonClient` that knows no application. It has every member except `measure`. */
+/**
+ * The part of `EtalonClient` that knows no application. It has every member except `measure`.
+ * @example
+ * const client: CoreClient = new EtalonClient({ genesis, urls: ['http://127.0.0.1:8080'] })
+ */
 export class CoreClient {
   readonly light: LightClient
   readonly #parts: ClientParts
