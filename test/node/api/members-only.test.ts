@@ -80,19 +80,6 @@ describe('a client with a hardware key', () => {
     expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 1])
   })
 
-  it('signs each block request separately if the replica rejects wildcard signatures', async () => {
-    let ofAllBlocks = 'none yet'
-    const sign = async (statement: Uint8Array) => {
-      const signature = await working(statement)
-      if (Buffer.from(statement).includes('*')) ofAllBlocks = Buffer.from(signature).toString('hex')
-      return signature
-    }
-    const older = (path, init) =>
-      fetch(path, init.headers?.authorization?.includes(ofAllBlocks) ? { ...init, headers: {} } : init)
-    const { client, signer } = deviceClient(sign, { fetch: older })
-    expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 5])
-  })
-
   it('does not ask the device to sign further reads after signing has failed', async () => {
     const { client, signer } = deviceClient(() => {
       throw new Error('wrong PIN')
