@@ -70,16 +70,24 @@ describe('the status explanation', () => {
   it('omits the generic advice and the unresponsive addresses if it already lists the offline replicas that prevent a quorum', () => {
     const view = { replicas: [0, 1, 2, 3].map((id) => ({ id, organization: `${id}` })) } as unknown as View
     const own = { id: 0, silentUntil: 0 }
-    const { advice = '' } = networkView(view, own, { statuses: new Map() }, 0)
-    const seen = { voting: 2, silentMembers: [away, also], quorum: 'forming', noQuorumSinceMs: 0, advice } as const
+    const { advice = '', shortage = '' } = networkView(view, own, { statuses: new Map() }, 0)
+    const seen = {
+      voting: 2,
+      silentMembers: [away, also],
+      quorum: 'forming',
+      noQuorumSinceMs: 0,
+      advice,
+      shortage,
+    } as const
     const { sentences } = explain([stateOf(0, seen), stateOf(1, seen), unanswered(2), unanswered(3)])
     expect(advice).toContain('Start the missing replicas')
     expect(sentences.slice(1)).toEqual([silence(away), silence(also), leads])
   })
 
   it("prints only the remedy from a replica's advice, without repeating the cause, if too many disks are lost", () => {
-    const advice = '2 of 3 needed replicas may vote; abstaining: notified (lost). Begin a new view.'
-    const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost', advice })])
+    const shortage = '2 of 3 needed replicas may vote; abstaining: notified (lost).'
+    const advice = `${shortage} Begin a new view.`
+    const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost', advice, shortage })])
     expect(sentences.at(-1)).toBe('Begin a new view.')
   })
 
