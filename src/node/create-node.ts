@@ -121,7 +121,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     runtime,
     tip,
     logger: options.logger,
-    checkpoints: undefined as never,
+    checkpoints: running.checkpoints,
   })
   const embedded = nodeReplica({ ...parts, reads: config.api.reads })
   return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }
@@ -137,7 +137,9 @@ async function shutDown(running: Running, { api, attester }: Services, run: Run)
   queryScheduler.close()
   attester?.close()
   certificates.stop()
-  await Promise.all([search.stop(), api.close()]).finally(() => replica.stop().finally(() => watchdog.close()))
+  await Promise.all([search.stop(), api.close(), running.checkpoints.close()]).finally(() =>
+    replica.stop().finally(() => watchdog.close()),
+  )
   forwarder.close()
   await growth.saved()
   countStop(config)

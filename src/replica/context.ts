@@ -17,6 +17,7 @@ import type {
 import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import { ViewSchedule } from './common/view-schedule.js'
 import type { Forwarder } from './interface.js'
+import type { CheckpointSource } from './sync/checkpoints/ports.js'
 
 /** Adapters that a replica needs. The composition root creates them. */
 export interface ReplicaModules {
@@ -30,6 +31,8 @@ export interface ReplicaModules {
   readonly forwarder?: Forwarder | undefined
   /** Status of the search for the current voters. `problem` explains why none of them is reachable. */
   readonly search?: { readonly problem: string | undefined }
+  /** The checkpoints of replicated services. If absent, peers are told that this replica has none. */
+  readonly checkpoints?: CheckpointSource | undefined
   readonly disk: Disk
   readonly wal: WriteAheadLog
   readonly ledger: Ledger

@@ -18,6 +18,7 @@ const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
   'pong',
   'fetch',
   'snapshot-request',
+  'checkpoint-request',
   'compare',
   'read-question',
 ])
@@ -35,6 +36,8 @@ const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> 
   reply: 'pulls',
   'snapshot-request': 'pulls',
   'snapshot-reply': 'pulls',
+  'checkpoint-request': 'pulls',
+  'checkpoint-reply': 'pulls',
   certificate: 'proofs',
   installation: 'proofs',
   evidence: 'proofs',
@@ -218,10 +221,14 @@ export class PeerFrames {
         return told && this.#feed(told)
       }
       case 'snapshot-request':
+      case 'checkpoint-request':
         if (ordering.roles.lastHeightFor(from) !== undefined) return
         // The request is charged later, when it is served.
         arrival.isFirst = true
-        return sync.requests.snapshot(from, frame)
+        return frame.kind === 'snapshot-request'
+          ? sync.requests.snapshot(from, frame)
+          : sync.requests.checkpoint(from, frame)
+      case 'checkpoint-reply':
       case 'snapshot-reply': {
         if (!host.health.isRunning) return
         const { isFree = false, reading } = sync.fetcher.onReply(from, frame, arrival.bytes)

@@ -34,6 +34,7 @@ import { stopSubsystems } from './orderly-stop.js'
 import { PeerFrames } from './peer-frames.js'
 import type { PeerTime } from './peering/index.js'
 import { createSubsystems, type Subsystems } from './subsystems.js'
+import type { WantedChunks } from './sync/index.js'
 
 /**
  * One running replica. It connects the deterministic core to the clock, network, disk and clients, and routes the
@@ -177,6 +178,16 @@ export class Replica implements ReplicaInterface {
   /** Returns whether a block that the ledger lacks below its tip may still be fetched (rule H2). */
   mayBackfill(height: Height): boolean {
     return this.#subsystems.sync.history.mayBackfill(height)
+  }
+
+  /** Backfills the blocks above a height once, even if this replica prunes, until the returned function is called. */
+  backfillAbove(height: Height): () => void {
+    return this.#subsystems.sync.backfill.above(height)
+  }
+
+  /** Fetches chunks of a service's checkpoint from the voters. @throws EtalonError `checkpoint/unavailable` */
+  fetchChunks(wanted: WantedChunks, signal: AbortSignal): Promise<void> {
+    return this.#subsystems.sync.checkpoints.fetch(wanted, signal)
   }
 
   /** Returns the highest view id that any peer claims in its latest status. Read-only peers are ignored. */

@@ -33,6 +33,10 @@ function describe(frame: Frame): string {
       const heights = blocks.map(({ sealed }) => sealed.header.height)
       return `REPLY ${batches.length} batches, ${values.length} values, blocks ${heights.join(' ')}`
     }
+    case 'checkpoint-request':
+      return `CHECKPOINT REQUEST ${frame.request.id}: ${frame.request.names.length} chunks`
+    case 'checkpoint-reply':
+      return `CHECKPOINT REPLY ${frame.reply.id}: ${frame.reply.chunks.length} chunks`
     case 'snapshot-request': {
       const { height, manifest, chunks, fromHeight, toHeight } = frame.request
       const what = manifest ? 'manifest' : `${chunks.length} chunks, blocks ${fromHeight}..${toHeight}`

@@ -35,6 +35,7 @@ import type { KeyRing, Ledger, Logger, Signer, Transport, WriteAheadLog } from '
 import { type Genesis, ROLES } from '../../src/protocol/types/index.js'
 import { observerId } from '../../src/protocol/types/observer.js'
 import {
+  type CheckpointSource,
   contextOf,
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,
@@ -189,11 +190,13 @@ export class InProcessNetwork {
   async start(
     id: number,
     {
+      checkpoints,
       forwarder,
       warn = silent.warn,
       release = (runtime) => runtime,
       ...options
     }: {
+      readonly checkpoints?: CheckpointSource
       readonly forwarder?: Forwarder
       readonly abstains?: boolean
       readonly firstStart?: boolean
@@ -230,7 +233,7 @@ export class InProcessNetwork {
     const make = () =>
       new Replica(
         context,
-        { ...modules, forwarder, suite: nativeSuite, logger: { ...silent, warn } },
+        { ...modules, checkpoints, forwarder, suite: nativeSuite, logger: { ...silent, warn } },
         {
           timings: this.timings,
           lane: DEFAULT_LANE,

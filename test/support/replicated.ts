@@ -1,10 +1,15 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { vi } from 'vitest'
 import { BUILT_IN_CONTRACTS, type CommandLog, defineLog } from '../../src/contracts/index.js'
 import type { EtalonError, LogBlock, LogPosition, ReplicateOptions } from '../../src/index.js'
 import { LedgerTip } from '../../src/node/embedded/ledger-tip.js'
+import { CheckpointStore } from '../../src/node/embedded/log/checkpoints/store/checkpoint-store.js'
 import type { ServiceModules } from '../../src/node/embedded/log/modules.js'
 import { replicate } from '../../src/node/embedded/log/replicate.js'
+import type { CheckpointSource } from '../../src/replica/index.js'
 import { InProcessNetwork, silent } from './in-process.js'
+import { skippingClock } from './skipping-clock.js'
 
 export const orders = defineLog({ name: 'orders' })
 export const invoices = defineLog({ name: 'invoices' })
@@ -38,17 +43,42 @@ export class ServiceNetwork extends InProcessNetwork {
   override contracts = [...BUILT_IN_CONTRACTS, orders, invoices]
   readonly logError = vi.fn()
   readonly modules: ServiceModules[] = []
+  readonly stores: CheckpointStore[] = []
+  /** What a replica serves instead of its store, to make it lie. */
+  readonly sources = new Map<number, CheckpointSource>()
 
   async embed(...ids: readonly number[]): Promise<this> {
     const starts = ids.map(async (id) => {
       let tip: LedgerTip | undefined
-      const { replica, ledger, runtime } = await this.start(id, { observe: (event) => tip?.observe(event) })
+      const { replica, ledger, runtime, counters } = await this.start(id, {
+        observe: (event) => tip?.observe(event),
+        checkpoints: { open: async (root) => (this.sources.get(id) ?? this.stores[id])?.open(root) },
+      })
       tip = new LedgerTip(replica, ledger)
       const logger = { ...silent, error: this.logError }
-      this.modules[id] = { context: replica.context, ledger, replica, runtime, tip, logger }
+      const disk = { freeBytes: async () => this.freeBytes }
+      const checkpoints = new CheckpointStore(
+        { path: this.checkpointFolder(id), organization: replica.context.organization },
+        { clock: skippingClock, counters, disk, ledger, logger, replica, runtime },
+      )
+      this.stores[id] = checkpoints
+      this.modules[id] = { context: replica.context, ledger, replica, runtime, tip, logger, checkpoints }
     })
     await Promise.all(starts)
     return this
+  }
+
+  checkpointFolder(id: number): string {
+    return join(this.folder, `checkpoints-${id}`)
+  }
+
+  override async stop(id: number): Promise<void> {
+    await Promise.all([this.stores[id]?.close(), super.stop(id)])
+  }
+
+  override loseDisk(id: number): void {
+    super.loseDisk(id)
+    rmSync(this.checkpointFolder(id), { recursive: true, force: true })
   }
 
   /** Starts a service that resumes from its journal. */

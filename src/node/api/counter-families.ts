@@ -9,6 +9,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'blocks-from-peers': 'Missing or damaged blocks received from peers',
   'blocks-pruned': 'Blocks whose bodies were removed',
   bytes: 'Bytes sent to peers',
+  checkpoint: "Chunks of services' checkpoints that were fetched or found damaged, and peers skipped while fetching",
   'code-queries-delayed': 'Queries to deployed code delayed because such queries had used up their time share',
   'callback-errors': "Errors in an embedding program's callbacks and logger",
   'catch-up':

@@ -1,4 +1,5 @@
 import { randomInt, randomUUID } from 'node:crypto'
+import { join } from 'node:path'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { DEFAULT_TIMINGS } from '../../consensus/index.js'
 import { createRuntime } from '../../contracts/index.js'
@@ -14,6 +15,7 @@ import {
 import type { NodeConfig } from '../config/config.js'
 import { verifyWorkersDefault } from '../config/config-defaults.js'
 import { LedgerTip } from '../embedded/ledger-tip.js'
+import { CHECKPOINTS_FOLDER, CheckpointStore } from '../embedded/log/checkpoints/store/checkpoint-store.js'
 import { VoterForwarder } from '../forwarding/forwarder.js'
 import { FileKeyRing } from '../keys/key-ring.js'
 import { diskOf } from '../machine/disk.js'
@@ -36,6 +38,7 @@ export interface Assembly {
   readonly blocks: BlockClock
   readonly growth: LedgerGrowth
   readonly tip: LedgerTip
+  readonly checkpoints: CheckpointStore
 }
 
 /** The results of the earlier steps of startup. */
@@ -63,6 +66,7 @@ export async function assembleReplica(setup: Setup, adapters: Adapters, opened: 
     verifier,
     workers,
     forwarder,
+    checkpoints: { open: (root: string): ReturnType<CheckpointStore['open']> => checkpoints.open(root) },
     disk: diskOf(config.data),
     transport: options.wrapTransport?.(book.transport, context, keyRing) ?? book.transport,
     search,
@@ -88,9 +92,17 @@ export async function assembleReplica(setup: Setup, adapters: Adapters, opened: 
     observe,
   })
   const tip = new LedgerTip(replica, ledger)
+  const checkpoints: CheckpointStore = new CheckpointStore(
+    {
+      path: join(config.data, CHECKPOINTS_FOLDER),
+      organization: context.organization,
+      diskFreeBytesMin: config.diskFreeBytesMin,
+    },
+    { ...modules, replica },
+  )
   // From here on, `replica.stop` closes the modules opened so far.
-  opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) })
-  return { replica, keyRing, forwarder, blocks, growth, tip }
+  opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) }, checkpoints)
+  return { replica, keyRing, forwarder, blocks, growth, tip, checkpoints }
 }
 
 async function replicaOptions(

@@ -6,9 +6,9 @@
 import type { Height } from '../types/index.js'
 import type { Frame, SnapshotRequest } from './frame.js'
 
-export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | 'repair'
-export type RequestFrame = Extract<Frame, { kind: 'fetch' | 'snapshot-request' }>
-export type ReplyFrame = Extract<Frame, { kind: 'reply' | 'snapshot-reply' }>
+export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | 'repair' | 'checkpoint'
+export type RequestFrame = Extract<Frame, { kind: 'fetch' | 'snapshot-request' | 'checkpoint-request' }>
+export type ReplyFrame = Extract<Frame, { kind: 'reply' | 'snapshot-reply' | 'checkpoint-reply' }>
 export type BlockRequest = Pick<SnapshotRequest, 'fromHeight' | 'toHeight' | 'fromReceipt'>
 
 /** Marks a repair. In a manifest request, the same height means the newest snapshot. */
@@ -38,6 +38,7 @@ export const backfillFrame = (id: number, blocks: BlockRequest): RequestFrame =>
 /** Returns the kind of download that a request or a reply belongs to. */
 export function purposeOf(frame: RequestFrame | ReplyFrame): Purpose {
   if (frame.kind === 'fetch' || frame.kind === 'reply') return 'catch-up'
+  if (frame.kind === 'checkpoint-request' || frame.kind === 'checkpoint-reply') return 'checkpoint'
   const { height } = frame.kind === 'snapshot-request' ? frame.request : frame.reply
   if (height >= BACKFILL_HEIGHT_MIN) return 'backfill'
   const wantsManifest = frame.kind === 'snapshot-request' && frame.request.manifest
@@ -48,6 +49,8 @@ export function purposeOf(frame: RequestFrame | ReplyFrame): Purpose {
 export function isReplyTo(sent: RequestFrame, received: ReplyFrame): boolean {
   if (sent.kind === 'fetch')
     return received.kind === 'reply' && received.reply.blocks[0]?.sealed.header.height === sent.request.fromHeight
+  if (sent.kind === 'checkpoint-request')
+    return received.kind === 'checkpoint-reply' && received.reply.id === sent.request.id
   if (received.kind !== 'snapshot-reply') return false
   if (sent.request.manifest) return purposeOf(received) === 'snapshot'
   return received.reply.height === sent.request.height && received.reply.manifest.length === 0

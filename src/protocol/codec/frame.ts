@@ -8,6 +8,13 @@ import {
   type ViewId,
 } from '../types/index.js'
 import { certificateFromWire, certificateToWire, recordFromWire, recordToWire } from './block.js'
+import {
+  type CheckpointReply,
+  type CheckpointRequest,
+  checkpointReplyFromWire,
+  checkpointRequestFromWire,
+  checkpointRequestToWire,
+} from './checkpoint-frames.js'
 import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared-block.js'
 import { nestInPlace } from './nested.js'
 import { type Status, statusFromWire, statusToWire } from './peer-status.js'
@@ -71,6 +78,8 @@ export type Frame =
   | { readonly kind: 'reply'; readonly reply: FetchReply }
   | { readonly kind: 'snapshot-request'; readonly request: SnapshotRequest }
   | { readonly kind: 'snapshot-reply'; readonly reply: SnapshotReply }
+  | { readonly kind: 'checkpoint-request'; readonly request: CheckpointRequest }
+  | { readonly kind: 'checkpoint-reply'; readonly reply: CheckpointReply }
   /** A certificate, sent in response to a late vote or to a peer that has missed votes. The receiver verifies it. */
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
   /** Encoded STOPs of the quorum that installed a regency (rule R3). */
@@ -142,6 +151,10 @@ export function encodeFrame(frame: Frame): Uint8Array {
       const reply = { height, manifest, chunks: chunks as Uint8Array[], blocks: blocks as Uint8Array[] }
       return encodeWire(wire.Frame, { snapshotReply: reply })
     }
+    case 'checkpoint-request':
+      return encodeWire(wire.Frame, { checkpointRequest: checkpointRequestToWire(frame.request) })
+    case 'checkpoint-reply':
+      return encodeWire(wire.Frame, { checkpointReply: frame.reply as wire.CheckpointReply.$Properties })
     case 'certificate':
       return encodeWire(wire.Frame, { certificate: certificateToWire(frame.certificate) })
     case 'installation':
@@ -218,7 +231,14 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
   }
   if (carried.readQuestion) return decodeRead('read-question', carried.readQuestion)
   if (carried.readIndex) return decodeRead('read-index', carried.readIndex)
-  return undefined
+  return decodeCheckpointFrame(carried)
+}
+
+function decodeCheckpointFrame({ checkpointRequest, checkpointReply }: wire.Frame.$Properties): Frame | undefined {
+  const request = checkpointRequest && checkpointRequestFromWire(checkpointRequest)
+  if (request) return { kind: 'checkpoint-request', request }
+  const reply = checkpointReply && checkpointReplyFromWire(checkpointReply)
+  return reply ? { kind: 'checkpoint-reply', reply } : undefined
 }
 
 const EMPTY = new Uint8Array()

@@ -2,6 +2,8 @@ import type { FetchReply } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import { attemptAll } from '../common/subsystem.js'
 import { type ReplicaOptions, SNAPSHOT_EVERY_BLOCKS } from '../options.js'
+import { CheckpointDownload } from './checkpoints/checkpoint-download.js'
+import { CheckpointServer } from './checkpoints/checkpoint-server.js'
 import type { Dependencies } from './dependencies.js'
 import { Fetcher } from './fetcher.js'
 import { Backfill } from './history/backfill.js'
@@ -21,15 +23,18 @@ import { SnapshotLeases } from './transfer/snapshot-leases.js'
 import { SnapshotServer } from './transfer/snapshot-server.js'
 import { SnapshotTransfer } from './transfer/snapshot-transfer.js'
 
+export type { WantedChunks } from './checkpoints/ports.js'
 export { isProbe } from './transfer/reply-pacer.js'
 
 /** Keeps the ledger complete: downloads what it lacks, serves what peers lack, and prunes and scrubs the history. */
 export interface Sync {
-  readonly requests: Pick<PeerRequests, 'fetch' | 'snapshot'>
+  readonly requests: Pick<PeerRequests, 'checkpoint' | 'fetch' | 'snapshot'>
   readonly fetcher: Pick<Fetcher, 'onReply'>
   readonly pacer: Pick<ReplyPacer, 'onPong'>
   readonly transfer: Pick<SnapshotTransfer, 'height'>
   readonly snapshots: Pick<SnapshotServer, 'describe' | 'isDue' | 'newest' | 'start' | 'stop' | 'written'>
+  readonly checkpoints: Pick<CheckpointDownload, 'fetch'>
+  readonly backfill: Pick<Backfill, 'above'>
   readonly history: Pick<HistoryWatch, 'claim' | 'mayBackfill' | 'status'>
   readonly scrub: Pick<Scrub, 'status'>
   /** @returns the header hash of the reply's newest block, if that is above the final height */
@@ -58,23 +63,28 @@ export function createSync(dependencies: Dependencies, options: ReplicaOptions):
   const transfer = new SnapshotTransfer({ ...modules, adopt }, !isFull)
   const download = new BlockDownload({ ...modules, transfer, adopter: new BlockAdopter(modules) })
   const backfill = new Backfill(modules, isFull)
+  const checkpoints = new CheckpointDownload(modules)
+  const checkpointServer = new CheckpointServer(dependencies)
   const repair = new BlockRepair(modules)
   const pruning = new Pruning(modules, maintenance)
   const history = new HistoryWatch({ ...modules, backfill, isFull })
   const probe = (peer: ReplicaId, ping: number): void => report({ kind: 'probe-wanted', peer, ping })
   const pacer = new ReplyPacer({ ...modules, statuses: { probe } }, options.probeSecret)
   return {
-    requests: new PeerRequests({ ...modules, pacer }, answerBytesMax),
+    requests: new PeerRequests({ ...modules, pacer, checkpointServer }, answerBytesMax),
     fetcher,
     pacer,
     transfer,
     snapshots,
+    checkpoints,
+    backfill,
     history,
     scrub,
     onReply: (frame, reply) => takeReply(context, modules, frame, reply),
     catchUp: (from) => download.request(from),
     tick() {
       pacer.tick()
+      checkpoints.tick()
       if (!dependencies.host.health.isRunning) return
       fetcher.tick()
       download.tick()
@@ -84,6 +94,7 @@ export function createSync(dependencies: Dependencies, options: ReplicaOptions):
       scrub.tick()
       repair.tick()
       backfill.tick()
+      checkpointServer.tick()
       history.check()
     },
     cancel: () => fetcher.stop(),

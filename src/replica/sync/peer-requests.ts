@@ -1,10 +1,13 @@
 import { memoize } from '../../base/memoize.js'
+import type { CheckpointRequest } from '../../protocol/codec/checkpoint-frames.js'
 import { purposeOf } from '../../protocol/codec/download.js'
 import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
 import { HighWaterMark, ServedParts, transportMs } from '../peering/index.js'
+import type { CheckpointServer } from './checkpoints/checkpoint-server.js'
 import type { Dependencies } from './dependencies.js'
+import { CHUNK_READ_MS } from './timing.js'
 import { answerFetch } from './transfer/answer-fetch.js'
 import type { ReplyPacer } from './transfer/reply-pacer.js'
 import type { SnapshotLeases } from './transfer/snapshot-leases.js'
@@ -17,15 +20,16 @@ import type { SnapshotServer } from './transfer/snapshot-server.js'
 const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
 
 export interface PeerRequestsModules extends Dependencies {
+  readonly checkpointServer: CheckpointServer
   readonly leases: SnapshotLeases
   readonly pacer: ReplyPacer
   readonly snapshots: SnapshotServer
 }
 
 /**
- * Serves peers' requests for batches, blocks and snapshots, and charges each peer for its replies.
+ * Serves peers' requests for batches, blocks, snapshots and checkpoints, and charges each peer for its replies.
  *
- * Invariant: blocks and snapshots always go through the pacer, while a voter's requests for only batches and values
+ * Invariant: blocks, snapshots and checkpoints always go through the pacer, while a voter's requests for only batches and values
  * never do.
  */
 export class PeerRequests {
@@ -120,6 +124,28 @@ export class PeerRequests {
     })
     const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
     return peering.time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
+  }
+
+  /** Queues a request for chunks of a service's checkpoint. */
+  checkpoint(from: ReplicaId, { request }: Extract<Frame, { kind: 'checkpoint-request' }>): void {
+    this.#modules.pacer.submit(from, 'checkpoint', (bytesMax) => this.#serveCheckpoint(from, request, bytesMax))
+  }
+
+  /** @returns the size of the reply in bytes, or 0 if there is no reply */
+  async #serveCheckpoint(from: ReplicaId, request: CheckpointRequest, bytesMax: number): Promise<number> {
+    const { checkpointServer, host, peering, snapshots, transport } = this.#modules
+    const chunks = await checkpointServer.answer(from, request, Math.min(bytesMax, this.#answerBytesMax))
+    if (!host.health.isRunning) return 0
+    const elapsedMs = peering.time.stopwatch()
+    const bytes = encodeFrame({ kind: 'checkpoint-reply', reply: { id: request.id, chunks } })
+    peering.budgets.charge(from, 'pulls', { bytes: bytes.length })
+    const names = request.names.filter((_, index) => (chunks[index]?.length ?? 0) > 0)
+    const isFirst = this.#servedParts(from).add(snapshots.newest(), names)
+    const ms = CHUNK_READ_MS * Math.max(1, chunks.length) + elapsedMs(bytes.length) + transportMs(bytes.length)
+    if (isFirst) peering.time.chargeUseful(from, ms)
+    else peering.time.charge(from, 'pulls', ms)
+    transport.send(from, 'transfer', bytes)
+    return bytes.length
   }
 
   /** @returns the size of the reply in bytes, or 0 if there is no reply */

@@ -67,6 +67,17 @@ export const MANIFEST_MS_MAX = 60_000
 /** Interval between catch-up requests during a snapshot transfer, which will probably make the blocks unnecessary. */
 export const DURING_SNAPSHOT_MS = 5_000
 
+// Fetching a service's checkpoint
+
+/**
+ * Time without a new chunk after which the fetch of a checkpoint fails. It doubles with each such failure in a row.
+ * @limit ms. Beyond the limit: `checkpoint/unavailable`. The service replays the blocks if its replica has them, and
+ * otherwise tries again.
+ */
+export const CHECKPOINT_STALL_MS = 30_000
+/** Cap on that doubling. It lets four chunks arrive over a line of 64 kbit/s. */
+export const CHECKPOINT_STALL_MS_MAX = 960_000
+
 // Backfill and repair
 
 /** Time after which backfill moves on to the next peer, in case the current one is deliberately slow. */
@@ -88,6 +99,8 @@ export const RECHECK_PAUSE_MS = 5_000
 export const REPLY_PAUSE_MS_MAX = 10_000
 /** Interval at which an unanswered probe is resent while a request is waiting. Frames can be lost on a reconnect. */
 export const REPROBE_MS = 1_000
+/** Main-thread time charged for reading a chunk of a checkpoint. It is spread over callbacks, so it is not measured. */
+export const CHUNK_READ_MS = 0.5
 /** Consensus is assumed to need the uplink for this long after the last final block. */
 export const ORDERING_MS = 5_000
 

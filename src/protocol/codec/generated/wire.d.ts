@@ -2441,6 +2441,138 @@ export namespace etalon {
     }
 
     /**
+     * Properties of a CheckpointRequest.
+     * @deprecated Use etalon.CheckpointRequest.$Properties instead.
+     */
+    interface ICheckpointRequest extends etalon.CheckpointRequest.$Properties {
+    }
+
+    /** Represents a CheckpointRequest. */
+    class CheckpointRequest {
+
+        /**
+         * Constructs a new CheckpointRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.CheckpointRequest.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** CheckpointRequest id. */
+        id: number;
+
+        /** CheckpointRequest root. */
+        root: Uint8Array;
+
+        /** CheckpointRequest names. */
+        names: Uint8Array[];
+
+        /**
+         * Encodes the specified CheckpointRequest message. Does not implicitly {@link etalon.CheckpointRequest.verify|verify} messages.
+         * @param message CheckpointRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.CheckpointRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CheckpointRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.CheckpointRequest & etalon.CheckpointRequest.$Shape} CheckpointRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.CheckpointRequest & etalon.CheckpointRequest.$Shape;
+    }
+
+    namespace CheckpointRequest {
+
+        /** Properties of a CheckpointRequest. */
+        interface $Properties {
+
+            /** CheckpointRequest id */
+            id?: (number|null);
+
+            /** CheckpointRequest root */
+            root?: (Uint8Array|null);
+
+            /** CheckpointRequest names */
+            names?: (Uint8Array[]|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a CheckpointRequest. */
+        type $Shape = etalon.CheckpointRequest.$Properties;
+    }
+
+    /**
+     * Properties of a CheckpointReply.
+     * @deprecated Use etalon.CheckpointReply.$Properties instead.
+     */
+    interface ICheckpointReply extends etalon.CheckpointReply.$Properties {
+    }
+
+    /** Represents a CheckpointReply. */
+    class CheckpointReply {
+
+        /**
+         * Constructs a new CheckpointReply.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.CheckpointReply.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** CheckpointReply id. */
+        id: number;
+
+        /** CheckpointReply chunks. */
+        chunks: Uint8Array[];
+
+        /**
+         * Encodes the specified CheckpointReply message. Does not implicitly {@link etalon.CheckpointReply.verify|verify} messages.
+         * @param message CheckpointReply message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.CheckpointReply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CheckpointReply message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.CheckpointReply & etalon.CheckpointReply.$Shape} CheckpointReply
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.CheckpointReply & etalon.CheckpointReply.$Shape;
+    }
+
+    namespace CheckpointReply {
+
+        /** Properties of a CheckpointReply. */
+        interface $Properties {
+
+            /** CheckpointReply id */
+            id?: (number|null);
+
+            /** CheckpointReply chunks */
+            chunks?: (Uint8Array[]|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a CheckpointReply. */
+        type $Shape = etalon.CheckpointReply.$Properties;
+    }
+
+    /**
      * Properties of a Frame.
      * @deprecated Use etalon.Frame.$Properties instead.
      */
@@ -2524,6 +2656,12 @@ export namespace etalon {
 
         /** Frame pongInDoubt. */
         pongInDoubt: boolean;
+
+        /** Frame checkpointRequest. */
+        checkpointRequest?: (etalon.CheckpointRequest.$Properties|null);
+
+        /** Frame checkpointReply. */
+        checkpointReply?: (etalon.CheckpointReply.$Properties|null);
 
         /**
          * Encodes the specified Frame message. Does not implicitly {@link etalon.Frame.verify|verify} messages.
@@ -2614,6 +2752,12 @@ export namespace etalon {
 
             /** Frame pongInDoubt */
             pongInDoubt?: (boolean|null);
+
+            /** Frame checkpointRequest */
+            checkpointRequest?: (etalon.CheckpointRequest.$Properties|null);
+
+            /** Frame checkpointReply */
+            checkpointReply?: (etalon.CheckpointReply.$Properties|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

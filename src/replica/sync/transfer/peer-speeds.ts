@@ -30,7 +30,7 @@ export const FIRST_BLOCKS = 4
 /** Maximum number of chunks per request. The reply is limited by `fetchReplyBytesMax` too. */
 const CHUNKS_PER_FETCH_MAX = 16
 
-type Item = 'block' | 'block-with-receipts' | 'chunk'
+type Item = 'block' | 'block-with-receipts' | 'chunk' | 'checkpoint-chunk'
 
 /** The timing of one pending request. Only `PeerSpeeds` changes it. */
 export interface Pull {
@@ -69,7 +69,7 @@ export class PeerSpeeds {
   /** Returns how many items to request from a peer. */
   countFor(peer: ReplicaId, item: Item): number {
     const count = this.#speeds.get(peer)?.counts.get(item)
-    if (item === 'chunk') return Math.min(count ?? 1, CHUNKS_PER_FETCH_MAX)
+    if (item === 'chunk' || item === 'checkpoint-chunk') return Math.min(count ?? 1, CHUNKS_PER_FETCH_MAX)
     return Math.min(count ?? FIRST_BLOCKS, LIMITS.fetchBlocksMax)
   }
 
@@ -170,5 +170,6 @@ export class PeerSpeeds {
 /** Returns what a reply carries. Headers that only lead to a certificate do not count as blocks. */
 export function itemsOf({ kind, reply }: ReplyFrame): readonly [item: Item, count: number] {
   if (kind === 'reply') return ['block', Math.max(1, reply.blocks.filter(({ body }) => body.length > 0).length)]
+  if (kind === 'checkpoint-reply') return ['checkpoint-chunk', reply.chunks.filter(({ length }) => length > 0).length]
   return reply.chunks.length > 0 ? ['chunk', reply.chunks.length] : ['block-with-receipts', reply.blocks.length]
 }
