@@ -2,6 +2,7 @@ import { buffer } from 'node:stream/consumers'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { BUILT_IN_CONTRACTS, codeHashOf, defineLog } from '../../src/contracts/index.js'
+import { OutcomeUnknownError } from '../../src/entries/client.js'
 import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.js'
 import { replicate } from '../../src/node/embedded/log/replicate.js'
 import { PATIENT, until } from '../support/in-process.js'
@@ -218,6 +219,6 @@ it('a promise as a reply halts the service, and its rejection does not end the p
   network = await new ServiceNetwork(1, PATIENT).embed(0)
   const apply = ({ commands }) => commands.map(() => Promise.reject(new Error('late')))
   const { send, journal } = network.open(0, undefined, { apply })
-  await expect(send('x')).rejects.toMatchObject({ name: 'OutcomeUnknownError' })
+  await expect(send('x')).rejects.toThrow(OutcomeUnknownError)
   expect(journal.halts.map(({ message }) => message)).toEqual([expect.stringContaining('a promise as a reply')])
 })
