@@ -530,6 +530,11 @@ export const ERROR_GROUPS = {
         title: 'Too few replicas returned a proven or matching answer',
         remedy: 'Pass the addresses of all voters, and check which ones are not responding. Observers do not count.',
       },
+      'client/no-reply': {
+        title: 'The command was ordered, but f + 1 voters did not give the same reply',
+        remedy:
+          "Do not submit the command again, unless the service detects repetitions. The error's `receipt` proves that it was ordered. Pass the addresses of all voters, and check their services.",
+      },
       'block/left-behind': {
         title: 'A network recovery abandoned a block that was read earlier',
         remedy: "Keep what you have read as evidence, and read again from the recovery's height.",
@@ -1036,6 +1041,27 @@ export const ERROR_GROUPS = {
         status: 503,
         title: 'The replica could not keep a consistent state until the query finished',
         remedy: 'Retry the query. If it fails again, make it read less.',
+      },
+      'reply/pending': {
+        status: 503,
+        title: "The replica's service has not applied the command yet",
+        remedy: 'Ask again after the given time. Do not submit the command again.',
+      },
+      'reply/no-service': {
+        status: 503,
+        title: 'No service of this log runs on the replica',
+        remedy: "Ask other voters. The replica's status shows whether a service has halted.",
+      },
+      'reply/not-kept': {
+        status: 410,
+        title: 'The reply has expired or was evicted, or the service did not apply that command itself',
+        remedy: 'Ask other voters. To get old replies, let the service store them by request id.',
+      },
+      'reply/unusable': {
+        status: 422,
+        title: "The service's reply is not bytes or is too large, or several services on the node gave different ones",
+        remedy:
+          'Let one service of the log reply with a `Uint8Array` of up to 1 MiB, or use `submit` instead of `invoke`.',
       },
       'replica/following': {
         status: 503,

@@ -23,7 +23,7 @@ import { dialersOf, inTurn } from './transport/failover.js'
 import { readJson } from './transport/requests.js'
 
 /**
- * The part of `EtalonClient` that knows no application. It has every member except `measure`.
+ * The part of `EtalonClient` that knows no application. It has every member except `log` and `measure`.
  * @example
  * const client: CoreClient = new EtalonClient({ genesis, urls: ['http://127.0.0.1:8080'] })
  */

@@ -111,6 +111,8 @@ export type { ClientOptions } from '../client/client-options.js'
 export type { ReportedStatus } from '../client/generated/status.js'
 export { type ClientSigner, ed25519Signer, type MemberKey, p256Signer, readMemberKey } from '../client/keys.js'
 export { LightClient, type ProvenRecovery } from '../client/light-client.js'
+export type { LogHandle } from '../client/log/log-handle.js'
+export { NoReplyError } from '../client/log/no-reply.js'
 export type { BlocksOptions } from '../client/reads/block-stream.js'
 export {
   type ChainEnd,

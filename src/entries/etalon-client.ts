@@ -5,7 +5,10 @@ import {
   measureProgram,
   type ProgramMeasurement,
 } from '../apps/measuring/client/measure-program.js'
+import type { CallOptions } from '../client/calls/call-options.js'
+import type { ContractCalls } from '../client/calls/contract-handle.js'
 import { CoreClient } from '../client/client.js'
+import { type LogHandle, logHandle } from '../client/log/log-handle.js'
 
 /**
  * A client that submits transactions and reads data through any replica. If a replica times out, the client sends the
@@ -21,6 +24,17 @@ import { CoreClient } from '../client/client.js'
  */
 export class EtalonClient extends CoreClient {
   readonly #attesters = new Attesters(this)
+
+  /**
+   * Returns a handle that submits commands to a log, and fetches the replies of its services.
+   * @param log the result of `defineLog`, or the log's name
+   * @param defaults default options for every command
+   * @example
+   * const reply = await client.log(orders).invoke(new TextEncoder().encode('one pizza'))
+   */
+  log(log: ContractCalls | string, defaults: CallOptions = {}): LogHandle {
+    return logHandle(CoreClient.partsOf(this), log, defaults)
+  }
 
   /**
    * Asks voters to run a measuring program on raw data, and records the result they attest. The raw data stays off the

@@ -5,7 +5,7 @@ import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { ReplicaInfo } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import type { Attester } from './api/attester.js'
-import { createApi } from './api/index.js'
+import { createApi, ServiceReplies } from './api/index.js'
 import { UNSET_READS } from './api/readers.js'
 import { unknownPeersText } from './checkup/unknown-peers.js'
 import type { NodeConfig } from './config/config.js'
@@ -90,6 +90,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     logger: options.logger,
   })
   const parts = { replica, context, ledger, runtime, attester, added: () => growth.sums() }
+  const replies = new ServiceReplies(() => replica.timeMs)
   const api = await createApi(
     { ...config.api, tls: live.tls, connectionsMax: openFiles.api },
     {
@@ -98,6 +99,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
       counters: () => allCounters(counters, transport),
       authenticate: (token) => live.authenticate(token),
       quotaOf: (client) => live.quotaOf(client),
+      replies,
       whereabouts,
       linkCertificates: () => certificates.list(),
       keyFileChangedMs: () => keyRing.changedMs,
@@ -122,6 +124,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     tip,
     logger: options.logger,
     checkpoints: running.checkpoints,
+    replies,
   })
   const embedded = nodeReplica({ ...parts, reads: config.api.reads })
   return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { vi } from 'vitest'
 import { BUILT_IN_CONTRACTS, type CommandLog, defineLog } from '../../src/contracts/index.js'
 import type { EtalonError, LogBlock, LogPosition, ReplicateOptions } from '../../src/index.js'
+import { ServiceReplies } from '../../src/node/api/index.js'
 import { LedgerTip } from '../../src/node/embedded/ledger-tip.js'
 import { CheckpointStore } from '../../src/node/embedded/log/checkpoints/store/checkpoint-store.js'
 import type { ServiceModules } from '../../src/node/embedded/log/modules.js'
@@ -62,7 +63,8 @@ export class ServiceNetwork extends InProcessNetwork {
         { clock: skippingClock, counters, disk, ledger, logger, replica, runtime },
       )
       this.stores[id] = checkpoints
-      this.modules[id] = { context: replica.context, ledger, replica, runtime, tip, logger, checkpoints }
+      const replies = new ServiceReplies(() => replica.timeMs)
+      this.modules[id] = { replies, context: replica.context, ledger, replica, runtime, tip, logger, checkpoints }
     })
     await Promise.all(starts)
     return this

@@ -22,6 +22,7 @@ export async function encodeWith(
   call: UntimedCall,
   options: CallOptions,
   validForMs = validityMs(defaults.genesis.parameters, VALIDITY_MS),
+  encode = encodeCall,
 ): Promise<EncodedTransaction> {
   const own = defaults.identity
   const { client, key, idempotencyKey, validUntil } = options
@@ -30,20 +31,23 @@ export async function encodeWith(
   const network = { networkId: light.networkId, sha256: suite.sha256 }
   const validUntilMs = validUntil ?? (await requests.networkClock.nowMs()) + validForMs
   const publishPersonalData = options.publishPersonalData ?? defaults.publishPersonalData
-  return encodeCall(network, identity, { ...call, validUntilMs, idempotencyKey, publishPersonalData })
+  return encode(network, identity, { ...call, validUntilMs, idempotencyKey, publishPersonalData })
 }
 
 export async function submitWith(
   parts: ClientParts,
   call: UntimedCall,
   options: CallOptions,
+  encode?: typeof encodeCall,
 ): Promise<VerifiedReceipt> {
   checkCallOptions(options)
   const send = (transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> =>
     options.idempotencyKey === undefined
       ? parts.submissions.submit(transaction, false, signal)
       : parts.submissions.submitKeyed(transaction, signal)
-  return parts.ownReceipts.add(await cancellableCall(options, () => encodeWith(parts, call, options), send))
+  return parts.ownReceipts.add(
+    await cancellableCall(options, () => encodeWith(parts, call, options, undefined, encode), send),
+  )
 }
 
 /**

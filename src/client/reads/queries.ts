@@ -50,6 +50,8 @@ interface UnprovenRead {
   readonly init: RequestInit
   pathAt(least: Height): string
   valueIn(document: Readonly<Record<string, unknown>>): unknown
+  /** Decides anew whether a replica's failure counts as a refusal. */
+  judge?(attempt: FailedAttempt): FailedAttempt
 }
 
 /** A round that ended without agreement. */
@@ -81,7 +83,7 @@ export class Queries {
   /** @throws EtalonError `client/no-quorum`, `read/behind`, or the refusal that the replicas agree on */
   query({ contract, query, args }: QueryCall, trust: Trust, terms: ReadTerms): Promise<QueryOutcome> {
     const pathAt = (least: Height): string => `/v1/query/${contract}/${query}?minHeight=${least}`
-    return this.#read({ trust, init: queryWith(args), pathAt, valueIn: ({ value }) => value }, terms)
+    return this.read({ trust, init: queryWith(args), pathAt, valueIn: ({ value }) => value }, terms)
   }
 
   /** Returns a page of the state. @throws EtalonError like `query` */
@@ -90,10 +92,11 @@ export class Queries {
     const pathAt = (least: Height): string => `/v1/entries?${page}&minHeight=${least}`
     const valueIn: UnprovenRead['valueIn'] = ({ entries }) =>
       (entries as readonly Entry[]).map(({ key, value }) => ({ key: `${key}`, value }))
-    return (await this.#read({ trust, init: {}, pathAt, valueIn }, terms)).value as readonly Entry[]
+    return (await this.read({ trust, init: {}, pathAt, valueIn }, terms)).value as readonly Entry[]
   }
 
-  async #read(read: UnprovenRead, terms: ReadTerms): Promise<QueryOutcome> {
+  /** Returns the answer that enough replicas agree on. @throws EtalonError like `query` */
+  async read(read: UnprovenRead, terms: ReadTerms): Promise<QueryOutcome> {
     const rounds: (readonly Reply[])[] = []
     const round = await this.#requests.whileBusy(async () => {
       const outcome = await this.#round(read, terms, rounds.flat())
@@ -185,7 +188,7 @@ export class Queries {
       const height = document.height as Height
       return atLeast(least, { height, value: read.valueIn(document), observer: Boolean(document.observer) })
     })
-    const reply = 'value' in answer ? { ...answer, ...answer.value, url } : answer
+    const reply = 'value' in answer ? { ...answer, ...answer.value, url } : (read.judge?.(answer) ?? answer)
     return read.trust === 'fresh' ? { ...reply, stale: undefined } : reply
   }
 

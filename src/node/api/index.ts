@@ -1,6 +1,7 @@
 export { REQUESTS_PER_SECOND_MAX } from './access.js'
 export { attributionAt, contractVersionAt } from './call-attribution.js'
 export type { ApiModules, ApiOptions, BlockTimes } from './modules.js'
+export { type ReplySink, ServiceReplies } from './replies/service-replies.js'
 export { explainExpiry } from './retries/invalid-calls.js'
 export { findReceipt, settleExpired } from './retries/settlement.js'
 export { type Api, createApi } from './server.js'

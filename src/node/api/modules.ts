@@ -9,6 +9,7 @@ import type { Replica, ReplicaContext, Submitter } from '../../replica/index.js'
 import type { Attester } from './attester.js'
 import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
+import type { ServiceReplies } from './replies/service-replies.js'
 import type { ViewLinks } from './responses.js'
 import type { TlsFiles } from './tls-certificate.js'
 
@@ -41,6 +42,8 @@ export interface ApiModules {
   readonly logger: Logger
   /** Runs measuring programs. Without it, the API attests nothing. */
   readonly attester?: Attester | undefined
+  /** The replies of the node's replicated services. */
+  readonly replies?: Pick<ServiceReplies, 'get'>
   /** All counters by name. */
   readonly counters: () => Iterable<readonly [string, number]>
   /** Returns the client name that a bearer token belongs to. */

@@ -101,6 +101,12 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     problems: [...READ, 'transaction/unknown', 'transaction/not-held'],
     kept: true,
   },
+  'get /v1/logs/{log}/replies/{id}': {
+    id: 'getReply',
+    tag: 'Transactions',
+    schema: ref('CommandReply'),
+    problems: [...READ, 'reply/pending', 'reply/no-service', 'reply/not-kept', 'reply/unusable'],
+  },
   'get /v1/state/{key}': {
     id: 'getState',
     tag: 'Reads',

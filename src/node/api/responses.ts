@@ -191,6 +191,16 @@ export interface QueryResult<Value = unknown> extends AtHeight, ObserverMark {
   readonly value: Value
 }
 
+/** A service's reply to a command, without a proof. */
+export interface CommandReply extends ObserverMark {
+  /** The height that the request named, which the service has applied. */
+  readonly height: Height
+  /** The replica's X25519 public key for this response, in hexadecimal. */
+  readonly ephemeral: string
+  /** The encrypted reply and its authentication tag, in base64. */
+  readonly ciphertext: string
+}
+
 /** A final block, without the content of its receipts. */
 export interface BlockSummary extends BlockHeader, ObserverMark {
   /** Hash of the header. */

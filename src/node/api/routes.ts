@@ -11,6 +11,7 @@ import type { RouteModules } from './modules.js'
 import { completed, type Document } from './openapi.js'
 import { operationRoutes } from './operations.js'
 import { readRoutes } from './reads.js'
+import { replyRoutes } from './replies/route.js'
 import { transactionRoutes } from './transactions.js'
 
 /**
@@ -26,6 +27,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   callRoutes(app, modules)
   attestationRoutes(app, modules)
   readRoutes(app, modules)
+  replyRoutes(app, modules)
   eventRoutes(app, modules)
   operationRoutes(app, modules)
   healthRoutes(app, modules)

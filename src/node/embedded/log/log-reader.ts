@@ -27,7 +27,7 @@ const OVERHEAD_BYTES = 512
 const BACKFILL_POLL_MS = 200
 
 /** A transaction that a log has accepted. `args` is a private copy of its packed commands. */
-export type LogEntry = Pick<Transaction, 'id' | 'organization' | 'args'>
+export type LogEntry = Pick<Transaction, 'id' | 'organization' | 'authentication' | 'args'>
 
 /** A final block with its entries of one log, if it has any. */
 export interface LogSegment {
@@ -43,9 +43,10 @@ const sizeOf = ({ entries }: LogSegment): number =>
 const isAttestation = ({ method, authentication }: Transaction): boolean =>
   method === ATTEST_METHOD && authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT
 
-const entryOf = ({ id, organization, args }: Transaction): LogEntry => ({
+const entryOf = ({ id, organization, authentication, args }: Transaction): LogEntry => ({
   id,
   organization,
+  authentication,
   args: new Uint8Array(args),
 })
 

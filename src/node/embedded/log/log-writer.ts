@@ -1,17 +1,12 @@
 import { EtalonError } from '../../../base/errors.js'
 import { badOption, type CallerOptions, checkCallOptions } from '../../../client/calls/call-options.js'
 import { alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.js'
+import { COMMAND_BYTES_MAX, checkCommand } from '../../../client/log/command.js'
 import { CommandPacker } from '../../../protocol/codec/commands.js'
 import type { Digest, Height } from '../../../protocol/types/index.js'
 import type { CallModules } from '../modules.js'
 import { type Outbox, Pack } from './pack.js'
 import type { CommandOptions } from './types.js'
-
-/**
- * Maximum size of a command to a log. Smaller commands share transactions of up to this size.
- * @limit bytes. Beyond the limit: `transaction/too-large`
- */
-export const COMMAND_BYTES_MAX = 32 * 1024
 
 /** Returns the caller that the options select. @throws EtalonError `client/bad-arguments`, `client/no-identity` */
 export function callerOf(options: CallerOptions): CallerOptions {
@@ -40,11 +35,7 @@ export class LogWriter {
 
   /** Returns a promise of the command's reply. Throws at once if the arguments are invalid. */
   submit(command: Uint8Array, options: CommandOptions | undefined): Promise<unknown> {
-    if (!(command instanceof Uint8Array)) throw badOption('command', typeof command, 'a `Uint8Array` or a `Buffer`')
-    if (command.length > COMMAND_BYTES_MAX) {
-      const message = `the command has ${command.length} bytes, and the limit is ${COMMAND_BYTES_MAX}`
-      throw new EtalonError('transaction/too-large', message)
-    }
+    checkCommand(command)
     if (options === undefined) return new Promise(this.#pack(command, this.#caller).add)
     const caller = this.#callerFor(options)
     const early = alreadyAbandoned(options)

@@ -1,4 +1,5 @@
 import type { Logger } from '../../../protocol/ports.js'
+import type { ServiceReplies } from '../../api/index.js'
 import type { CallModules } from '../modules.js'
 import type { CheckpointFiles } from './checkpoints/files.js'
 
@@ -6,6 +7,7 @@ import type { CheckpointFiles } from './checkpoints/files.js'
 export interface ServiceModules extends CallModules {
   readonly logger: Logger
   readonly checkpoints: CheckpointFiles
+  readonly replies: ServiceReplies
 }
 
 /** Describes what a program's function threw. */

@@ -1,19 +1,19 @@
-import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
 import { shield } from '../../../base/shield.js'
 import { badOption, checkWaitOptions, type WaitOptions } from '../../../client/calls/call-options.js'
 import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.js'
-import { unpackCommands } from '../../../protocol/codec/commands.js'
 import { type Height, hasHeight } from '../../../protocol/types/index.js'
+import type { ReplySink } from '../../api/index.js'
 import { refusalError } from '../modules.js'
 import { CATCH_UP_MS_MAX } from '../queries.js'
+import { commandsOf } from './block-commands.js'
 import { Checkpointer } from './checkpoints/checkpointer.js'
 import { fetchStable, stableAbove } from './checkpoints/fetch-stable.js'
 import { type LogEntry, LogReader, type LogSegment } from './log-reader.js'
 import { logVersionAt } from './log-version.js'
 import { callerOf, LogWriter } from './log-writer.js'
 import { type ServiceModules, textOf } from './modules.js'
-import type { CommandOptions, LogCommand, LogPosition, ReplicateOptions } from './types.js'
+import type { CommandOptions, LogPosition, ReplicateOptions } from './types.js'
 
 /** A call of `sync`. */
 interface Sync {
@@ -43,6 +43,7 @@ export class Service<Reply> {
   readonly #checkpointer: Checkpointer | undefined
   readonly #ending = new AbortController()
   readonly #writer: LogWriter
+  readonly #replies: ReplySink
   readonly #syncs = new Set<Sync>()
   readonly #unobserve: () => void
   readonly #running: Promise<void>
@@ -65,6 +66,7 @@ export class Service<Reply> {
     this.#options = options
     this.#writer = new LogWriter(modules, log, callerOf(options))
     this.#position = options.after?.height ?? 0
+    this.#replies = modules.replies.open(log, this.#position)
     this.#reader = this.#readerAfter(options.after ?? undefined)
     const { save } = options
     const onDiverged = (error: EtalonError): void => this.#halt(error)
@@ -187,6 +189,7 @@ export class Service<Reply> {
       this.#position = height
       this.#checkpointer?.adopt(checkpoint, held)
       this.#writer.skipTo(height)
+      this.#replies.skipTo(height)
       this.#reader.close()
       if (this.#ended === undefined) this.#reader = this.#readerAfter({ height, hash })
       return { height, hash }
@@ -214,14 +217,7 @@ export class Service<Reply> {
 
   async #apply({ sealed, entries }: LogSegment): Promise<void> {
     const { height, timeMs } = sealed.header
-    const commands: LogCommand[] = []
-    const starts = entries.map(({ organization, args }) => {
-      const start = commands.length
-      const unpacked = unpackCommands(args)
-      assert(unpacked !== undefined, 'a log accepts only packed commands')
-      for (const bytes of unpacked) commands.push({ bytes, organization })
-      return start
-    })
+    const { commands, starts } = commandsOf(this.#modules, this.#log, height, entries)
     // Count first, because `apply` may change the array.
     const count = commands.length
     const { apply } = this.#options
@@ -246,12 +242,14 @@ export class Service<Reply> {
       )
     }
     this.#applying = []
+    this.#replies.keep({ timeMs, entries, starts, replies })
     for (const [index, { id }] of entries.entries()) this.#writer.reply(id, replies, starts[index] as number)
   }
 
   #advance(height: Height): void {
     this.#applied = height
     this.#position = height
+    this.#replies.advance(height)
     for (const sync of this.#syncs) if (sync.height !== undefined && sync.height <= height) sync.resolve()
   }
 
@@ -289,6 +287,7 @@ export class Service<Reply> {
     this.#ending.abort(this.#ended)
     this.#unobserve()
     this.#reader.close()
+    this.#replies.close()
     this.#writer.end(error, this.#applying)
     for (const { reject } of this.#syncs) reject(error)
   }

@@ -20,6 +20,14 @@ export interface LogCommand {
   readonly bytes: Uint8Array
   /** The organization that submitted the command. */
   readonly organization: string
+  /**
+   * The sender's name within its organization: the member whose key signed, or the client that the organization's
+   * replica vouches for. That replica can claim any name, even a member's, so check `mode` too.
+   */
+  readonly member: string
+  readonly mode: 'signed' | 'vouched'
+  /** The id of the command's transaction. Several commands can share one. */
+  readonly transaction: Digest
 }
 
 /** A final block with its commands to one log, of which it has at least one. */

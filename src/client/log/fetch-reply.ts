@@ -1,0 +1,111 @@
+import { chacha20poly1305 } from '@noble/ciphers/chacha.js'
+import { x25519 } from '@noble/curves/ed25519.js'
+import { hkdf } from '@noble/hashes/hkdf.js'
+import { sha256 } from '@noble/hashes/sha2.js'
+import { fromBase64, fromHex, toBase64, toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../protocol/codec/encrypted-reply.js'
+import type { WaitOptions } from '../calls/call-options.js'
+import { cancellable } from '../calls/time-limit.js'
+import type { VerifiedReceipt } from '../calls/verified-receipt.js'
+import type { ClientSigner } from '../keys.js'
+import type { ClientParts } from '../parts.js'
+import { unproven } from '../reads/state-answer.js'
+import type { FailedAttempt } from '../transport/attempts.js'
+import { backoffMs, retry } from '../transport/busy-retry.js'
+import { shownAddress } from '../transport/connections.js'
+import type { Question } from '../transport/requests.js'
+import { NoReplyError } from './no-reply.js'
+
+/** Failures after which the same replica may still give the reply. */
+const PASSING = /^(reply\/pending|read\/behind|replica\/busy|api\/too-many-requests)$/
+/** Longest text of one replica that an error repeats, in characters. */
+const REASON_LENGTH_MAX = 200
+
+/** A command that a log has accepted. */
+export interface OrderedCommand {
+  readonly log: string
+  readonly receipt: VerifiedReceipt<null>
+  readonly signer: ClientSigner
+}
+
+/** The last failure at each address. */
+type Failures = Map<string, EtalonError>
+
+/**
+ * Returns the reply that f + 1 voters give. It only reads, and never submits the command again.
+ * @throws NoReplyError
+ */
+export async function fetchReply(
+  parts: ClientParts,
+  command: OrderedCommand,
+  options: WaitOptions,
+): Promise<Uint8Array> {
+  const { clock, timeoutMs } = parts.requests
+  const failures: Failures = new Map()
+  const endMs = clock.monotonicMs() + (options.timeoutMs ?? timeoutMs)
+  const mayPass = (): boolean => [...failures.values()].some(({ code }) => PASSING.test(code))
+  const work = (signal: AbortSignal) =>
+    retry(
+      { clock, signal, endMs },
+      () => askVoters(parts, command, failures, signal).catch((error: unknown) => ({ error })),
+      (result, retries) =>
+        'error' in result && isDisagreement(result.error) && mayPass() ? backoffMs(retries) : undefined,
+    )
+  const result = await cancellable(options, work, ({ text, cause }) =>
+    noReply(command, `the wait for its reply was abandoned, because ${text}`, failures, cause),
+  )
+  if (!('error' in result)) return result
+  const { error } = result
+  const reason = error instanceof Error ? error.message : 'the signer failed'
+  if (isDisagreement(error)) throw noReply(command, `its reply is not confirmed: ${reason}`, failures, error)
+  throw noReply(command, `its reply is unavailable: ${reason}`, failures, error)
+}
+
+const isDisagreement = (error: unknown): boolean => error instanceof EtalonError && error.code === 'client/no-quorum'
+
+async function askVoters(
+  { queries, requests }: ClientParts,
+  { log, receipt, signer }: OrderedCommand,
+  failures: Failures,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
+  const keys = x25519.keygen()
+  const query = `minHeight=${receipt.height}&recipient=${toHex(keys.publicKey)}`
+  const path = `/v1/logs/${encodeURIComponent(log)}/replies/${receipt.transaction}?${query}`
+  const authorization = await requests.readSigner.header(signer, path, await requests.networkClock.nowMs())
+  const init: Question = { as: 'nobody', headers: { authorization } }
+  failures.clear()
+  const judge = (attempt: FailedAttempt): FailedAttempt => {
+    failures.set(attempt.url, attempt.error)
+    // Replicas without the reply, such as those of an older release, must not outvote f + 1 that have it.
+    return { ...attempt, elsewhere: attempt.error.code !== 'reply/unusable' }
+  }
+  const { value } = await queries.read(
+    { trust: 'confirmed', init, pathAt: () => path, valueIn: (it) => toBase64(decrypted(it, keys)), judge },
+    { least: receipt.height, rejectStale: false, catchUpMs: 0, signal },
+  )
+  return new Uint8Array(fromBase64(value as string) as Uint8Array)
+}
+
+/** @throws if the response is malformed, or is not encrypted to these keys */
+function decrypted(
+  document: Readonly<Record<string, unknown>>,
+  { secretKey, publicKey }: { readonly secretKey: Uint8Array; readonly publicKey: Uint8Array },
+): Uint8Array {
+  const ephemeral = fromHex(String(document.ephemeral), REPLY_KEY_BYTES)
+  const ciphertext = fromBase64(String(document.ciphertext))
+  if (ephemeral === undefined || ciphertext === undefined) throw unproven('the response has no encrypted reply')
+  const secret = x25519.getSharedSecret(secretKey, ephemeral)
+  const key = hkdf(sha256, secret, undefined, replyKeyInfo(ephemeral, publicKey), REPLY_KEY_BYTES)
+  return chacha20poly1305(key, REPLY_NONCE).decrypt(ciphertext)
+}
+
+function noReply({ receipt }: OrderedCommand, reason: string, failures: Failures, cause: unknown): NoReplyError {
+  const reports = [...failures].map(([url, { code, message }]) => {
+    const text = code === 'api/not-found' ? 'its release serves no replies' : message
+    return `${shownAddress(url)}: ${text.slice(0, REASON_LENGTH_MAX)}`
+  })
+  const codes = [...new Set([...failures.values()].map(({ code }) => code))].sort()
+  return new NoReplyError(receipt, reports.length === 0 ? reason : `${reason} (${reports.join('; ')})`, codes, cause)
+}

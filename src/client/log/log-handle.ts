@@ -1,0 +1,78 @@
+import { EtalonError } from '../../base/errors.js'
+import { LOG_METHOD, packCommands } from '../../protocol/codec/commands.js'
+import { badOption, type CallOptions, checkCallOptions, mergeOptions } from '../calls/call-options.js'
+import { submitWith } from '../calls/client-calls.js'
+import type { ContractCalls } from '../calls/contract-handle.js'
+import { encodeBytes } from '../calls/transaction.js'
+import type { VerifiedReceipt } from '../calls/verified-receipt.js'
+import type { ClientSigner } from '../keys.js'
+import type { ClientParts } from '../parts.js'
+import { checkCommand } from './command.js'
+import { fetchReply } from './fetch-reply.js'
+
+/** Submits commands to a log from a client. Each command is one transaction, and concurrent ones have no order. */
+export interface LogHandle {
+  /**
+   * Orders a command of up to 32 KiB, like `EtalonClient.submit`. The bytes are copied at once.
+   * @returns the verified receipt. If its status is `refused`, no service applies the command.
+   * @throws OutcomeUnknownError if the command may have been ordered, and the other errors of `EtalonClient.submit`
+   */
+  submit(command: Uint8Array, options?: CallOptions): Promise<VerifiedReceipt<null>>
+  /**
+   * Orders a signed command, and returns the bytes that the services of f + 1 voters replied. `timeoutMs` covers both
+   * steps. Without it, the client asks for the reply for as long as its own `timeoutMs`.
+   * @throws NoReplyError if the command was ordered, but its reply is not confirmed
+   * @throws EtalonError `client/no-identity` without a key, the code of a refused receipt, and the errors of `submit`
+   */
+  invoke(command: Uint8Array, options?: CallOptions): Promise<Uint8Array>
+}
+
+/** Implements `EtalonClient.log`. @throws EtalonError `client/bad-arguments` */
+export function logHandle(parts: ClientParts, definition: ContractCalls | string, defaults: CallOptions): LogHandle {
+  const log = nameOf(definition)
+  return {
+    submit: (command, options) => submit(parts, log, command, mergeOptions(defaults, options)),
+    invoke: (command, options) => invoke(parts, log, command, mergeOptions(defaults, options)),
+  }
+}
+
+function nameOf(log: ContractCalls | string): string {
+  if (typeof log === 'string') return log
+  if (log?.methods?.[LOG_METHOD]?.takesCommands === true) return log.name
+  throw badOption('log', log?.name ?? log, "the result of `defineLog`, or the log's name")
+}
+
+async function submit(
+  parts: ClientParts,
+  log: string,
+  command: Uint8Array,
+  options: CallOptions,
+): Promise<VerifiedReceipt<null>> {
+  checkCommand(command)
+  const packed = packCommands([command])
+  const receipt = await submitWith(parts, { contract: log, method: LOG_METHOD, args: null }, options, (...encoding) =>
+    encodeBytes(...encoding, packed),
+  )
+  return receipt as VerifiedReceipt<null>
+}
+
+async function invoke(parts: ClientParts, log: string, command: Uint8Array, options: CallOptions): Promise<Uint8Array> {
+  checkCallOptions(options)
+  const signer = signerOf(parts, options)
+  const { clock } = parts.requests
+  const startMs = clock.monotonicMs()
+  const receipt = await submit(parts, log, command, options)
+  if (receipt.status === 'refused') throw EtalonError.reported(receipt.code, receipt.detail)
+  const { signal, timeoutMs } = options
+  const leftMs = timeoutMs && Math.max(0, Math.ceil(timeoutMs - (clock.monotonicMs() - startMs)))
+  return await fetchReply(parts, { log, receipt, signer }, { signal, timeoutMs: leftMs })
+}
+
+function signerOf({ options: defaults }: ClientParts, { key, client }: CallOptions): ClientSigner {
+  const identity = key ?? (client === undefined ? defaults.identity : undefined)
+  if (typeof identity === 'object' && 'signer' in identity) return identity.signer
+  const remedy = "Pass a member's key as `identity` or `key`. A client with a token can only `submit`."
+  throw new EtalonError('client/no-identity', "`invoke` needs a key, because only a command's signer gets its reply", {
+    remedy,
+  })
+}
