@@ -33,6 +33,8 @@ export async function fetchStable(
     signal.throwIfAborted()
     const checkpoint = stableAbove(modules, log, applied)
     if (checkpoint === undefined) return undefined
+    // Peers may have pruned the following blocks by the end of a long fetch.
+    const endBackfill = modules.checkpoints.backfillAbove(checkpoint.height)
     try {
       return { checkpoint, held: await modules.checkpoints.fetch(checkpoint, signal) }
     } catch (error) {
@@ -40,6 +42,8 @@ export async function fetchStable(
       modules.logger.warn({ log, height: checkpoint.height, problem: error.message }, 'no peer supplied a checkpoint')
       if (hasHeight(modules.ledger.held(), applied + 1)) return undefined
       onWait(error.message)
+    } finally {
+      endBackfill()
     }
     await sleep(RETRY_MS, signal)
   }

@@ -1,7 +1,7 @@
 import { isDiskFull } from '../../../../../base/disk-full.js'
 import { EtalonError } from '../../../../../base/errors.js'
 import type { Runtime } from '../../../../../contracts/index.js'
-import type { Checkpoint } from '../../../../../contracts/log/records.js'
+import { type Checkpoint, isSameCheckpoint } from '../../../../../contracts/log/records.js'
 import type { Clock, Counters, Disk, Logger, StateReader } from '../../../../../protocol/ports.js'
 import type { Digest, Height } from '../../../../../protocol/types/index.js'
 import {
@@ -28,6 +28,7 @@ import {
   indexBytesOf,
   lengthsOf,
 } from './format.js'
+import { Repairer } from './repairer.js'
 
 /** The folder of the chunks, inside the data folder. */
 export const CHECKPOINTS_FOLDER = 'checkpoints'
@@ -63,7 +64,7 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
   readonly #folder: ChunkFolder
   readonly #collector: Collector
   readonly #closing = new AbortController()
-  #repairing: Promise<void> | undefined
+  readonly #repairer: Repairer
 
   constructor(options: CheckpointStoreOptions, modules: CheckpointStoreModules) {
     const { clock, disk, logger, replica, runtime } = modules
@@ -80,7 +81,13 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
       isCurrent: () => replica.staleness() === undefined,
       namesOf: (root) => this.#namesOf(root),
     })
-    if (this.#logs.length > 0) this.#collector.start()
+    const { signal } = this.#closing
+    const complete = async (content: CheckpointContent): Promise<void> => (await this.fetch(content, signal)).release()
+    this.#repairer = new Repairer({ clock, logger, signal, complete, promised: () => this.#promised() })
+    // Without the logs' definitions, the replica cannot tell which checkpoints are still needed.
+    if (this.#logs.length === 0) return
+    this.#collector.start()
+    this.#repairer.start()
   }
 
   save(bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<HeldCheckpoint> {
@@ -136,12 +143,23 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
   /** Ends the background work. Call it before the ledger closes. */
   async close(): Promise<void> {
     this.#closing.abort(new EtalonError('replica/stopping', 'the node has stopped'))
-    await Promise.all([this.#collector.close(), this.#repairing])
+    await Promise.all([this.#collector.close(), this.#repairer.close()])
   }
 
   #listed(): readonly Checkpoint[] {
     const { ledger } = this.#modules
     return this.#logs.flatMap((log) => [...stableIn(ledger, log), ...attestedIn(ledger, log, this.#organization)])
+  }
+
+  /** Returns the stable checkpoints that this replica has attested, newest first within each log. */
+  #promised(): readonly Checkpoint[] {
+    const { ledger } = this.#modules
+    return this.#logs.flatMap((log) => {
+      const attested = attestedIn(ledger, log, this.#organization)
+      return stableIn(ledger, log)
+        .filter((stable) => attested.some((it) => isSameCheckpoint(it, stable)))
+        .reverse()
+    })
   }
 
   /** Holds a checkpoint whose chunks are all on disk. */
@@ -229,25 +247,13 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
     return [root, ...index, ...pages.flat()]
   }
 
-  /** Reads a chunk. If it is damaged, its checkpoint is fetched again in the background, one at a time. */
+  /** Reads a chunk. If it is damaged, its checkpoint is repaired in the background. */
   async #readOrRepair(root: Digest, name: Digest): Promise<Uint8Array | undefined> {
     const chunk = await this.#folder.read(name)
     if (chunk instanceof Uint8Array) return chunk
-    if (chunk === 'damaged' && !this.#closing.signal.aborted) {
-      this.#repairing ??= this.#repair(root).finally(() => {
-        this.#repairing = undefined
-      })
-    }
+    if (chunk === 'missing' || this.#closing.signal.aborted) return undefined
+    const content = this.#listed().find((it) => it.root === root)
+    if (content !== undefined) this.#repairer.repair(content)
     return undefined
-  }
-
-  async #repair(root: Digest): Promise<void> {
-    try {
-      const content = this.#listed().find((it) => it.root === root)
-      if (content !== undefined) (await this.fetch(content, this.#closing.signal)).release()
-    } catch (error) {
-      if (this.#closing.signal.aborted) return
-      this.#modules.logger.warn({ root, problem: textOf(error) }, 'a damaged checkpoint was not repaired')
-    }
   }
 }
