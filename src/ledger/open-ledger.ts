@@ -37,7 +37,8 @@ export interface LedgerGenesis {
 export type LedgerOptions = LedgerLocation & {
   /** Hash of the genesis document. */
   readonly networkId: Digest
-  readonly genesis: LedgerGenesis
+  /** `stored` accepts the block 0 of an existing ledger, so that no contracts are needed. */
+  readonly genesis: LedgerGenesis | 'stored'
   /**
    * Allows opening a ledger whose genesis block has a different contract set, so that the caller can report the
    * difference.
@@ -106,10 +107,8 @@ export async function openLedgerCopy(
   const databases = await openCopy(options.path)
   try {
     return await reading(async () => {
-      const sealed = readFormat(databases.main) && new BlockStore(databases, options.suite.sha256).header(0)
-      if (sealed === undefined) throw missing('header', 0)
       const storage = storageOf({ database: databases.main })
-      return await openIn(databases, storage, { ...options, genesis: { sealed, changes: [] } })
+      return await openIn(databases, storage, { ...options, genesis: 'stored' })
     })
   } catch (error) {
     await databases.close()
@@ -126,7 +125,8 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   if (format === undefined) {
     if (marked !== undefined && databases.mayBeReverted !== true)
       throw corrupt('its folder holds the ledger of a network, but LevelDB finds no data in it.')
-    await writing(createGenesis(databases, options))
+    if (genesis === 'stored') throw missing('header', 0)
+    await writing(createGenesis(databases, genesis, options))
   } else {
     for (const found of [format.networkId, marked ?? networkId])
       if (found !== networkId) throw otherNetwork(found, networkId)
@@ -141,11 +141,12 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const blocks = new BlockStore(databases, sha256)
   const first = blocks.header(0)
   if (first === undefined) throw missing('header', 0)
-  const isExcused = options.anyContracts === true && first.header.contracts !== genesis.sealed.header.contracts
-  if (first.hash !== genesis.sealed.hash && !isExcused) {
+  const expected = genesis === 'stored' ? first : genesis.sealed
+  const isExcused = options.anyContracts === true && first.header.contracts !== expected.header.contracts
+  if (first.hash !== expected.hash && !isExcused) {
     throw new EtalonError(
       'ledger/other-genesis',
-      `Block 0 of the ledger has hash ${first.hash}, but this node computes ${genesis.sealed.hash} from the genesis.`,
+      `Block 0 of the ledger has hash ${first.hash}, but this node computes ${expected.hash} from the genesis.`,
     )
   }
   const extent = Extent.read(database)
@@ -190,7 +191,7 @@ export const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
     },
   )
 
-async function createGenesis(databases: Databases, { genesis, networkId, suite }: LedgerOptions): Promise<void> {
+async function createGenesis(databases: Databases, genesis: LedgerGenesis, { networkId, suite }: LedgerOptions): Promise<void> {
   const { sealed, changes } = genesis
   const staged = new StateTree({ sha256: suite.sha256, root: EMPTY_HASH, load: () => undefined }).stage(changes)
   assert(sealed.header.height === 0, 'the genesis header has height 0')

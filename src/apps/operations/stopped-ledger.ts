@@ -5,7 +5,7 @@ import { EtalonError } from '../../base/errors.js'
 import { markedNetwork } from '../../ledger/index.js'
 import type { NodeConfig } from '../../node/config/config.js'
 import { networkOf } from '../../node/config/network-id.js'
-import { openConfiguredLedger } from '../../node/storage/configured-ledger.js'
+import { openConfiguredLedger, openStoredLedger } from '../../node/storage/configured-ledger.js'
 import type { Ledger } from '../../protocol/ports.js'
 import { type Genesis, type Height, nextHeight } from '../../protocol/types/index.js'
 import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.js'
@@ -23,10 +23,11 @@ export function requireLedger({ data }: Pick<NodeConfig, 'data'>): void {
 }
 
 /**
- * Opens the ledger for a task, creating it if necessary. @throws EtalonError `ledger/locked` if the replica is running
+ * Opens the ledger for a task that executes no block. Only creating it, if there is none, needs the contracts.
+ * @throws EtalonError `ledger/locked` if the replica is running
  */
 export async function withLedger<T>(config: NodeConfig, task: (ledger: Ledger) => T | Promise<T>): Promise<T> {
-  const ledger = await openConfiguredLedger(config)
+  const ledger = await (hasLedger(config.data) ? openStoredLedger(config) : openConfiguredLedger(config))
   try {
     return await task(ledger)
   } finally {

@@ -13,10 +13,8 @@ import { hasContractsOf, missingContractsText } from './missing-contracts.js'
 /** The part of a config that says where a ledger is, and how to execute it. */
 export type LedgerConfig = Pick<NodeConfig, 'data' | 'genesisDocument' | 'contracts' | 'sync'>
 
-/** Extra options for a replica that is starting, or for a backup. */
+/** Extra options for a replica that is starting. */
 interface Starting {
-  /** Folder of a copy to open instead of the ledger in the data folder. */
-  readonly path?: string
   readonly runtime?: Runtime
   readonly logger?: Logger
   readonly openFilesMax?: number
@@ -42,8 +40,8 @@ export async function configuredRuntime(config: Pick<NodeConfig, 'genesisDocumen
  */
 export async function openConfiguredLedger(config: LedgerConfig, starting: Starting = {}): Promise<Ledger> {
   const { data } = config
-  const { runtime = await configuredRuntime(config), path = join(data, 'ledger'), ...options } = starting
-  const ledger = await openAt(path, config, runtime, options)
+  const { runtime = await configuredRuntime(config), ...options } = starting
+  const ledger = await openAt(join(data, 'ledger'), config, runtime, options)
   try {
     if (hasContractsOf(ledger, runtime)) return ledger
     // If the caller's runtime differs from block 0's contracts, report `ledger/other-genesis`, because embedding
@@ -56,6 +54,16 @@ export async function openConfiguredLedger(config: LedgerConfig, starting: Start
     await ledger.close()
     throw error
   }
+}
+
+/**
+ * Opens an existing ledger for a task that executes no block. It needs no contracts, because a program that embeds a
+ * replica passes them as objects, and its config names no modules.
+ * @throws EtalonError as `openLedger`
+ */
+export function openStoredLedger(config: LedgerConfig, path = join(config.data, 'ledger')): Promise<Ledger> {
+  const { genesisDocument, sync = true } = config
+  return openLedger({ path, networkId: networkOf(genesisDocument), genesis: 'stored', suite: nativeSuite, sync })
 }
 
 /**
@@ -80,7 +88,7 @@ function openAt(
   path: string,
   config: LedgerConfig,
   runtime: Runtime,
-  options: Omit<Starting, 'runtime' | 'path'> = {},
+  options: Omit<Starting, 'runtime'> = {},
 ): Promise<Ledger> {
   const { genesisDocument: genesis, sync = true } = config
   return openLedger({

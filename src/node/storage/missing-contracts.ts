@@ -39,7 +39,8 @@ export function noteContracts(data: string, added: readonly ContractVersion[]): 
   if (existsSync(path) ? readFileSync(path, 'utf8') !== text : added.length > 0) replaceFile(path, text)
 }
 
-function noted(data: string): readonly ContractVersion[] {
+/** Returns what `noteContracts` has saved. */
+export function noted(data: string): readonly ContractVersion[] {
   try {
     const entries = JSON.parse(readFileSync(join(data, NOTE), 'utf8')) as readonly ContractVersion[]
     return entries.filter(({ name, version }) => CONTRACT_NAME.test(name) && CONTRACT_VERSION.test(version))

@@ -90,21 +90,16 @@ describe('a stopped replica that uses a trusted module', () => {
     expectMissing(await etalon('ledger', 'verify', '--config', without))
   })
 
-  it('can be backed up and restored only if the module is available', async () => {
-    expectMissing(await etalon('backup', '--config', without, '--out', at('backup')))
-    expect((await etalon('backup', '--config', CONFIG, '--out', at('backup'))).exit).toBe(0)
-    expectMissing(
-      await etalon('restore', at('backup'), '--config', configWith('a', { data: 'restored', contracts: [] })),
-    )
-    expect(existsSync(at('network', 'nmi', 'restored', 'ledger'))).toBe(false)
+  it('can be backed up and restored without the module', async () => {
+    expect((await etalon('backup', '--config', without, '--out', at('backup'))).exit).toBe(0)
+    const lacking = configWith('a', { data: 'restored', contracts: [] })
+    expect((await etalon('restore', at('backup'), '--config', lacking)).exit).toBe(0)
     const restored = configWith('restored', { data: 'restored' })
-    expect((await etalon('restore', at('backup'), '--config', restored)).exit).toBe(0)
     expect(lastJson(await verify('--config', restored))).toMatchObject({ holds: true, replayed: true })
   })
 
-  it('can export and import a snapshot only if the module is available', async () => {
-    expectMissing(await etalon('snapshot', 'export', at('snapshot'), '--config', without))
-    expect((await etalon('snapshot', 'export', at('snapshot'), '--config', CONFIG)).exit).toBe(0)
+  it('can export a snapshot without the module, but not import it', async () => {
+    expect((await etalon('snapshot', 'export', at('snapshot'), '--config', without)).exit).toBe(0)
     const lacking = configWith('b', { data: 'imported', contracts: [] })
     expectMissing(await etalon('snapshot', 'import', at('snapshot'), '--config', lacking), 'weights')
     const imported = configWith('imported', { data: 'imported' })

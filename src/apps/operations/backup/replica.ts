@@ -7,9 +7,8 @@ import { networkOf } from '../../../node/config/network-id.js'
 import { FILE_BYTES_MAX, readTextFile } from '../../../node/files/whole-file.js'
 import { keyFileOf } from '../../../node/keys/writable-keys.js'
 import { markerOf } from '../../../node/startup/starts.js'
-import { configuredRuntime } from '../../../node/storage/configured-ledger.js'
 import { backUpLedger } from '../../../node/storage/ledger-backup.js'
-import { addedVersions, noteContracts } from '../../../node/storage/missing-contracts.js'
+import { noteContracts, noted } from '../../../node/storage/missing-contracts.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
 import { replaceFile } from '../../../platform/replace-file.js'
 import type { HeightRanges } from '../../../protocol/types/index.js'
@@ -47,7 +46,7 @@ export async function copyReplica(
     height: tip.header.height,
     hash: tip.hash,
     time: new Date().toISOString(),
-    contracts: addedVersions(await configuredRuntime(config)),
+    contracts: noted(config.data),
   }
 }
 
@@ -63,7 +62,7 @@ export async function restoreReplica(
   return await installLedger(config, 'ledger.partial', async (partial) => {
     copyFolder(join(folder, BACKUP.ledger), join(partial.data, 'ledger'))
     noteContracts(partial.data, manifest.contracts ?? [])
-    // Opening the ledger checks that the config provides all the contracts that it needs.
+    // Opening the ledger checks its network and its newest blocks.
     await withLedger(partial, () => undefined)
     return { ...manifest, kept: restoreKeys(folder, config) }
   })
