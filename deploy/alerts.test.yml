@@ -155,6 +155,42 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: lab, state: no-source }
             exp_annotations: { summary: "lab cannot fetch the blocks that it lacks: no-source." }
+  - name: replicated services
+    interval: 1m
+    input_series:
+      - { series: 'etalon_service_state{instance="nmi",log="orders",state="halted"}', values: "1x45" }
+      - { series: 'etalon_service_state{instance="nmi",log="orders",state="stopped"}', values: "1x45" }
+      - { series: 'etalon_service_lag_blocks{instance="nmi",log="orders"}', values: "2000x45" }
+      - { series: 'etalon_checkpoint_stalled{instance="nmi",log="orders"}', values: "1x45" }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: EtalonServiceHalted, exp_alerts: [] }
+      - eval_time: 40m
+        alertname: EtalonServiceHalted
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: nmi, log: orders, state: halted }
+            exp_annotations:
+              summary: "The service of orders on nmi has halted. The replica's log has the error."
+      - { eval_time: 0m, alertname: EtalonServiceNotRunning, exp_alerts: [] }
+      - eval_time: 40m
+        alertname: EtalonServiceNotRunning
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi, log: orders, state: stopped }
+            exp_annotations:
+              summary: "The service of orders on nmi is stopped. See `etalon why`."
+      - { eval_time: 0m, alertname: EtalonServiceBehind, exp_alerts: [] }
+      - eval_time: 40m
+        alertname: EtalonServiceBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi, log: orders }
+            exp_annotations:
+              summary: "The service of orders on nmi is over 1,000 blocks behind."
+      - { eval_time: 0m, alertname: EtalonCheckpointsStalled, exp_alerts: [] }
+      - eval_time: 40m
+        alertname: EtalonCheckpointsStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi, log: orders }
+            exp_annotations:
+              summary: "nmi sees no new stable checkpoint of orders, so pruning waits."
   - name: a clock that is behind
     interval: 30s
     input_series:

@@ -206,6 +206,30 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot fetch the blocks that it lacks: {{ $labels.state }}."
+      - alert: EtalonServiceHalted
+        expr: etalon_service_state{state="halted"} > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The service of {{ $labels.log }} on {{ $labels.instance }} has halted. The replica's log has the error."
+      - alert: EtalonServiceNotRunning
+        expr: etalon_service_state{state=~"waiting|stopped"} > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The service of {{ $labels.log }} on {{ $labels.instance }} is {{ $labels.state }}. See `etalon why`."
+      - alert: EtalonServiceBehind
+        expr: etalon_service_lag_blocks > 1000
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The service of {{ $labels.log }} on {{ $labels.instance }} is over 1,000 blocks behind."
+      - alert: EtalonCheckpointsStalled
+        expr: etalon_checkpoint_stalled > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} sees no new stable checkpoint of {{ $labels.log }}, so pruning waits."
       - alert: EtalonPeerMisbehaves
         expr: >
           increase(etalon_misbehaviour_total[1h]) > 0

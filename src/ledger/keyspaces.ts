@@ -20,6 +20,7 @@ const PREFIXES = {
    * - `history`: JSON with the ranges held below `oldest`, and the backfilled ones (extent.ts). Format 7 only.
    * - `floor`: u64 height below which nothing is backfilled, u64 copy of the block height in `oldest`.
    * - `peers`: what pruning remembers about other replicas.
+   * - `logs`: JSON with the blocks that have no commands of a log, and the positions of its services.
    */
   meta: 'm',
   /** height -> encoded BlockHeader, as hashed. */
@@ -100,6 +101,7 @@ type MetaName =
   | 'history'
   | 'floor'
   | 'peers'
+  | 'logs'
 
 export const metaKey = (name: MetaName): Buffer => Buffer.from(PREFIXES.meta + name)
 export const fillIndexKey = (id: Digest): Buffer => Buffer.concat([Buffer.of(CODES.fillIndex), Buffer.from(id, 'hex')])

@@ -354,9 +354,21 @@ export class LevelLedger implements Ledger {
   }
 
   savePeerNotes(notes: Uint8Array): Promise<void> {
+    return this.#saveNotes('peers', notes)
+  }
+
+  logNotes(): Uint8Array | undefined {
+    return readRow(this.#database, metaKey('logs'))
+  }
+
+  saveLogNotes(notes: Uint8Array): Promise<void> {
+    return this.#saveNotes('logs', notes)
+  }
+
+  #saveNotes(name: 'logs' | 'peers', notes: Uint8Array): Promise<void> {
     return this.#writer.inTurn(() => {
       const batch = this.#database.batch()
-      putRow(batch, metaKey('peers'), notes)
+      putRow(batch, metaKey(name), notes)
       return this.#writer.write(batch)
     })
   }

@@ -89,8 +89,9 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     ledger,
     logger: options.logger,
   })
-  const parts = { replica, context, ledger, runtime, attester, added: () => growth.sums() }
   const replies = new ServiceReplies(() => replica.timeMs)
+  const logsStatus = () => running.logs.status(replica.finalHeight)
+  const parts = { replica, context, ledger, runtime, attester, logsStatus, added: () => growth.sums() }
   const api = await createApi(
     { ...config.api, tls: live.tls, connectionsMax: openFiles.api },
     {
@@ -125,6 +126,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     logger: options.logger,
     checkpoints: running.checkpoints,
     replies,
+    logs: running.logs,
   })
   const embedded = nodeReplica({ ...parts, reads: config.api.reads })
   return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }

@@ -408,6 +408,9 @@ export interface Ledger extends StateReader {
   /** Returns the opaque notes about its peers that the replica last stored with `savePeerNotes`. */
   peerNotes(): Uint8Array | undefined
   savePeerNotes(notes: Uint8Array): Promise<void>
+  /** Returns the opaque notes about logs and their services that were last stored with `saveLogNotes`. */
+  logNotes(): Uint8Array | undefined
+  saveLogNotes(notes: Uint8Array): Promise<void>
   /**
    * Runs one step of the background integrity check, which verifies about `rows` further rows. After the last row, the
    * check starts over. Its position survives restarts.

@@ -18,6 +18,7 @@ import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js
 import { ViewSchedule } from './common/view-schedule.js'
 import type { Forwarder } from './interface.js'
 import type { CheckpointSource } from './sync/checkpoints/ports.js'
+import type { LogHolds } from './sync/history/log-holds.js'
 
 /** Adapters that a replica needs. The composition root creates them. */
 export interface ReplicaModules {
@@ -33,6 +34,8 @@ export interface ReplicaModules {
   readonly search?: { readonly problem: string | undefined }
   /** The checkpoints of replicated services. If absent, peers are told that this replica has none. */
   readonly checkpoints?: CheckpointSource | undefined
+  /** The blocks that replicated services need. If absent, they need none. */
+  readonly logs?: LogHolds | undefined
   readonly disk: Disk
   readonly wal: WriteAheadLog
   readonly ledger: Ledger

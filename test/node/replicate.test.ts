@@ -55,17 +55,19 @@ describe('commands', () => {
     expect(await codeOf(submit(new Uint8Array(COMMAND_BYTES_MAX + 1)))).toBe('transaction/too-large')
   })
 
-  it('reach every service of their log, and no other, without waiting for the write', async () => {
+  it('reach every service of their log, and no other, once their block is written', async () => {
     const written = Promise.withResolvers<void>()
     const { ledger } = network.get(0)
     const append = ledger.append.bind(ledger)
     vi.spyOn(ledger, 'append').mockImplementation((run) => written.promise.then(() => append(run)))
     const services = [network.open(0), network.open(0), network.open(0, undefined, {}, invoices)]
-    const replies = await Promise.all(services.map(({ send }, i) => codeOf(send(`from ${i}`))))
-    await Promise.all(services.map(({ sync }) => codeOf(sync(PATIENTLY))))
-    const { height } = ledger.tip().header
+    const replies = Promise.all(services.map(({ send }, i) => codeOf(send(`from ${i}`))))
+    await until(() => network.get(0).replica.finalHeight > 0, 'a block is final')
+    await setImmediate()
+    const early = services.flatMap(({ journal }) => journal.texts)
     written.resolve()
-    expect([height, ...replies]).toEqual([0, 'from 0', 'from 1', 'from 2'])
+    expect([early, await replies]).toEqual([[], ['from 0', 'from 1', 'from 2']])
+    await Promise.all(services.map(({ sync }) => sync(PATIENTLY)))
     const both = ['from 0', 'from 1']
     expect(services.map(({ journal }) => journal.texts)).toEqual([both, both, ['from 2']])
   })
@@ -203,13 +205,16 @@ describe('a service halts', () => {
   })
 })
 
-it('a service resumes after a block that no replica had written before a crash', async () => {
+it('a service applies a block that no replica had written before a crash only afterwards', async () => {
   const { send, journal } = network.open(0)
   const failed = Promise.withResolvers<void>()
   vi.spyOn(network.get(0).ledger, 'append').mockImplementation(() => failed.promise)
-  await send('unwritten')
+  const sent = codeOf(send('unwritten'))
+  await until(() => network.get(0).replica.finalHeight > 0, 'the block is final')
   failed.reject(new Error('power failure'))
   await network.crash(0)
+  await sent
+  expect(journal.texts).toEqual([])
   await network.embed(0)
   const resumed = network.open(0, Object.assign(journal, { halts: [] }))
   expect(network.get(0).ledger.tip().header.height).toBe(0)

@@ -14,14 +14,14 @@ const PRUNED = statusOf({ final: 61, snapshot: 61, oldest: 62 })
 const FAR = statusOf({ final: 9_000, snapshot: 9_000, oldest: 1 })
 
 /** Returns whether a replica at height 60 wants a snapshot after these peers made a claim for a minute. */
-function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[], base = 0, behind: number[] = []) {
+function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[], base = 0, behind: number[] = [], logs?: object) {
   const ledger = {
     tip: () => ({ header: { height: 60 } }),
     recoveries: () => [{ sealed: { header: { height: base } } }],
   }
   const statuses = new PeerStatuses()
   const modules = { ledger: ledger as unknown as Ledger, peering: { peers: statuses }, ordering: { roles } }
-  const peers = new SnapshotPeers({ ...modules, context }, prunes)
+  const peers = new SnapshotPeers({ ...modules, context, logs }, prunes)
   return [0, 30_000, 60_000].some((nowMs) => {
     for (const id of ids) statuses.note(id, claim, nowMs)
     for (const id of behind) statuses.note(id, statusOf({ final: 60 }), nowMs)
@@ -43,6 +43,11 @@ describe('a replica', () => {
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)
     expect(isConvinced(false, FAR, [3], 61, [1, 2])).toBe(false)
+  })
+
+  it('skips blocks that a service needs only if its peers have pruned them', () => {
+    const logs = { holds: () => [{ log: 'orders', needs: 61, reason: 'service' }] }
+    expect([FAR, PRUNED].map((claim) => isConvinced(true, claim, [2, 3], 0, [], logs))).toEqual([false, true])
   })
 
   it('ignores reports from peers outside the view when it decides whether it needs a snapshot', () => {

@@ -46,6 +46,7 @@ import {
   type ReplicaEvent,
   type SnapshotOptions,
 } from '../../src/replica/index.js'
+import type { LogHolds } from '../../src/replica/sync/history/log-holds.js'
 import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.js'
 import { remembered } from './remembered.js'
 import { pause, skippingClock } from './skipping-clock.js'
@@ -194,6 +195,7 @@ export class InProcessNetwork {
       forwarder,
       warn = silent.warn,
       release = (runtime) => runtime,
+      logsOf,
       ...options
     }: {
       readonly checkpoints?: CheckpointSource
@@ -208,6 +210,7 @@ export class InProcessNetwork {
       readonly timings?: CoreTimings
       readonly warn?: Logger['warn']
       readonly observe?: (event: ReplicaEvent) => void
+      readonly logsOf?: (ledger: Ledger, runtime: Runtime) => LogHolds
       readonly release?: (runtime: Runtime) => Runtime
     } = {},
   ): Promise<InProcessReplica> {
@@ -233,7 +236,7 @@ export class InProcessNetwork {
     const make = () =>
       new Replica(
         context,
-        { ...modules, checkpoints, forwarder, suite: nativeSuite, logger: { ...silent, warn } },
+        { ...modules, logs: logsOf?.(ledger, runtime), checkpoints, forwarder, suite: nativeSuite, logger: { ...silent, warn } },
         {
           timings: this.timings,
           lane: DEFAULT_LANE,

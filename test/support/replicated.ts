@@ -7,6 +7,7 @@ import { ServiceReplies } from '../../src/node/api/index.js'
 import { LedgerTip } from '../../src/node/embedded/ledger-tip.js'
 import { CheckpointStore } from '../../src/node/embedded/log/checkpoints/store/checkpoint-store.js'
 import type { ServiceModules } from '../../src/node/embedded/log/modules.js'
+import { LogRegistry } from '../../src/node/embedded/log/registry/log-registry.js'
 import { replicate } from '../../src/node/embedded/log/replicate.js'
 import type { CheckpointSource } from '../../src/replica/index.js'
 import { InProcessNetwork, silent } from './in-process.js'
@@ -51,12 +52,20 @@ export class ServiceNetwork extends InProcessNetwork {
   async embed(...ids: readonly number[]): Promise<this> {
     const starts = ids.map(async (id) => {
       let tip: LedgerTip | undefined
+      let logs: LogRegistry | undefined
+      const logger = { ...silent, error: this.logError }
       const { replica, ledger, runtime, counters } = await this.start(id, {
-        observe: (event) => tip?.observe(event),
+        observe: (event) => {
+          logs?.observe(event)
+          tip?.observe(event)
+        },
+        logsOf: (ledger, runtime) => {
+          logs = new LogRegistry({ clock: skippingClock, ledger, logger, runtime })
+          return logs
+        },
         checkpoints: { open: async (root) => (this.sources.get(id) ?? this.stores[id])?.open(root) },
       })
       tip = new LedgerTip(replica, ledger)
-      const logger = { ...silent, error: this.logError }
       const disk = { freeBytes: async () => this.freeBytes }
       const checkpoints = new CheckpointStore(
         { path: this.checkpointFolder(id), organization: replica.context.organization },
@@ -64,7 +73,7 @@ export class ServiceNetwork extends InProcessNetwork {
       )
       this.stores[id] = checkpoints
       const replies = new ServiceReplies(() => replica.timeMs)
-      this.modules[id] = { replies, context: replica.context, ledger, replica, runtime, tip, logger, checkpoints }
+      this.modules[id] = { replies, context: replica.context, ledger, replica, runtime, tip, logger, logs, checkpoints }
     })
     await Promise.all(starts)
     return this

@@ -19,6 +19,7 @@ import { Mark } from '../parts/mark.js'
 import { Organization } from '../parts/organization.js'
 import { PendingChanges } from '../parts/pending-changes.js'
 import { RoundTrips } from '../parts/round-trips.js'
+import { Services } from '../parts/services.js'
 import { Signatures } from '../parts/signatures.js'
 import { type Column, Table } from '../parts/table.js'
 import { get } from '../replica.js'
@@ -36,6 +37,7 @@ export function NetworkPage({ live }: { readonly live: Live }) {
       {isReachable ? <Headline live={live} status={status} /> : null}
       <PendingChanges status={status} />
       <StoppedArchives of={archives} />
+      <Services of={status} />
       <Figures status={status} blocks={blocks} members={members} />
       <Card title={t('rate')}>
         <Throughput blocks={blocks} />

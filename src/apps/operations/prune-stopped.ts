@@ -17,6 +17,8 @@ import {
   intersection,
   nextHeight,
 } from '../../protocol/types/index.js'
+import type { LogHold } from '../../replica/index.js'
+import { keptForLogs, releaseServices } from './log-holds.js'
 import { firstKept, prune, withLedger } from './stopped-ledger.js'
 
 /** Number of blocks whose contents are deleted at once to make room. Each deletion takes some space itself. */
@@ -26,28 +28,34 @@ export interface Pruned {
   readonly removed: HeightRanges
   readonly oldest: Height
   readonly newest: Height
+  /** The logs for which more blocks were kept than was asked for. */
+  readonly holds: readonly LogHold[]
 }
 
 /**
  * Prunes a stopped replica's ledger, and returns the space to the file system. It works on a full disk, because it
  * borrows the write-ahead log's reserve (rule D5), which a stopped replica does not need.
+ * @param released the logs whose blocks are not kept, and whose services are forgotten
  * @throws EtalonError `ledger/locked`, `replica/disk-full`, and as `withLedger`
  */
-export async function pruneStopped(config: NodeConfig, keep: number): Promise<Pruned> {
+export async function pruneStopped(config: NodeConfig, keep: number, released: readonly string[] = []): Promise<Pruned> {
   const { data, genesisDocument: genesis } = config
   const path = join(data, 'ledger')
   refuseOpenLedger(path)
   try {
     return await withoutReserve(join(data, 'wal'), reserveBytesOf(genesis), async () => {
-      await makeRoom(config, keep).catch((error: unknown) => {
+      await makeRoom(config, keep, released).catch((error: unknown) => {
         // Opening the ledger repairs damaged contents, or explains why it cannot.
         if (!isDamage(error)) throw error
       })
       const pruned = await withLedger(config, async (ledger) => {
         const before = ledger.held()
-        const oldest = await prune(ledger, genesis, keep)
+        const kept = keptForLogs(ledger, keep, released)
+        const holds = kept.holds.filter(({ needs }) => needs < firstKept(ledger, genesis, keep))
+        await releaseServices(ledger, released)
+        const oldest = await prune(ledger, genesis, kept.blocks)
         const lowest = nextHeight(ledger.held(), 1)
-        return { removed: difference(before, ledger.held()), oldest, newest: ledger.tip().header.height, lowest }
+        return { removed: difference(before, ledger.held()), oldest, newest: ledger.tip().header.height, lowest, holds }
       })
       await freeContents(path, pruned.lowest)
       return pruned
@@ -66,10 +74,10 @@ export async function pruneStopped(config: NodeConfig, keep: number): Promise<Pr
  * Deletes the contents of the oldest blocks that are due for pruning, if the ledger could not be opened otherwise. A
  * crash before they are pruned leaves them damaged, until the command is repeated or peers repair them.
  */
-async function makeRoom(config: NodeConfig, keep: number): Promise<void> {
+async function makeRoom(config: NodeConfig, keep: number, released: readonly string[]): Promise<void> {
   const path = join(config.data, 'ledger')
   const isShort = async (): Promise<boolean> => (await diskOf(path).freeBytes()) < bytesToOpen(path)
-  let due = (await isShort()) ? await dueBlocks(config, keep) : []
+  let due = (await isShort()) ? await dueBlocks(config, keep, released) : []
   while (due[0] !== undefined && (await isShort())) {
     const early = intersection(due, heightsFrom(1, due[0].from + EARLY_BLOCKS_MAX - 1))
     await freeContents(path, (early.at(-1)?.to ?? 0) + 1, early)
@@ -78,11 +86,11 @@ async function makeRoom(config: NodeConfig, keep: number): Promise<void> {
 }
 
 /** Finds the blocks to prune in a temporary copy, which needs no space beside the ledger. */
-async function dueBlocks({ data, genesisDocument: genesis }: NodeConfig, keep: number): Promise<HeightRanges> {
+async function dueBlocks({ data, genesisDocument: genesis }: NodeConfig, keep: number, released: readonly string[]): Promise<HeightRanges> {
   try {
     const copy = await openLedgerCopy({ path: join(data, 'ledger'), networkId: networkOf(genesis), suite: nativeSuite })
     try {
-      return intersection(copy.held(), heightsFrom(1, firstKept(copy, genesis, keep) - 1))
+      return intersection(copy.held(), heightsFrom(1, firstKept(copy, genesis, keptForLogs(copy, keep, released).blocks) - 1))
     } finally {
       await copy.close()
     }

@@ -11,6 +11,7 @@ import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
 import type { ServiceReplies } from './replies/service-replies.js'
 import type { ViewLinks } from './responses.js'
+import type { LogsStatus } from './service-status.js'
 import type { TlsFiles } from './tls-certificate.js'
 
 /** The parts of a node that the API exposes. */
@@ -54,6 +55,7 @@ export interface ApiModules {
   readonly added?: () => AddedBytes
   /** Calls back with a block's phase times once it is written. Backfilled blocks and snapshots are not reported. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
+  readonly logsStatus?: () => LogsStatus
   readonly whereabouts?: () => Whereabouts
   readonly linkCertificates?: () => readonly LinkCertificate[]
   /** Returns when the key file was last written, in ms since 1970. */

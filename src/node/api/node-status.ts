@@ -4,7 +4,7 @@ import { blocksBehind } from './health.js'
 import type { RouteModules } from './modules.js'
 import type { NodeStatus } from './responses.js'
 
-export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' | 'reads' | 'replica' | 'runtime'>
+export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' | 'logsStatus' | 'reads' | 'replica' | 'runtime'>
 
 /**
  * Returns the full status for HTTP clients and embedding programs. It reads the ledger state, so hot paths should call
@@ -14,6 +14,7 @@ export function nodeStatus({
   added,
   attester,
   context,
+  logsStatus,
   reads = 'members',
   replica,
   runtime,
@@ -23,6 +24,7 @@ export function nodeStatus({
     ...replica.status(),
     ...replica.releases(),
     ...quorum,
+    ...logsStatus?.(),
     peers: replica.peers(),
     network: context.genesis.network,
     contracts: runtime.contractSetHash,

@@ -7,6 +7,7 @@ import type { ReplicaStatus } from '../../replica/interface.js'
 
 // The JSON responses of the HTTP API. `npm run codegen` turns every export, with its doc comments, into a schema of the
 // OpenAPI document. A `number` is an integer there, unless it is declared as `Fractional`.
+import type { LogsStatus } from './service-status.js'
 
 export type { Description } from '../../contracts/engine/interface.js'
 export type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
@@ -14,7 +15,7 @@ export type { ReceiptDocument } from '../../protocol/codec/proven-receipt.js'
 export type { Genesis } from '../../protocol/types/index.js'
 
 /** A node's status, as returned by `GET /v1/status` and `node.replica.status()`. */
-export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.NetworkView, 'needed' | 'silent'> {
+export interface NodeStatus extends ReplicaStatus, LogsStatus, status.Releases, Omit<status.NetworkView, 'needed' | 'silent'> {
   /** Name of the network. */
   readonly network: string
   /** Hash of the network's initial contract set. */

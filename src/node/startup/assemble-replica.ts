@@ -16,6 +16,7 @@ import type { NodeConfig } from '../config/config.js'
 import { verifyWorkersDefault } from '../config/config-defaults.js'
 import { LedgerTip } from '../embedded/ledger-tip.js'
 import { CHECKPOINTS_FOLDER, CheckpointStore } from '../embedded/log/checkpoints/store/checkpoint-store.js'
+import { LogRegistry } from '../embedded/log/registry/log-registry.js'
 import { VoterForwarder } from '../forwarding/forwarder.js'
 import { FileKeyRing } from '../keys/key-ring.js'
 import { diskOf } from '../machine/disk.js'
@@ -38,6 +39,7 @@ export interface Assembly {
   readonly blocks: BlockClock
   readonly growth: LedgerGrowth
   readonly tip: LedgerTip
+  readonly logs: LogRegistry
   readonly checkpoints: CheckpointStore
 }
 
@@ -60,7 +62,9 @@ export async function assembleReplica(setup: Setup, adapters: Adapters, opened: 
   )
   const { forwardTo = [] } = config.observer ?? {}
   const forwarder = new VoterForwarder(forwardTo, context, { ...options, clock: systemClock, counters })
+  const logs = new LogRegistry({ clock: systemClock, ledger, logger: options.logger, runtime })
   const modules = {
+    logs,
     clock: systemClock,
     keys: keyRing,
     verifier,
@@ -83,6 +87,7 @@ export async function assembleReplica(setup: Setup, adapters: Adapters, opened: 
     const written = blocks.observe(event, now)
     trace?.(event, now, written)
     growth.observe(event, now)
+    logs.observe(event)
     tip.observe(event)
     if (event.kind === 'table-damaged') options.onDamagedTable?.()
   }
@@ -102,7 +107,7 @@ export async function assembleReplica(setup: Setup, adapters: Adapters, opened: 
   )
   // From here on, `replica.stop` closes the modules opened so far.
   opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) }, checkpoints)
-  return { replica, keyRing, forwarder, blocks, growth, tip, checkpoints }
+  return { replica, keyRing, forwarder, blocks, growth, logs, tip, checkpoints }
 }
 
 async function replicaOptions(

@@ -58,6 +58,8 @@ export class ObservedLedger implements Ledger {
   floor = () => this.#ledger.floor()
   setFloor = (floor: Height) => this.#ledger.setFloor(floor)
   fill = (descending: readonly WholeBlock[]) => this.#ledger.fill(descending).then(this.#reportHeld)
+  logNotes = () => this.#ledger.logNotes()
+  saveLogNotes = (notes: Uint8Array) => this.#ledger.saveLogNotes(notes)
   peerNotes = () => this.#ledger.peerNotes()
   savePeerNotes = (notes: Uint8Array) => this.#ledger.savePeerNotes(notes)
   viewLinks = () => this.#ledger.viewLinks()

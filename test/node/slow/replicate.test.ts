@@ -67,7 +67,7 @@ it('memory and ledger give the same commands across a view change, a crash and r
   expect(services[0]?.journal.texts).not.toContain('refused')
 })
 
-it('a service resumes after a block that its replica had not written before a crash', async () => {
+it('a service that is ahead of its replica waits for it', async () => {
   const net = await create().embed(...ALL)
   const [other, own] = [net.open(0), net.open(3)]
   await own.send('written')
@@ -75,12 +75,13 @@ it('a service resumes after a block that its replica had not written before a cr
   const { ledger } = net.get(3)
   const failed = Promise.withResolvers<void>()
   vi.spyOn(ledger, 'append').mockImplementation(() => failed.promise)
-  await own.send('unwritten')
+  await other.send('unwritten')
   failed.reject(new Error('power failure'))
   await net.crash(3)
   const reconnect = net.isolate(3)
   await net.embed(3)
-  const journal = Object.assign(own.journal, { halts: [] })
+  expect(own.journal.texts).toEqual(['written'])
+  const journal = Object.assign(new Journal(), structuredClone({ ...other.journal }))
   expect(net.get(3).replica.finalHeight).toBeLessThan(journal.last?.height ?? 0)
   const resumed = net.open(3, journal)
   await expect(resumed.sync({ timeoutMs: 100 })).rejects.toMatchObject({ code: 'client/no-quorum' })

@@ -2,18 +2,18 @@ import { setImmediate } from 'node:timers/promises'
 import { assert } from '../../../base/assert.js'
 import { EtalonError } from '../../../base/errors.js'
 import { decodeReceipt } from '../../../protocol/codec/block.js'
-import { ATTEST_METHOD, LOG_METHOD } from '../../../protocol/codec/commands.js'
+import { LOG_METHOD } from '../../../protocol/codec/commands.js'
 import {
   type Digest,
   type Height,
   hasHeight,
-  REPLICA_CLIENT,
   type SealedHeader,
   type Transaction,
 } from '../../../protocol/types/index.js'
 import type { ReplicaEvent } from '../../../replica/index.js'
 import { executedCalls, prunedError } from '../blocks.js'
-import type { CallModules } from '../modules.js'
+import type { ServiceModules } from './modules.js'
+import { isAttestation } from './registry/log-registry.js'
 import type { LogPosition } from './types.js'
 
 /**
@@ -40,9 +40,6 @@ export interface LogSegment {
 const sizeOf = ({ entries }: LogSegment): number =>
   entries.reduce((bytes, { args }) => bytes + args.length + OVERHEAD_BYTES, OVERHEAD_BYTES)
 
-const isAttestation = ({ method, authentication }: Transaction): boolean =>
-  method === ATTEST_METHOD && authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT
-
 const entryOf = ({ id, organization, authentication, args }: Transaction): LogEntry => ({
   id,
   organization,
@@ -52,12 +49,14 @@ const entryOf = ({ id, organization, authentication, args }: Transaction): LogEn
 
 /**
  * Reads a log's entries block by block. It takes a block from memory if it saw that block become final and had room for
- * it, and otherwise from the ledger.
+ * it, and otherwise from the ledger, where it skips the blocks that are known to have no commands.
  *
- * Invariant: the blocks that it returns form one hash chain, which continues the block that it started after.
+ * Invariants:
+ * - The blocks that it returns belong to one hash chain, which continues the block that it started after.
+ * - They are written, so this replica's disk proves them in a recovery, and the ledger's state includes them.
  */
 export class LogReader {
-  readonly #modules: CallModules
+  readonly #modules: ServiceModules
   readonly #log: string
   readonly #mayLoad: () => boolean
   readonly #buffered = new Map<Height, LogSegment>()
@@ -66,13 +65,19 @@ export class LogReader {
   #last: { readonly height: Height; readonly hash?: Digest }
   #wake: (() => void) | undefined
   #isClosed = false
+  #waitsFor: string | undefined
 
   /** @param mayLoad whether a checkpoint can replace a missing block, which is faster than waiting for backfill */
-  constructor(modules: CallModules, log: string, after: LogPosition | undefined, mayLoad: () => boolean) {
+  constructor(modules: ServiceModules, log: string, after: LogPosition | undefined, mayLoad: () => boolean) {
     this.#mayLoad = mayLoad
     this.#modules = modules
     this.#log = log
     this.#last = after ?? { height: 0 }
+  }
+
+  /** Why the reader cannot continue, unless it only waits for a new block. */
+  get waitsFor(): string | undefined {
+    return this.#waitsFor
   }
 
   /** Must be called with every replica event that changes the chain, or ends it. */
@@ -109,6 +114,7 @@ export class LogReader {
       this.#assertOpen()
       // A snapshot may begin right after the block.
       const actual = ledger.header(height)?.hash ?? ledger.header(height + 1)?.header.previous
+      this.#waitsFor = undefined
       if (actual === hash) return
       if (actual !== undefined) throw this.#leftBehind(`the network's block ${height} has the hash ${actual}`)
       await this.#awaitBackfill(height + 1)
@@ -116,21 +122,38 @@ export class LogReader {
   }
 
   /**
-   * Returns the next final block, as soon as there is one.
-   * @param _until the reader may skip blocks without commands, but not this one
+   * Returns the next block, as soon as it is written.
+   * @param until the reader may skip blocks without commands, but not this one
    * @throws EtalonError `block/pruned`, `ledger/corrupt`, `replica/halted`
    */
-  async next(_until: Height): Promise<LogSegment> {
-    const { replica } = this.#modules
+  async next(until: Height): Promise<LogSegment> {
+    const { logs, replica } = this.#modules
     const height = this.#last.height + 1
     // Yield to the event loop before each past block, so that a long replay does not starve the replica.
     if (height <= replica.finalHeight) await setImmediate()
     while (height > replica.finalHeight) await this.#change()
-    const segment = this.#takeBuffered(height) ?? (await this.#readWritten(height))
+    await this.#awaitWritten(height)
+    const segment = this.#takeBuffered(height) ?? this.#skip(height, until) ?? (await this.#readWritten(height))
     const { hash, header } = segment.sealed
-    assert(header.previous === (this.#last.hash ?? header.previous), 'each block must follow the one before it')
-    this.#last = { height, hash }
+    const follows = header.height > height || header.previous === (this.#last.hash ?? header.previous)
+    assert(follows, 'each block must follow the one before it')
+    if (segment.entries.length === 0) logs.noteQuiet(this.#log, header.height)
+    this.#last = { height: header.height, hash }
+    this.#waitsFor = undefined
     return segment
+  }
+
+  /** Returns the last of the blocks from a height on that are known to have no commands. It needs only its header. */
+  #skip(height: Height, until: Height): LogSegment | undefined {
+    const { ledger, logs, tip } = this.#modules
+    this.#assertOpen()
+    const last = Math.min(logs.nextUnquiet(this.#log, height - 1) - 1, tip.height, until)
+    // Reading a single block also tells whether it was idle.
+    if (last < height || (last === height && hasHeight(ledger.held(), height))) return undefined
+    const sealed = ledger.header(last)
+    if (sealed === undefined) return undefined
+    for (const buffered of this.#buffered.keys()) if (buffered <= last) this.#takeBuffered(buffered)
+    return { sealed, entries: [], isIdle: false }
   }
 
   #isToLog({ contract, method }: Transaction): boolean {
@@ -147,7 +170,6 @@ export class LogReader {
 
   async #readWritten(height: Height): Promise<LogSegment> {
     const { ledger } = this.#modules
-    await this.#awaitWritten(height)
     while (!hasHeight(ledger.held(), height)) await this.#awaitBackfill(height)
     this.#assertOpen()
     const { sealed, calls } = executedCalls(this.#modules, height)
@@ -160,6 +182,7 @@ export class LogReader {
   async #awaitFinal(height: Height): Promise<void> {
     const { replica } = this.#modules
     if (height <= replica.finalHeight) return
+    this.#waitsFor = `its replica has not reached block ${height}`
     let current = Number.POSITIVE_INFINITY
     const cancel = replica.awaitFresh((refusal) => {
       if (refusal === undefined) current = replica.finalHeight
@@ -184,6 +207,7 @@ export class LogReader {
     const { ledger, replica } = this.#modules
     this.#assertOpen()
     if (!replica.mayBackfill(height) || this.#mayLoad()) throw prunedError(ledger, height)
+    this.#waitsFor = `its replica is fetching block ${height}`
     const timer = setTimeout(() => this.#wake?.(), BACKFILL_POLL_MS)
     await this.#change().finally(() => clearTimeout(timer))
   }

@@ -13,6 +13,8 @@ import { type LogEntry, LogReader, type LogSegment } from './log-reader.js'
 import { logVersionAt } from './log-version.js'
 import { callerOf, LogWriter } from './log-writer.js'
 import { type ServiceModules, textOf } from './modules.js'
+import { reportOf } from './registry/service-report.js'
+import type { ServiceSlot } from './registry/service-slot.js'
 import type { CommandOptions, LogPosition, ReplicateOptions } from './types.js'
 
 /** A call of `sync`. */
@@ -44,6 +46,7 @@ export class Service<Reply> {
   readonly #ending = new AbortController()
   readonly #writer: LogWriter
   readonly #replies: ReplySink
+  readonly #slot: ServiceSlot
   readonly #syncs = new Set<Sync>()
   readonly #unobserve: () => void
   readonly #running: Promise<void>
@@ -59,6 +62,7 @@ export class Service<Reply> {
   #applying: readonly LogEntry[] = []
   /** Why the service has stopped or halted. */
   #ended: EtalonError | undefined
+  #halted: EtalonError | undefined
 
   constructor(modules: ServiceModules, log: string, options: ReplicateOptions<Reply>) {
     this.#modules = modules
@@ -72,6 +76,15 @@ export class Service<Reply> {
     const onDiverged = (error: EtalonError): void => this.#halt(error)
     this.#checkpointer =
       save && new Checkpointer(modules, { log, save, after: this.#position, signal: this.#ending.signal, onDiverged })
+    this.#slot = modules.logs.register(log, this.#position, () =>
+      reportOf({
+        applied: this.#position,
+        hasEnded: this.#ended !== undefined,
+        halted: this.#halted,
+        waitsFor: this.#loading ?? this.#reader.waitsFor,
+        checkpointer: this.#checkpointer,
+      }),
+    )
     this.#unobserve = modules.tip.onChange((event) => {
       if (event.kind === 'closing') this.#end(new EtalonError('replica/stopping', 'the node has stopped'))
       else this.#reader.observe(event)
@@ -149,6 +162,7 @@ export class Service<Reply> {
   async #follow(after: LogPosition | undefined): Promise<void> {
     const checkpointer = this.#checkpointer
     await this.#reader.start()
+    this.#slot.isVerified = true
     this.#advance(this.#position)
     // The service may have stopped between applying a block and saving it.
     if (after !== undefined && after === this.#options.after && checkpointer?.isDue(after.height))
@@ -159,6 +173,7 @@ export class Service<Reply> {
       const { hash, header } = segment.sealed
       const { height } = header
       if (segment.entries.length > 0) await this.#apply(segment)
+      if (segment.entries.length > 0) this.#slot.position = height
       this.#advance(height)
       checkpointer?.note(height, segment.isIdle)
       if (checkpointer?.isDue(height)) await checkpointer.save({ height, hash })
@@ -187,6 +202,7 @@ export class Service<Reply> {
       }
       modules.logger.info({ log, height, bytes: checkpoint.size }, 'a replicated service loaded a checkpoint')
       this.#position = height
+      this.#slot.position = height
       this.#checkpointer?.adopt(checkpoint, held)
       this.#writer.skipTo(height)
       this.#replies.skipTo(height)
@@ -276,6 +292,7 @@ export class Service<Reply> {
     const error = cause instanceof EtalonError ? cause : this.#applyError(textOf(cause), cause)
     logger.error({ log, code: error.code, problem: error.message }, 'a replicated service halted')
     this.#applying = applying
+    this.#halted ??= error
     this.#end(error)
     shield(this.#options.onHalt ?? (() => undefined), (problem) =>
       logger.error({ callback: 'onHalt', log, problem }, 'a callback in the embedding program failed'),

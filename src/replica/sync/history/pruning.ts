@@ -15,7 +15,8 @@ const PRUNE_STEP_SHARE = 0.01
 /** Pruning is postponed while blocks wait for execution, but runs anyway after this many busy ticks in a row. */
 const POSTPONEMENTS_MAX = 20
 
-export interface PruningModules extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'ledger' | 'report'> {
+export interface PruningModules
+  extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'host' | 'ledger' | 'logs' | 'report'> {
   readonly pruneWait: Pick<PruneWait, 'limit' | 'save'>
   readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
 }
@@ -65,15 +66,22 @@ export class Pruning {
     await this.#running
     // Ignore a failed save. The next run then relies on a peer's older claim until that peer sends a status.
     await this.#modules.pruneWait.save(true).catch(() => undefined)
+    await this.#saveLogs(true).catch(() => undefined)
+  }
+
+  async #saveLogs(isUrgent: boolean): Promise<void> {
+    const { host, logs } = this.#modules
+    if (logs !== undefined && !host.disk.isShort) await logs.save(isUrgent)
   }
 
   /**
    * Prunes old blocks, except those needed for `retainBlocks`, the deduplication window or a served snapshot. Blocks
-   * that a full replica lacks are kept too, but only for as long as `PruneWait` allows. Nothing is pruned while there
+   * that a full replica or a service needs are kept too, but only for as long as `PruneWait` allows. Nothing is pruned while there
    * is no snapshot, because a new replica would have no way to catch up.
    */
   async #prune(): Promise<void> {
-    const { counters, ledger, pruneWait, snapshots } = this.#modules
+    const { counters, ledger, logs, pruneWait, snapshots } = this.#modules
+    if (logs !== undefined) await this.#saveLogs(false)
     const sealed = ledger.tip()
     const { height } = sealed.header
     const served = snapshots.firstHeight()
@@ -93,6 +101,7 @@ export class Pruning {
     if (ledger.floor() > 1) await ledger.setFloor(1)
     const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
     if (count === 0) return
+    if (logs !== undefined) await logs.save(true)
     await ledger.prune(below)
     counters.add('blocks-pruned', count)
   }

@@ -10,7 +10,7 @@ import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
  */
 const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
 
-export type SnapshotPeersModules = Pick<Dependencies, 'context' | 'ledger' | 'ordering' | 'peering'>
+export type SnapshotPeersModules = Pick<Dependencies, 'context' | 'ledger' | 'logs' | 'ordering' | 'peering'>
 
 type Reason = 'no-blocks' | 'stalled' | 'far-behind'
 
@@ -77,7 +77,9 @@ export class SnapshotPeers {
     if (isMissing && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'
     const far = ahead.filter(([, { snapshot }]) => snapshot - height > SNAPSHOT_BEHIND_BLOCKS_MAX)
     const isFar = isEmpty ? far.length > 0 : this.#prunes && this.#includesCorrect(far)
-    return isFar ? 'far-behind' : undefined
+    if (!isFar) return undefined
+    // A snapshot would skip blocks that a service needs, and that peers still have.
+    return this.#modules.logs?.holds().some(({ reason }) => reason === 'service') ? undefined : 'far-behind'
   }
 
   /**

@@ -1,0 +1,26 @@
+import type { LogsStatus } from '../../../src/node/api/service-status.js'
+import { t } from '../texts.js'
+import { Card } from './card.js'
+import { Mark } from './mark.js'
+
+/** Shows this replica's replicated services, and the checkpoints of the logs. */
+export function Services({ of: { services = [], checkpoints = [] } }: { readonly of: LogsStatus }) {
+  if (services.length + checkpoints.length === 0) return null
+  return (
+    <Card title={t('services')}>
+      {services.map(({ log, state, reason, applied, lag }, index) => (
+        <p key={index}>
+          <strong>{log}</strong>{' '}
+          <Mark isGood={state === 'running'}>{t(`service-${state}`) + (reason === undefined ? '' : `: ${reason}`)}</Mark>{' '}
+          {t('serviceLag', { applied, lag })}
+        </p>
+      ))}
+      {checkpoints.map(({ log, stable, stalled }) => (
+        <p key={log}>
+          <strong>{log}</strong> {t('stableCheckpoint', { height: stable || '–' })}{' '}
+          {stalled ? <Mark isGood={false}>{t('checkpointsStalled')}</Mark> : null}
+        </p>
+      ))}
+    </Card>
+  )
+}

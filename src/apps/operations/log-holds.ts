@@ -1,0 +1,39 @@
+import { EtalonError } from '../../base/errors.js'
+import { encodeLogNotes, holdsOf, type LogNotes, readLogNotes } from '../../node/embedded/log/registry/log-notes.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { LogHold } from '../../replica/index.js'
+
+/** Without the notes, nobody knows which blocks are needed. The replica writes them again when it starts. */
+const notesOf = (ledger: Ledger): LogNotes =>
+  readLogNotes(ledger, (error) => {
+    throw error
+  })
+
+/**
+ * Returns how many of the newest blocks must stay, so that there are at least `keep`, and the services of all logs but
+ * the released ones can continue.
+ * @throws EtalonError `client/bad-arguments` if a released log is unknown, `ledger/corrupt`
+ */
+export function keptForLogs(
+  ledger: Ledger,
+  keep: number,
+  released: readonly string[],
+): { readonly blocks: number; readonly holds: readonly LogHold[] } {
+  const notes = notesOf(ledger)
+  const unknown = released.find((log) => !notes.has(log))
+  if (unknown !== undefined) {
+    const remedy = `Name one of its logs: ${[...notes.keys()].join(', ') || 'it has none'}.`
+    throw new EtalonError('client/bad-arguments', `this replica has no log ${unknown}`, { remedy })
+  }
+  const holds = [...notes].flatMap(([log, note]) => (released.includes(log) ? [] : holdsOf(ledger, log, note)))
+  const { height } = ledger.tip().header
+  return { blocks: Math.max(keep, ...holds.map(({ needs }) => height - needs + 1)), holds }
+}
+
+/** Forgets the services of some logs, until a program starts them again. */
+export async function releaseServices(ledger: Ledger, logs: readonly string[]): Promise<void> {
+  if (logs.length === 0) return
+  const notes = new Map(notesOf(ledger))
+  for (const [log, note] of notes) if (logs.includes(log)) notes.set(log, { ...note, position: undefined })
+  await ledger.saveLogNotes(encodeLogNotes(notes))
+}

@@ -1,0 +1,30 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { pruneStopped } from '../../src/apps/operations/prune-stopped.js'
+import { candidateOf } from '../../src/apps/operations/recovery/candidate.js'
+import { readConfig, startNetwork } from '../../src/index.js'
+import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
+import { silent } from '../support/in-process.js'
+import { Journal, orders } from '../support/replicated.js'
+
+it("an embedded replica reports its service, and its folder needs no contracts for an operator's commands", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const network = await startNetwork({ replicas: 1, contracts: [orders], folder: join(folder, 'net'), logger: silent })
+  onTestFinished(network.stop)
+  const node = network.nodes[0] ?? expect.fail()
+  const journal = new Journal()
+  await node.replicate(orders, { apply: (block) => journal.apply(block) }).submit(Buffer.from('a'))
+  expect(await (await fetch(`${node.url}/v1/status`)).json()).toMatchObject({ services: [{ state: 'running' }] })
+  const metrics = await (await fetch(`${node.url}/metrics`)).text()
+  expect(metrics).toContain('etalon_service_state{log="orders",state="running"} 1')
+  await network.stop()
+
+  const config = readConfig(join(folder, 'net', 'nmi', 'config.json'))
+  const applied = journal.last?.height ?? expect.fail()
+  expect((await backUpLedger(config, join(folder, 'backup'))).header.height).toBeGreaterThanOrEqual(applied)
+  expect(await pruneStopped(config, 1_000)).toMatchObject({ removed: [], oldest: 1 })
+  expect((await candidateOf(config)).base?.height).toBeGreaterThanOrEqual(applied)
+})
