@@ -261,4 +261,10 @@ it('`submit` resolves to the type of the replies', async () => {
   })
   expectTypeOf(submit).returns.toEqualTypeOf<Promise<{ size: number }>>()
   expect(await submit(new Uint8Array(3))).toEqual({ size: 3 })
+  const withPromises = () =>
+    replicate(network.modules[0] as never, orders, {
+      // @ts-expect-error A promise is never a reply.
+      apply: ({ commands }) => commands.map(async () => 1),
+    })
+  expectTypeOf(withPromises).toBeFunction()
 })
