@@ -44,11 +44,17 @@ export async function fetchReply(
   const { clock, timeoutMs } = parts.requests
   const failures: Failures = new Map()
   const endMs = clock.monotonicMs() + (options.timeoutMs ?? timeoutMs)
-  const mayPass = (): boolean => [...failures.values()].some(({ code }) => PASSING.test(code))
+  let isLast = false
+  const ask = (signal: AbortSignal) => {
+    // A silent replica can make one round last until the end, so only a round that starts later is the last.
+    isLast = clock.monotonicMs() >= endMs
+    return askVoters(parts, command, failures, signal).catch((error: unknown) => ({ error }))
+  }
+  const mayPass = (): boolean => !isLast && [...failures.values()].some(({ code }) => PASSING.test(code))
   const work = (signal: AbortSignal) =>
     retry(
-      { clock, signal, endMs },
-      () => askVoters(parts, command, failures, signal).catch((error: unknown) => ({ error })),
+      { clock, signal },
+      () => ask(signal),
       (result, retries) =>
         'error' in result && isDisagreement(result.error) && mayPass() ? backoffMs(retries) : undefined,
     )

@@ -20,7 +20,7 @@ export interface LogHandle {
   submit(command: Uint8Array, options?: CallOptions): Promise<VerifiedReceipt<null>>
   /**
    * Orders a signed command, and returns the bytes that the services of f + 1 voters replied. `timeoutMs` covers both
-   * steps. Without it, the client asks for the reply for as long as its own `timeoutMs`.
+   * steps. Without it, the client asks for the reply for as long as its own `timeoutMs`, and then once more.
    * @throws NoReplyError if the command was ordered, but its reply is not confirmed
    * @throws EtalonError `client/no-identity` without a key, the code of a refused receipt, and the errors of `submit`
    */

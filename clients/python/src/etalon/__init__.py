@@ -3,9 +3,10 @@
 from .async_client import AsyncClient
 from .client import Client
 from .content import TransactionContent
-from .errors import EtalonError, OutcomeUnknownError, RefusedError, remedy_of
+from .errors import EtalonError, NoReplyError, OutcomeUnknownError, RefusedError, remedy_of
 from .events import LedgerEvent, Position
 from .identity import MemberKey, Token
+from .logs import AsyncLog, Log
 from .measurements import AttestationFailure, AttestedMeasurement, ReplicaAttestation
 from .readings import KeyVerdict, SignedTime, judge_anchored, signed_time_of
 from .receipts import result_of
@@ -16,6 +17,7 @@ from .verify import Block, Genesis, Receipt, State, Verifier
 
 __all__ = [
     "AsyncClient",
+    "AsyncLog",
     "AttestationFailure",
     "AttestedMeasurement",
     "Block",
@@ -24,7 +26,9 @@ __all__ = [
     "Genesis",
     "KeyVerdict",
     "LedgerEvent",
+    "Log",
     "MemberKey",
+    "NoReplyError",
     "OutcomeUnknownError",
     "Position",
     "Receipt",

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ._agreement import Trust
+from ._commands import Commands
 from ._fresh import FreshHeights
 from ._programs import Programs
 from ._queries import Queries
@@ -33,6 +34,7 @@ class Core:
         self._reject_stale = reject_stale
         self.reads = Reads(replicas)
         self.submissions = Submissions(replicas, self.reads, valid_for, publish_personal_data)
+        self.commands = Commands(replicas, self.submissions)
         self.programs = Programs(replicas, self.reads, self.submissions)
 
     def floor(self, min_height: int) -> int:

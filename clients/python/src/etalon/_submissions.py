@@ -3,6 +3,7 @@
 import contextlib
 import secrets
 from collections.abc import Mapping
+from dataclasses import dataclass
 
 from ._idempotency import check_options, keyed_nonce, with_sorted_keys
 from ._personal_data import refuse_personal_data
@@ -32,6 +33,13 @@ _INVALID = {"transaction/malformed", "transaction/too-large", "transaction/wrong
 _OF_THE_CALL = ("runtime/", "identity/not-authorized")
 
 
+@dataclass(frozen=True)
+class Packed:
+    """The arguments of a transaction to a log, which are not JSON."""
+
+    data: bytes
+
+
 class Submissions:
     def __init__(self, replicas: Replicas, reads: Reads, valid_for: float | None, publishes: bool) -> None:
         """`publishes` allows calls that put personal data on the ledger."""
@@ -47,7 +55,7 @@ class Submissions:
         self,
         contract: str,
         method: str,
-        args: Mapping[str, object] | None,
+        args: Mapping[str, object] | Packed | None,
         idempotency_key: str | None = None,
         valid_until: int | None = None,
     ) -> Steps[Transaction]:
@@ -55,12 +63,8 @@ class Submissions:
         identity, network_id = self._replicas.identity, self._replicas.genesis.network_id
         if identity is None:
             raise EtalonError("client/no-identity", f"{contract}.{method} needs a key or a token")
-        encoded = encode_arguments(args)
-        if len(encoded) > ARGS_BYTES_MAX:
-            excess = f"the arguments have {len(encoded)} bytes, and the limit is {ARGS_BYTES_MAX}"
-            raise EtalonError("transaction/too-large", excess)
-        if not self._publishes:
-            refuse_personal_data(contract, method, args or {})
+        is_keyed = idempotency_key is not None
+        encoded = args.data if isinstance(args, Packed) else self._encode(contract, method, args, is_keyed)
         until = (yield from self._replicas.now_ms()) + self._valid_ms if valid_until is None else valid_until
         client = identity.client if isinstance(identity, Token) else None
         key = identity if isinstance(identity, MemberKey) else None
@@ -69,7 +73,7 @@ class Submissions:
             organization=identity.organization,
             contract=contract,
             method=method,
-            args=encoded if idempotency_key is None else with_sorted_keys(encoded),
+            args=encoded,
             valid_until_ms=until,
             nonce=secrets.token_bytes(16) if idempotency_key is None else keyed_nonce(client or "", idempotency_key),
             client=client,
@@ -81,11 +85,20 @@ class Submissions:
             digest.hex(), until, encode_transaction(body, _sign_with(key, signing_bytes(digest)) if key else b"")
         )
 
+    def _encode(self, contract: str, method: str, args: Mapping[str, object] | None, is_keyed: bool) -> bytes:
+        encoded = encode_arguments(args)
+        if len(encoded) > ARGS_BYTES_MAX:
+            excess = f"the arguments have {len(encoded)} bytes, and the limit is {ARGS_BYTES_MAX}"
+            raise EtalonError("transaction/too-large", excess)
+        if not self._publishes:
+            refuse_personal_data(contract, method, args or {})
+        return with_sorted_keys(encoded) if is_keyed else encoded
+
     def submit(
         self,
         contract: str,
         method: str,
-        args: Mapping[str, object] | None,
+        args: Mapping[str, object] | Packed | None,
         idempotency_key: str | None = None,
         valid_until: int | None = None,
     ) -> Steps[Receipt]:
