@@ -41,7 +41,6 @@ const row = (title: string, kind: Row['kind'], payload: number, isTuned = true):
 export const ROWS = {
   embedded: row('embedded callers, 300 bytes', 'embedded', 300),
   'embedded-10k': { ...row('10,000 embedded callers, 300 bytes', 'embedded', 300), callers: 10_000 },
-  'embedded-10k': { ...row('10,000 embedded callers, 300 bytes', 'embedded', 300), callers: 10_000 },
   'embedded-no-flags': row('1,000 embedded callers without V8 flags', 'embedded', 300, false),
   'receipts-4k': row('clients with receipts, 4 kB', 'receipts', 4_000),
   'receipts-300': row('clients with receipts, 300 bytes', 'receipts', 300),

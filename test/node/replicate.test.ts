@@ -267,10 +267,4 @@ it('`submit` resolves to the type of the replies', async () => {
       apply: ({ commands }) => commands.map(async () => 1),
     })
   expectTypeOf(withPromises).toBeFunction()
-  const withPromises = () =>
-    replicate(network.modules[0] as never, orders, {
-      // @ts-expect-error A promise is never a reply.
-      apply: ({ commands }) => commands.map(async () => 1),
-    })
-  expectTypeOf(withPromises).toBeFunction()
 })
