@@ -116,8 +116,10 @@ it("every route except the public routes and the submission routes needs a token
   const closed = Object.entries(paths).filter(([route]) => ![...OPEN, ...SUBMISSIONS].includes(route))
   expect(closed.length).toBeGreaterThanOrEqual(9)
   for (const [route, methods] of closed) {
-    const query = route === '/v1/entries' ? '?prefix=logbook%2F' : ''
-    const path = route.replace(/\{(\w+)\}/g, (_, name: string) => values[name] ?? '') + query
+    const isReply = route.includes('/replies/')
+    const ofReply = isReply ? `?minHeight=1&recipient=${'9'.repeat(64)}` : ''
+    const query = route === '/v1/entries' ? '?prefix=logbook%2F' : ofReply
+    const path = route.replace(/\{(\w+)\}/g, (_, name: string) => (name === 'log' ? 'orders' : (values[name] ?? ''))) + query
     const status = async (headers: Record<string, string>) => {
       const response = await ('post' in methods ? post(`${url}${path}`, '{}', headers) : get(path, headers))
       await response.body?.cancel()
@@ -125,10 +127,11 @@ it("every route except the public routes and the submission routes needs a token
     }
     const senders = [{}, { authorization: 'Bearer wrong' }, await signed(testSigner('stranger'), path)]
     senders.push(BEARER, await signed(signerOf(0), path), await signed(signerOf(1), path))
-    // This API has no attester, which only members get to know.
-    const admitted = route.startsWith('/v1/attestations/') ? 503 : 200
+    // This API has no attester and no service, which only members get to know.
+    const admitted = route.startsWith('/v1/attestations/') || isReply ? 503 : 200
     const ofOthers = route.endsWith('/content') ? 401 : admitted
-    expect(await Promise.all(senders.map(status)), route).toEqual([401, 401, 401, admitted, admitted, ofOthers])
+    const ofToken = isReply ? 401 : admitted
+    expect(await Promise.all(senders.map(status)), route).toEqual([401, 401, 401, ofToken, admitted, ofOthers])
     if ('get' in methods) expect((await fetch(`${url}${path}`, { method: 'HEAD' })).status, route).toBe(401)
   }
   for (const route of OPEN) {

@@ -45,6 +45,7 @@ const ROUTES = [
   'GET /v1/genesis',
   'GET /v1/health',
   'GET /v1/live',
+  'GET /v1/logs/{log}/replies/{id}',
   'GET /v1/ready',
   'GET /v1/snapshots',
   'GET /v1/state/{key}',

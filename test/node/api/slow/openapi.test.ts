@@ -5,6 +5,7 @@ import type { FastifyInstance } from 'fastify'
 import Schema from 'typebox/schema'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { toBase64, utf8 } from '../../../../src/base/bytes.js'
+import { defineLog } from '../../../../src/contracts/index.js'
 import { EtalonClient } from '../../../../src/entries/client.js'
 import { type Network, type Node, startNetwork } from '../../../../src/index.js'
 import { Replica } from '../../../../src/replica/index.js'
@@ -29,6 +30,7 @@ interface Document {
   readonly components: { readonly schemas: Record<string, object> }
 }
 
+const orders = defineLog({ name: 'orders' })
 const PATIENT = { timeout: 60_000 }
 const ENTRY = { category: 'test', subject: 'api', payload: 'hello' }
 const JSON_TYPE = { 'content-type': 'application/json' }
@@ -120,7 +122,7 @@ beforeAll(async () => {
     })
   subscribe('fastify.initialization', watch)
   const config = { attestation: { timeMsMax: 300_000 }, snapshotEveryBlocks: 4 }
-  network = await startNetwork({ replicas: 1, observers: 1, config, logger: silent }).finally(() =>
+  network = await startNetwork({ replicas: 1, observers: 1, contracts: [orders], config, logger: silent }).finally(() =>
     unsubscribe('fastify.initialization', watch),
   )
   voter = network.nodes[0]
@@ -153,6 +155,17 @@ describe('the OpenAPI document', () => {
     await post(voter, '/v1/calls/logbook/append', 422, {}, token)
     await post(voter, '/v1/calls/logbook/nothing', 422, {}, token)
     await post(voter, '/v1/calls/governance/vote', 422, { proposal: 0, approve: true }, token)
+  })
+
+  it('describes the replies of services', async () => {
+    const log = clientOf('utility', validated).log(orders)
+    await expect(log.invoke(utf8('early'))).rejects.toMatchObject({ reportedCodes: ['reply/no-service'] })
+    const service = voter.replicate(orders, {
+      apply: ({ commands }) => commands.map(({ bytes }) => (bytes.length > 0 ? bytes : null)),
+    })
+    expect(await log.invoke(Uint8Array.of(1))).toEqual(Uint8Array.of(1))
+    await expect(log.invoke(new Uint8Array())).rejects.toMatchObject({ reportedCodes: ['reply/unusable'] })
+    await service.stop()
   })
 
   it('describes attestations', async () => {
