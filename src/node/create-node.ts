@@ -90,7 +90,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     logger: options.logger,
   })
   const replies = new ServiceReplies(() => replica.timeMs)
-  const logsStatus = () => running.logs.status(replica.finalHeight)
+  const logsStatus = () => running.logs.status(replica)
   const parts = { replica, context, ledger, runtime, attester, logsStatus, added: () => growth.sums() }
   const api = await createApi(
     { ...config.api, tls: live.tls, connectionsMax: openFiles.api },

@@ -19,8 +19,7 @@ afterEach(async () => {
 })
 
 const logs = () => network.modules[0]?.logs ?? expect.fail()
-const height = () => network.get(0).replica.finalHeight
-const status = () => logs().status(height())
+const status = () => logs().status(network.get(0).replica)
 
 /** Makes blocks with commands of another log. */
 async function otherTraffic(blocks: number): Promise<void> {
@@ -138,7 +137,8 @@ it('a log with checkpoints holds the blocks above the older stable one, and repo
   expect(holds).toEqual([{ log: 'saved', needs: stable - 4, reason: 'checkpoint' }])
   const isStalled = (afterMs: number) => {
     const clock = { monotonicMs: () => 0, nowMs: () => ledger.tip().header.timeMs + afterMs }
-    return new LogRegistry({ clock, ledger, logger: silent, runtime }).status(height()).checkpoints?.[0]?.stalled
+    return new LogRegistry({ clock, ledger, logger: silent, runtime }).status(network.get(0).replica).checkpoints?.[0]
+      ?.stalled
   }
   expect([isStalled(0), isStalled(600_000)]).toEqual([false, true])
 })

@@ -355,6 +355,41 @@ export interface ReportedStatus extends Record<string, unknown> {
   replica: number
   /** Id of the organization that runs the replica. */
   organization: string
+  /** The replicated services on this replica. Absent if it has none, and up to release 0.9.0. */
+  services?: {
+    /** The name of its log. */
+    log: string
+    /** A service is `stopped` after `stop`, and after a restart until `replicate` is called. */
+    state: string
+    /** Why it waits or has halted. */
+    reason?: string
+    /** The code of the error with which it has halted. */
+    code?: string
+    /** The height up to which it has applied the log. */
+    applied: number
+    /** Number of final blocks from the first one that it may still have to apply. */
+    lag: number
+    /** Present if it saves checkpoints. */
+    checkpoint?: {
+      /** Height of the newest checkpoint that it has saved or loaded since it started, or 0. */
+      saved: number
+      /** How long `apply` waited for the last `save`, or has waited for the running one, in ms. */
+      pauseMs: number
+      /** Whether it failed to save or attest its newest checkpoint. */
+      missed: boolean
+    }
+  }[]
+  /** The logs with checkpoints. Absent if there are none, and up to release 0.9.0. */
+  checkpoints?: {
+    /** The name of the log. */
+    log: string
+    /** Number of blocks between checkpoints. */
+    every: number
+    /** Height of the newest stable checkpoint, or 0. */
+    stable: number
+    /** Whether a later checkpoint is overdue. An idle network skips its checkpoints, and is not stalled. */
+    stalled: boolean
+  }[]
   /** The release of etalon that this replica runs. */
   release: string
   /** Identifies a contract version. */

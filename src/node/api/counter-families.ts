@@ -28,7 +28,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'forwarding-failed': 'Forwarded transactions that voters refused, or that ended with another error',
   frames: 'Messages to and from peers, by kind',
   framesDiscarded: 'Queued messages that were lost because their connection closed',
-  history: 'Backfill progress and failures, and pruning steps that removed blocks which a full replica lacks',
+  history:
+    'Backfill progress and failures, and pruning steps that removed blocks which a full replica or a service needs',
   'ledger-rolled-back': 'Blocks found missing from a damaged ledger at startup',
   'ledger-sync-seconds': 'Time spent writing and syncing blocks to the ledger',
   'ledger-syncs': 'Synced writes to the ledger',

@@ -27,6 +27,7 @@ export interface ServiceStatus {
 
 /** The checkpoints of a log whose version in force has `checkpointEvery`. */
 export interface LogCheckpoints {
+  /** The name of the log. */
   readonly log: string
   /** Number of blocks between checkpoints. */
   readonly every: number

@@ -14,7 +14,7 @@ import {
   type Transaction,
   union,
 } from '../../../../protocol/types/index.js'
-import type { LogHold, LogHolds, ReplicaEvent } from '../../../../replica/index.js'
+import type { LogHold, LogHolds, Replica, ReplicaEvent } from '../../../../replica/index.js'
 import { contractVersionAt } from '../../../api/index.js'
 import type { LogCheckpoints, LogsStatus, ServiceStatus } from '../../../api/service-status.js'
 import { checkpointingOf, encodeLogNotes, holdsOf, type LogNote, nextUnquiet, readLogNotes } from './log-notes.js'
@@ -83,12 +83,7 @@ export class LogRegistry implements LogHolds {
     const { height } = sealed.header
     for (const [log, known] of this.#logs) {
       if (!executed.some((it) => it.contract === log && it.method === LOG_METHOD)) this.noteQuiet(log, height)
-      try {
-        if (!executed.every(isAttestation)) this.#noteBusy(log, known, height)
-      } catch (error) {
-        // An observer must not throw, and the ledger reports its own damage.
-        if (!isDamage(error)) throw error
-      }
+      if (!executed.every(isAttestation)) unlessDamaged(() => this.#noteBusy(log, known, height))
     }
   }
 
@@ -142,16 +137,18 @@ export class LogRegistry implements LogHolds {
     await this.#saving
   }
 
-  /** @param final the replica's final height */
-  status(final: Height): LogsStatus {
+  status(replica: Pick<Replica, 'finalHeight' | 'isRunning'>): LogsStatus {
     const logs = [...this.#logs]
     const services = logs.flatMap(([log, { note, slots }]) =>
       slots.map((slot): ServiceStatus => {
         const report = slot.report()
-        return { log, ...report, lag: Math.max(0, final + 1 - nextUnquiet(note.quiet, report.applied)) }
+        return { log, ...report, lag: Math.max(0, replica.finalHeight + 1 - nextUnquiet(note.quiet, report.applied)) }
       }),
     )
-    const checkpoints = logs.flatMap(([log, { note }]) => this.#checkpointsOf(log, note) ?? [])
+    // The ledger of a replica that is not running may be closed.
+    const checkpoints = (replica.isRunning() ? logs : []).flatMap(
+      ([log, { note }]) => unlessDamaged(() => this.#checkpointsOf(log, note)) ?? [],
+    )
     const unlessEmpty = <T>(list: readonly T[]) => (list.length > 0 ? list : undefined)
     return defined({ services: unlessEmpty(services), checkpoints: unlessEmpty(checkpoints) })
   }
@@ -190,6 +187,16 @@ export class LogRegistry implements LogHolds {
     const known = this.#logs.get(log)
     assert(known !== undefined, 'the runtime must have the log')
     return known
+  }
+}
+
+/** The ledger reports its own damage, which must break neither the status nor the handling of an event. */
+function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (isDamage(error)) return undefined
+    throw error
   }
 }
 
