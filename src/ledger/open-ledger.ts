@@ -191,7 +191,11 @@ export const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
     },
   )
 
-async function createGenesis(databases: Databases, genesis: LedgerGenesis, { networkId, suite }: LedgerOptions): Promise<void> {
+async function createGenesis(
+  databases: Databases,
+  genesis: LedgerGenesis,
+  { networkId, suite }: LedgerOptions,
+): Promise<void> {
   const { sealed, changes } = genesis
   const staged = new StateTree({ sha256: suite.sha256, root: EMPTY_HASH, load: () => undefined }).stage(changes)
   assert(sealed.header.height === 0, 'the genesis header has height 0')

@@ -14,7 +14,14 @@ const PRUNED = statusOf({ final: 61, snapshot: 61, oldest: 62 })
 const FAR = statusOf({ final: 9_000, snapshot: 9_000, oldest: 1 })
 
 /** Returns whether a replica at height 60 wants a snapshot after these peers made a claim for a minute. */
-function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[], base = 0, behind: number[] = [], logs?: object) {
+function isConvinced(
+  prunes: boolean,
+  claim: typeof FAR,
+  ids: readonly number[],
+  base = 0,
+  behind: number[] = [],
+  logs?: object,
+) {
   const ledger = {
     tip: () => ({ header: { height: 60 } }),
     recoveries: () => [{ sealed: { header: { height: base } } }],

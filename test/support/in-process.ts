@@ -236,7 +236,14 @@ export class InProcessNetwork {
     const make = () =>
       new Replica(
         context,
-        { ...modules, logs: logsOf?.(ledger, runtime), checkpoints, forwarder, suite: nativeSuite, logger: { ...silent, warn } },
+        {
+          ...modules,
+          logs: logsOf?.(ledger, runtime),
+          checkpoints,
+          forwarder,
+          suite: nativeSuite,
+          logger: { ...silent, warn },
+        },
         {
           timings: this.timings,
           lane: DEFAULT_LANE,

@@ -11,7 +11,9 @@ export function Services({ of: { services = [], checkpoints = [] } }: { readonly
       {services.map(({ log, state, reason, applied, lag }, index) => (
         <p key={index}>
           <strong>{log}</strong>{' '}
-          <Mark isGood={state === 'running'}>{t(`service-${state}`) + (reason === undefined ? '' : `: ${reason}`)}</Mark>{' '}
+          <Mark isGood={state === 'running'}>
+            {t(`service-${state}`) + (reason === undefined ? '' : `: ${reason}`)}
+          </Mark>{' '}
           {t('serviceLag', { applied, lag })}
         </p>
       ))}

@@ -38,7 +38,11 @@ export interface Pruned {
  * @param released the logs whose blocks are not kept, and whose services are forgotten
  * @throws EtalonError `ledger/locked`, `replica/disk-full`, and as `withLedger`
  */
-export async function pruneStopped(config: NodeConfig, keep: number, released: readonly string[] = []): Promise<Pruned> {
+export async function pruneStopped(
+  config: NodeConfig,
+  keep: number,
+  released: readonly string[] = [],
+): Promise<Pruned> {
   const { data, genesisDocument: genesis } = config
   const path = join(data, 'ledger')
   refuseOpenLedger(path)
@@ -86,11 +90,18 @@ async function makeRoom(config: NodeConfig, keep: number, released: readonly str
 }
 
 /** Finds the blocks to prune in a temporary copy, which needs no space beside the ledger. */
-async function dueBlocks({ data, genesisDocument: genesis }: NodeConfig, keep: number, released: readonly string[]): Promise<HeightRanges> {
+async function dueBlocks(
+  { data, genesisDocument: genesis }: NodeConfig,
+  keep: number,
+  released: readonly string[],
+): Promise<HeightRanges> {
   try {
     const copy = await openLedgerCopy({ path: join(data, 'ledger'), networkId: networkOf(genesis), suite: nativeSuite })
     try {
-      return intersection(copy.held(), heightsFrom(1, firstKept(copy, genesis, keptForLogs(copy, keep, released).blocks) - 1))
+      return intersection(
+        copy.held(),
+        heightsFrom(1, firstKept(copy, genesis, keptForLogs(copy, keep, released).blocks) - 1),
+      )
     } finally {
       await copy.close()
     }

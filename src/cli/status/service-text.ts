@@ -20,7 +20,8 @@ function serviceText(organization: string, service: ServiceStatus): string {
 function checkpointText({ log, stable, stalled }: LogCheckpoints): string {
   const fact =
     stable === 0 ? `${log} has no stable checkpoint.` : `The newest stable checkpoint of ${log} is block ${stable}.`
-  const advice = 'Checkpoints have stalled, so pruning waits: check that a quorum of services runs, and saves equal bytes.'
+  const advice =
+    'Checkpoints have stalled, so pruning waits: check that a quorum of services runs, and saves equal bytes.'
   return stalled ? `${fact} ${advice}` : fact
 }
 

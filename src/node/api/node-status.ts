@@ -4,7 +4,10 @@ import { blocksBehind } from './health.js'
 import type { RouteModules } from './modules.js'
 import type { NodeStatus } from './responses.js'
 
-export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' | 'logsStatus' | 'reads' | 'replica' | 'runtime'>
+export type StatusModules = Pick<
+  RouteModules,
+  'added' | 'attester' | 'context' | 'logsStatus' | 'reads' | 'replica' | 'runtime'
+>
 
 /**
  * Returns the full status for HTTP clients and embedding programs. It reads the ledger state, so hot paths should call

@@ -15,7 +15,11 @@ export type { ReceiptDocument } from '../../protocol/codec/proven-receipt.js'
 export type { Genesis } from '../../protocol/types/index.js'
 
 /** A node's status, as returned by `GET /v1/status` and `node.replica.status()`. */
-export interface NodeStatus extends ReplicaStatus, LogsStatus, status.Releases, Omit<status.NetworkView, 'needed' | 'silent'> {
+export interface NodeStatus
+  extends ReplicaStatus,
+    LogsStatus,
+    status.Releases,
+    Omit<status.NetworkView, 'needed' | 'silent'> {
   /** Name of the network. */
   readonly network: string
   /** Hash of the network's initial contract set. */
