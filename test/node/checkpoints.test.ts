@@ -84,6 +84,8 @@ describe('one service', () => {
     await second.sync(PATIENTLY)
     expect(second.store.loads).toEqual([{ height: EVERY, hash: expect.any(String), version: '1.0.0' }])
     expect([second.store.rows, apply.mock.calls.length]).toEqual([first.store.rows, 1])
+    const skipped = { log: 'counted', transaction: '', command: 0, height: EVERY, organization: '', signer: '' }
+    await expect(network.modules[0].replies.get(skipped)).rejects.toThrow(`the service skipped block ${EVERY}`)
   })
 
   it('halts if `load` throws', async () => {

@@ -119,7 +119,8 @@ it("every route except the public routes and the submission routes needs a token
     const isReply = route.includes('/replies/')
     const ofReply = isReply ? `?minHeight=1&recipient=${'9'.repeat(64)}` : ''
     const query = route === '/v1/entries' ? '?prefix=logbook%2F' : ofReply
-    const path = route.replace(/\{(\w+)\}/g, (_, name: string) => (name === 'log' ? 'orders' : (values[name] ?? ''))) + query
+    const path =
+      route.replace(/\{(\w+)\}/g, (_, name: string) => (name === 'log' ? 'orders' : (values[name] ?? ''))) + query
     const status = async (headers: Record<string, string>) => {
       const response = await ('post' in methods ? post(`${url}${path}`, '{}', headers) : get(path, headers))
       await response.body?.cancel()
