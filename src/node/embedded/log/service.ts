@@ -56,8 +56,8 @@ export class Service<Reply> {
   #position: Height
   /** What the service waits for while it fetches or loads a checkpoint. */
   #loading: string | undefined
-  /** Ends the backfill of the blocks above a loaded checkpoint. */
-  #endBackfill: (() => void) | undefined
+  /** The backfill of the blocks above a loaded checkpoint, or above the service's position. */
+  #backfilling: { readonly above: Height; readonly end: () => void } | undefined
   /** The transactions of the running `apply`. */
   #applying: readonly LogEntry[] = []
   /** Why the service has stopped or halted. */
@@ -147,14 +147,15 @@ export class Service<Reply> {
           if (!(error instanceof EtalonError) || error.code !== 'block/pruned') throw error
           after = await this.#load()
           // Backfill may have been faster than the checkpoint.
-          if (after === undefined && !hasHeight(this.#modules.ledger.held(), this.#position + 1)) throw error
+          if (after === undefined && !hasHeight(this.#modules.ledger.held(), this.#position + 1) && !this.#backfill())
+            throw error
         }
       }
     } catch (error) {
       // Ending the service interrupts the reader, which is not a failure.
       if (this.#ended === undefined || this.#applying.length > 0) this.#halt(error, [])
     }
-    this.#endBackfill?.()
+    this.#backfilling?.end()
     await this.#checkpointer?.close()
   }
 
@@ -190,8 +191,7 @@ export class Service<Reply> {
       if (fetched === undefined) return undefined
       const { checkpoint, held } = fetched
       const { height, hash } = checkpoint
-      this.#endBackfill?.()
-      this.#endBackfill = modules.checkpoints.backfillAbove(height)
+      this.#backfill(height)
       this.#loading = `it is loading checkpoint ${height}`
       try {
         signal.throwIfAborted()
@@ -212,6 +212,17 @@ export class Service<Reply> {
     } finally {
       this.#loading = undefined
     }
+  }
+
+  /**
+   * Makes even a pruning replica fetch the blocks above a height, which peers keep for a log with checkpoints.
+   * @returns false if it was asked for them already, or the log has no checkpoints
+   */
+  #backfill(above = this.#position): boolean {
+    if (this.#checkpointer === undefined || this.#backfilling?.above === above) return false
+    this.#backfilling?.end()
+    this.#backfilling = { above, end: this.#modules.checkpoints.backfillAbove(above) }
+    return true
   }
 
   #mayLoad(): boolean {
