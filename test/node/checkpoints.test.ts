@@ -6,6 +6,7 @@ import { OutcomeUnknownError } from '../../src/entries/client.js'
 import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.js'
 import { replicate } from '../../src/node/embedded/log/replicate.js'
 import { PATIENT, until } from '../support/in-process.js'
+import { sleepMachine } from '../support/machine-sleep.js'
 import { PATIENTLY, ServiceNetwork, textOf } from '../support/replicated.js'
 
 const EVERY = 6
@@ -14,7 +15,10 @@ const upgraded = defineLog({ name: 'counted', version: '2.0.0', checkpointEvery:
 const ALL = [0, 1, 2, 3]
 
 let network: ServiceNetwork
-afterEach(() => network.close())
+afterEach(async () => {
+  vi.restoreAllMocks()
+  await network.close()
+})
 
 async function start(replicas: number) {
   network = new ServiceNetwork(replicas, PATIENT)
@@ -63,6 +67,7 @@ function open(id: number, store = new Store(), options = {}) {
 
 const stableHeight = (id = 0) => stableIn(network.get(id).ledger, 'counted').at(-1)?.height ?? 0
 const tip = () => network.get(0).replica.finalHeight
+const status = () => network.modules[0].logs.status(network.get(0).replica)
 const quietly = () => network.append(0, 'other traffic')
 
 /** Adds blocks until a checkpoint above the current tip is stable. */
@@ -145,6 +150,21 @@ describe('one service', () => {
     await until(() => stableHeight() === 3, 'the next checkpoint is stable')
     await sync(PATIENTLY)
     expect([store.saves, tip()]).toEqual([[1, 3], 4])
+    sleepMachine(3_600_000)
+    expect(status().checkpoints).toEqual([{ log: 'counted', every: 1, stable: 3, stalled: false }])
+  })
+
+  it('is reported as waiting while `save` pauses it', async () => {
+    await start(1)
+    const saved = Promise.withResolvers<Uint8Array>()
+    const { send } = open(0, undefined, { save: () => saved.promise })
+    for (let i = 0; i < EVERY; i++) await send('x')
+    const next = send('y')
+    await until(() => tip() > EVERY, 'the replica has continued')
+    const { services } = status()
+    saved.resolve(new Uint8Array())
+    expect(services).toMatchObject([{ state: 'waiting', applied: EVERY, lag: 1 }])
+    expect(await next).toBe(EVERY + 1)
   })
 })
 

@@ -56,6 +56,17 @@ it('pruning stops at the first command that a stopped service has not applied, e
   expect(rebuilt.journal.rows).toEqual(first.journal.rows)
 })
 
+it('pruning overrules a service once `pruneWaitMs` has passed, and counts that', async () => {
+  await network.embed(0)
+  await otherTraffic(10)
+  sleepMachine(network.genesis.parameters.dedupWindowMs + 1_000)
+  await otherTraffic(10)
+  network.snapshots = { everyBlocks: 5, retainBlocks: 1, pruneWaitMs: 0 }
+  await restart()
+  await until(() => network.get(0).ledger.oldest() > 1, 'pruning')
+  expect(network.get(0).counters.get('history.pruned-in-spite-of-log')).toBeGreaterThan(0)
+})
+
 it('a quiet log resumes after pruning, and reads none of the blocks since', async () => {
   await network.embed(0)
   const { send, stop, journal } = network.open(0)

@@ -72,9 +72,11 @@ export function NetworkPage({ live }: { readonly live: Live }) {
 function Headline({ live, status }: { readonly live: Live; readonly status: NodeStatus }) {
   const { advice, observer } = status
   const { isGood, text } = healthOf(live, status)
+  const halted = status.services?.find(({ state }) => state === 'halted')
+  const trouble = isGood && halted !== undefined ? t('serviceHasHalted', { log: halted.log }) : undefined
   return (
-    <div class={`headline ${isGood ? 'good' : 'bad'}`} role="status">
-      <h1>{text}</h1>
+    <div class={`headline ${isGood && trouble === undefined ? 'good' : 'bad'}`} role="status">
+      <h1>{trouble ?? text}</h1>
       {observer === undefined ? null : (
         <p>{t('isObserver', { ...status, organization: nameOf(status.organization) })}</p>
       )}

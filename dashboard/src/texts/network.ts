@@ -86,6 +86,11 @@ export const NETWORK = {
   'service-running': ['running', 'läuft', 'em execução'],
   'service-waiting': ['waiting', 'wartet', 'aguardando'],
   'service-halted': ['halted', 'angehalten', 'interrompido'],
+  serviceHasHalted: [
+    'The service of {log} has halted.',
+    'Der Dienst von {log} hat angehalten.',
+    'O serviço de {log} foi interrompido.',
+  ],
   'service-stopped': ['stopped', 'beendet', 'parado'],
   serviceLag: ['(block {applied}, lag {lag})', '(Block {applied}, Rückstand {lag})', '(bloco {applied}, atraso {lag})'],
   stableCheckpoint: ['Stable checkpoint: {height}', 'Stabiler Checkpoint: {height}', 'Checkpoint estável: {height}'],

@@ -47,7 +47,11 @@ async function prunedNetwork() {
   await net.embed(0, 1, 2, 3)
   const [first] = [0, 1, 2].map((id) => open(net, id))
   await first.send('first')
-  const isHeard = (id: number) => net.get(id).replica.peers().every(({ silentForMs }) => silentForMs !== undefined)
+  const isHeard = (id: number) =>
+    net
+      .get(id)
+      .replica.peers()
+      .every(({ silentForMs }) => silentForMs !== undefined)
   await until(() => [0, 1, 2].every(isHeard), 'all statuses have arrived')
   await net.stop(3)
   net.loseDisk(3)
