@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { pruneStopped } from '../../src/apps/operations/prune-stopped.js'
 import { candidateOf } from '../../src/apps/operations/recovery/candidate.js'
+import { readerOf } from '../../src/cli/submit/submit-call.js'
 import { readConfig, startNetwork } from '../../src/index.js'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
 import { silent } from '../support/in-process.js'
@@ -27,4 +28,11 @@ it("an embedded replica reports its service, and its folder needs no contracts f
   expect((await backUpLedger(config, join(folder, 'backup'))).header.height).toBeGreaterThanOrEqual(applied)
   expect(await pruneStopped(config, 1_000)).toMatchObject({ removed: [], oldest: 1 })
   expect((await candidateOf(config)).base?.height).toBeGreaterThanOrEqual(applied)
+})
+
+it("a command reads proven state before the first block, although it lacks the network's log", async () => {
+  const network = await startNetwork({ replicas: 1, contracts: [orders], logger: silent })
+  onTestFinished(network.stop)
+  const options = { url: [network.nodes[0].url], genesis: join(network.folder, 'genesis.json') }
+  expect(await readerOf(options).state('orders/checkpoints')).toMatchObject({ height: 1, value: undefined })
 })

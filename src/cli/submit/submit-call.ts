@@ -3,7 +3,13 @@ import { toHex } from '../../base/bytes.js'
 import { refusalText } from '../../base/time-text.js'
 import type { Ask } from '../../client/transport/ask.js'
 import { remedyOf } from '../../contracts/remedies.js'
-import { type EncodedTransaction, EtalonClient, type VerifiedReceipt } from '../../entries/client.js'
+import {
+  type EncodedTransaction,
+  EtalonClient,
+  type ReadOptions,
+  type VerifiedReceipt,
+  type VerifiedState,
+} from '../../entries/client.js'
 import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
 import { genesisHashOption } from '../../node/storage/genesis-block.js'
 import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.js'
@@ -17,16 +23,25 @@ import { anchoredRows, receiptText } from '../text/receipt-text.js'
 import { submitOnce } from './pending-transactions.js'
 import { optionalReader, type Submitter, submitterOf } from './submitter.js'
 
+const afterGenesis = (options: ReadOptions): ReadOptions => ({ ...options, minHeight: options.minHeight || 1 })
+
+/** Only a network's own contracts can compute its genesis state, so this client reads state from block 1 on. */
+class ClientWithoutGenesisHash extends EtalonClient {
+  override state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
+    return super.state(key, afterGenesis(options))
+  }
+
+  override stateFile(key: string, options: ReadOptions = {}): Promise<string> {
+    return super.stateFile(key, afterGenesis(options))
+  }
+}
+
 /** Creates a client that only reads. @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid` */
 export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = optionalReader(options)): EtalonClient {
   const genesis = genesisOf(options)
-  return new EtalonClient({
-    genesis,
-    urls: urlsOf(options),
-    ...readPolicy(options),
-    ...genesisHashOption(genesis),
-    ...reader,
-  })
+  const known = genesisHashOption(genesis)
+  const Client = known.genesisHash === undefined ? ClientWithoutGenesisHash : EtalonClient
+  return new Client({ genesis, urls: urlsOf(options), ...readPolicy(options), ...known, ...reader })
 }
 
 /**

@@ -50,6 +50,8 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       },
     },
     async ({ params, query }) => {
+      // A client that lacks the network's contracts cannot verify the genesis state, so it asks for the first block.
+      if (query.minHeight === '1' && modules.ledger.tip().header.height === 0) modules.replica.requestBlock()
       await atLeast(modules, query)
       // For a quorum read, first wait for the blocks that this replica has accepted, because another replica may
       // already have acknowledged them to a client.
