@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { pruneStopped } from '../../src/apps/operations/prune-stopped.js'
 import { candidateOf } from '../../src/apps/operations/recovery/candidate.js'
 import { readerOf } from '../../src/cli/submit/submit-call.js'
-import { readConfig, startNetwork } from '../../src/index.js'
+import { createNode, readConfig, startNetwork } from '../../src/index.js'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
 import { silent } from '../support/in-process.js'
 import { Journal, orders } from '../support/replicated.js'
@@ -35,4 +35,17 @@ it("a command reads proven state before the first block, although it lacks the n
   onTestFinished(network.stop)
   const options = { url: [network.nodes[0].url], genesis: join(network.folder, 'genesis.json') }
   expect(await readerOf(options).state('orders/checkpoints')).toMatchObject({ height: 1, value: undefined })
+})
+
+it('both entry points give an embedded replica its attester', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const attesting = { attestation: { timeMsMax: 10_000 } }
+  const network = await startNetwork({ replicas: 1, folder, logger: silent })
+  onTestFinished(network.stop)
+  expect(network.nodes[0].replica.status()).toMatchObject(attesting)
+  await network.stop()
+  const node = await createNode(readConfig(join(folder, 'nmi', 'config.json')), { logger: silent })
+  onTestFinished(node.stop)
+  expect(node.replica.status()).toMatchObject(attesting)
 })
