@@ -2,9 +2,11 @@ import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
 import { defined } from '../../base/defined.js'
+import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { finalityDocument } from '../../protocol/codec/view-links.js'
+import type { Genesis } from '../../protocol/types/index.js'
 import { hasHeight, nextHeight } from '../../protocol/types/index.js'
 import { loadFinalBlock } from '../../replica/index.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
@@ -51,7 +53,8 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     },
     async ({ params, query }) => {
       // A client that lacks the network's contracts cannot verify the genesis state, so it asks for the first block.
-      if (query.minHeight === '1' && modules.ledger.tip().header.height === 0) modules.replica.requestBlock()
+      if (query.minHeight === '1' && ledger.tip().header.height === 0 && hasCustomContracts(modules.context.genesis))
+        modules.replica.requestBlock()
       await atLeast(modules, query)
       // For a quorum read, first wait for the blocks that this replica has accepted, because another replica may
       // already have acknowledged them to a client.
@@ -249,4 +252,10 @@ function stateDocument(modules: RouteModules, key: string): responses.ProvenValu
     header: toBase64(tip.bytes),
     ...(finality === undefined ? { certificate: null } : finalityDocument(finality)),
   }
+}
+
+function hasCustomContracts({ contracts = {} }: Genesis): boolean {
+  const isBuiltIn = ([name, version]: readonly string[]): boolean =>
+    BUILT_IN_CONTRACTS.some((it) => it.name === name && it.version === version)
+  return !Object.entries(contracts).every(isBuiltIn)
 }

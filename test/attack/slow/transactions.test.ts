@@ -7,6 +7,7 @@ import {
   type Channel,
   type ClientSigner,
   EtalonClient,
+  encodeCall,
   type Identity,
   p256Signer,
 } from '../../../src/entries/client.js'
@@ -167,15 +168,8 @@ describe("a transaction's signature", () => {
     // Another network whose id starts with the same four bytes.
     const neighbour = networkId.with(31, (networkId[31] ?? 0) ^ 1)
     const identity: Identity = { organization: 'org0', signer: testSigner('client 0') }
-    const foreign = new EtalonClient({
-      genesis: network.genesis,
-      urls: [url],
-      identity,
-      suite: nativeSuite,
-      timeoutMs: 200_000,
-    })
-    Object.assign(foreign, { light: { networkId: neighbour } })
-    const { bytes } = await foreign.encode('logbook', 'append', entry('neighbour'))
+    const call = { contract: 'logbook', method: 'append', args: entry('neighbour'), validUntilMs: Date.now() + 30_000 }
+    const { bytes } = await encodeCall({ networkId: neighbour, sha256: nativeSuite.sha256 }, identity, call)
     await expectRefusal(bytes, 401, CODE)
   })
 
