@@ -85,16 +85,25 @@ class Writer {
   /** Returns the declaration of a method or query: a property, or the constant that a shorthand property names. */
   #definitionOf({ valueDeclaration: node }) {
     if (ts.isPropertyAssignment(node)) return node
-    const symbol = this.#checker.getShorthandAssignmentValueSymbol(node)
+    return this.#declarationOf(this.#checker.getShorthandAssignmentValueSymbol(node))
+  }
+
+  #declarationOf(symbol) {
     const original = symbol.flags & ts.SymbolFlags.Alias ? this.#checker.getAliasedSymbol(symbol) : symbol
     return original.valueDeclaration
   }
 
-  /** Returns the text of the property `summary` in a definition, or in the function that creates it. */
+  /** Returns the text of the property `summary` in a definition, in the one that it wraps, or in the function that creates it. */
   #summaryIn(node) {
     if (ts.isPropertyAssignment(node) && node.name.getText() === 'summary') return node.initializer.text
     const own = ts.forEachChild(node, (child) => this.#summaryIn(child))
     if (own !== undefined || !ts.isCallExpression(node)) return own
+    const [wrapped] = node.arguments
+    if (wrapped !== undefined && ts.isIdentifier(wrapped)) {
+      const declaration = this.#declarationOf(this.#checker.getSymbolAtLocation(wrapped))
+      const inner = ts.isVariableDeclaration(declaration) ? this.#summaryIn(declaration) : undefined
+      if (inner !== undefined) return inner
+    }
     const { body } = this.#checker.getResolvedSignature(node)?.declaration ?? {}
     return body !== undefined && ts.isCallExpression(body) ? this.#summaryIn(body) : undefined
   }

@@ -30,6 +30,7 @@ import { pki } from './pki/contract.js'
 import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
 import { pki23 } from './pki/v2-3/contract.js'
+import { pki24 } from './pki/v2-4/contract.js'
 import { privacy } from './privacy/contract.js'
 import { refuseTakenNames, takenNames } from './taken-names.js'
 
@@ -59,6 +60,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   fuel13,
   pki23,
   measuring15,
+  pki24,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

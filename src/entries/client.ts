@@ -136,6 +136,8 @@ export type { ClientClock, Environment } from '../client/transport/environment.j
 export type { FirmwareChange } from '../metrology/formats/firmware.js'
 export { inputHashStatement, type SignedInputHash, saltedInputHash } from '../metrology/rules/attestation.js'
 export type { BatchLegalVerdict } from '../metrology/rules/pki/batch-verdict.js'
+export { casesOf, type SuspensionCase } from '../metrology/rules/pki/cases.js'
+export { legalStatusAt } from '../metrology/rules/pki/legal-status.js'
 export type { LegalVerdict } from '../metrology/rules/pki/record-verdict.js'
 export type { BareRecord, RecordFormat, RecordInput } from '../metrology/rules/pki/signed-record.js'
 export {

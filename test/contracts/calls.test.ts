@@ -20,6 +20,7 @@ import type { pki } from '../../src/contracts/pki/contract.js'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.js'
 import type { changes as pki23 } from '../../src/contracts/pki/v2-3/contract.js'
+import type { changes as pki24 } from '../../src/contracts/pki/v2-4/contract.js'
 import type { privacy } from '../../src/contracts/privacy/contract.js'
 
 /** The compiler checks this test (`npm run check`). If it fails, run `npm run codegen`. */
@@ -39,7 +40,7 @@ interface Contracts {
     >,
     typeof measuring15
   >
-  readonly pki: Changed<Changed<Changed<typeof pki, typeof pki21>, typeof pki22>, typeof pki23>
+  readonly pki: Changed<Changed<Changed<Changed<typeof pki, typeof pki21>, typeof pki22>, typeof pki23>, typeof pki24>
   readonly privacy: typeof privacy
 }
 

@@ -230,6 +230,8 @@ export interface Query<A = unknown, J extends Json = Json, R extends string = st
   readonly refusals: readonly string[]
   /** Also allows undeclared refusals of the form `<contract>/…`. Set by {@link defineContract}. */
   readonly unlisted?: true
+  /** Allows answers as long as those of a query from {@link defineContract}. @internal */
+  readonly hasLongAnswers?: true
   /** Never set at run time. It only carries the type of the `refusals` codes. */
   readonly refusalCode?: R
   /** Answers the query. */

@@ -9,11 +9,11 @@ import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } 
 import type { Entry } from './registry.js'
 
 /**
- * Maximum length of a query's result as canonical JSON, for deployed contracts and those from `defineContract`. Other
- * queries have the same limit as method results.
+ * Maximum length of a query's result as canonical JSON, for deployed contracts, those from `defineContract`, and
+ * `pki.register`. Other queries have the same limit as method results.
  * @limit characters. Beyond the limit: `runtime/answer-too-large`
  */
-const ANSWER_LENGTH_MAX = 1_048_576
+export const ANSWER_LENGTH_MAX = 1_048_576
 
 /** The outcome of running a query: an answer, or a fault with an optional remedy. */
 export type QueryOutcome = Answer | { readonly error: unknown; readonly remedy?: string }
@@ -53,8 +53,8 @@ export async function runQuery(
  * Returns the failure for an oversized answer, or `undefined` if it fits. Queries that do not come from
  * `defineContract` or deployed code have the lower limit, and fail as a contract fault.
  */
-function tooLarge({ unlisted }: Query, length: number): QueryOutcome | undefined {
-  const lengthMax = unlisted === true ? ANSWER_LENGTH_MAX : OUTPUT_LENGTH_MAX
+function tooLarge({ unlisted, hasLongAnswers }: Query, length: number): QueryOutcome | undefined {
+  const lengthMax = unlisted || hasLongAnswers ? ANSWER_LENGTH_MAX : OUTPUT_LENGTH_MAX
   if (length <= lengthMax) return undefined
   const detail = `the answer has ${length} characters, and the limit is ${lengthMax}`
   if (unlisted === true) return { ok: false, code: 'runtime/answer-too-large', detail }

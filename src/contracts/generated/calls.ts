@@ -1,8 +1,13 @@
 // Made by scripts/codegen.mjs from the schemas and handlers of the contracts.
 
 import type { ArchiveRecord } from '../../metrology/rules/pki/archive.js'
+import type { Condition } from '../../metrology/rules/pki/condition.js'
 import type { ResultFinding } from '../../metrology/rules/pki/findings/results.js'
 import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/rules/pki/key-status.js'
+import type { LegalStatus, StatusCounts } from '../../metrology/rules/pki/legal-status.js'
+import type { LicenceRecord } from '../../metrology/rules/pki/licences.js'
+import type { Registration } from '../../metrology/rules/pki/register.js'
+import type { RegisterRow } from '../../metrology/rules/pki/register-row.js'
 import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest } from '../../protocol/types/view.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
@@ -1533,10 +1538,11 @@ export interface PkiMethods {
     readonly endorsementsNeeded: number
   }
 
-  /** Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed. */
+  /** Suspends a key or an instrument for a case, as of the block or an earlier time. The case's name defaults to the reason. Only the caller's organization or an NMI can lift a `reserved` suspension. */
   suspend(args: {
     readonly reason: string
     readonly instrument: string
+    readonly case?: string
     readonly sinceMs?: number
     readonly reserved?: boolean
     readonly key?: number
@@ -1544,18 +1550,28 @@ export interface PkiMethods {
     readonly instrument: string
     readonly key: number | null
     readonly sinceMs: number
+    readonly case: string
   }
 
-  /** Lifts the suspension of a key or an instrument. */
-  resume(args: { readonly instrument: string; readonly reason?: string; readonly key?: number }): {
+  /** Closes one case of a key or an instrument, as of the block or an earlier time. Without `case`, that is the caller's only case, or else the only one that it may close. `remaining` lists those that are still open. */
+  resume(args: {
+    readonly instrument: string
+    readonly reason?: string
+    readonly case?: string
+    readonly imposedBy?: string
+    readonly sinceMs?: number
+    readonly key?: number
+  }): {
     readonly remaining?: readonly {
       readonly key: number | null
       readonly by: string
       readonly reserved: boolean
+      readonly case: string
     }[]
     readonly instrument: string
     readonly key: number | null
     readonly sinceMs: number
+    readonly case: string
   }
 
   /** Replaces an active key with a new one, co-signed by the old key. The new key becomes active and the old one is retired immediately. */
@@ -1667,7 +1683,7 @@ export interface PkiMethods {
     readonly invalidSinceMs: number
   }
 
-  /** Retires a key, for example because the instrument is out of service. Earlier signatures stay valid. */
+  /** Retires a key, whose earlier signatures stay valid. An instrument without keys is removed, by its registrar or an NMI. */
   retire(args: { readonly instrument: string; readonly reason?: string; readonly key?: number }): {
     readonly instrument: string
     readonly key: number
@@ -1681,8 +1697,13 @@ export interface PkiMethods {
     readonly sinceMs: number
   }
 
-  /** Records the seals of a new verification. They replace all previous seals. */
-  renewSeal(args: { readonly instrument: string; readonly seals: readonly string[]; readonly reason?: string }): {
+  /** Records the seals of a new verification, as of the block or an earlier time. They replace all previous seals. */
+  renewSeal(args: {
+    readonly instrument: string
+    readonly seals: readonly string[]
+    readonly reason?: string
+    readonly sinceMs?: number
+  }): {
     readonly instrument: string
     readonly seals: readonly string[]
     readonly replaced: readonly string[]
@@ -1811,7 +1832,7 @@ export interface PkiMethods {
     readonly digest: Digest
   }
 
-  /** Sets an instrument's verification period. From its start, it overrides all periods set earlier. */
+  /** Sets an instrument's verification period. From its start, a running period overrides all periods set earlier. One that has ended overrides none that start later. */
   setVerification(args: {
     readonly instrument: string
     readonly untilMs: number
@@ -1863,6 +1884,93 @@ export interface PkiMethods {
     readonly instrument: string
     readonly key: number
   }
+
+  /** Enters an instrument without keys under the caller's prefix, as in `office::4711`. Repeating it replaces all values, which records a move, a sale or a removal. */
+  enter(args: {
+    readonly instrument: string
+    readonly type: string
+    readonly serial?: string
+    readonly make?: string
+    readonly approval?: string
+    readonly place?: string
+    readonly pump?: string
+    readonly holder?: string
+    readonly public?: boolean
+    readonly removed?: boolean
+    readonly reason?: string
+  }): {
+    readonly instrument: string
+    readonly change: 'amended' | 'entered' | 'removed'
+  }
+
+  /** Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`. */
+  inspect(args: {
+    readonly passed: boolean
+    readonly instrument: string
+    readonly untilMs?: number
+    readonly errorPpm?: number
+    readonly certificate?: string
+    readonly sinceMs?: number
+    readonly latestMs?: number
+    readonly order?: number
+    readonly dueMs?: number
+    readonly seals?: readonly string[]
+    readonly reason?: string
+  }): {
+    readonly instrument: string
+    readonly entry: number
+    readonly status: LegalStatus
+    readonly untilMs: number | null
+  }
+
+  /** Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension. */
+  repair(args: {
+    readonly repairer: string
+    readonly instrument: string
+    readonly sinceMs?: number
+    readonly latestMs?: number
+    readonly order?: number
+    readonly dueMs?: number
+    readonly seals?: readonly string[]
+    readonly reason?: string
+  }): {
+    readonly instrument: string
+    readonly entry: number
+    readonly status: LegalStatus
+    readonly untilMs: number | null
+  }
+
+  /** Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time. */
+  withdrawEntry(args: { readonly instrument: string; readonly entry: number; readonly reason: string }): {
+    readonly instrument: string
+    readonly entry: number
+    readonly status: LegalStatus
+    readonly untilMs: number | null
+  }
+
+  /** Licenses a repairer, such as `office::R-17`, for some instrument types. For each type, the term that starts last applies. Only `organization` may report the repairs itself. */
+  license(args: {
+    readonly repairer: string
+    readonly kinds: readonly string[]
+    readonly untilMs: number
+    readonly sinceMs?: number
+    readonly organization?: string
+    readonly verifyWithinMs?: number
+    readonly reason?: string
+  }): {
+    readonly repairer: string
+    readonly sinceMs: number
+    readonly untilMs: number
+    readonly kindsNow: readonly string[]
+  }
+
+  /** Ends all terms of a repairer's licence, as of the block or another time. Recorded repairs still count. */
+  revokeLicence(args: { readonly repairer: string; readonly reason: string; readonly sinceMs?: number }): {
+    readonly repairer: string
+    readonly sinceMs: number
+    readonly untilMs: number
+    readonly kindsNow: readonly string[]
+  }
 }
 
 /** Queries of the contract `pki`. */
@@ -1904,14 +2012,16 @@ export interface PkiQueries {
     readonly approval: string | null
     /** The serial number that the instrument's signed records contain, or `null` if none is registered. */
     readonly serial: string | null
-    /** The organization that proposed the instrument. */
+    /** The organization that proposed the instrument. Empty for an instrument without keys. */
     readonly organization: string
-    /** The organization that operates the instrument. The operator may anchor records whose counter is not signed. */
+    /** The organization that operates the instrument, and may anchor records whose counter is not signed. Empty for an instrument without keys, until it is transferred to a member. */
     readonly operator: string
     /** Its current seal numbers. */
     readonly seals: readonly string[]
     /** Events in block order. */
     readonly history: readonly HistoryEntry[]
+    /** Present only for an instrument without keys. */
+    readonly registration?: Registration
   }
 
   /** Instruments sorted by id, with their status. `after` is the last id of the previous page. */
@@ -2093,6 +2203,61 @@ export interface PkiQueries {
       readonly verifiedUntilMs: number | null
     }[]
     readonly withoutApproval: number
+    readonly next: string | null
+  }
+
+  /** A repairer's licence with all its terms. */
+  licence(args: { readonly repairer: string }): LicenceRecord
+
+  /** Repairers sorted by id, with the instrument types that they may repair at `timeMs`. */
+  licences(args: { readonly timeMs: number; readonly limit?: number; readonly after?: string }): readonly {
+    readonly repairer: string
+    readonly issuer: string
+    readonly kinds: readonly string[]
+  }[]
+
+  /** An instrument's legal status at a given time, as known now or at a given height. */
+  legalStatus(args: { readonly instrument: string; readonly timeMs: number; readonly knownAtHeight?: number }): {
+    readonly condition: Condition
+    /** When the condition began, or `null` if it is `unknown`. */
+    readonly sinceMs: number | null
+    /** When the verification, or the use after a repair, ends or ended (exclusive). `null` if no end is known. */
+    readonly untilMs: number | null
+    /** The deadline for repairing a rejected instrument, or for verifying a repaired one. */
+    readonly dueMs: number | null
+    readonly status: LegalStatus
+    readonly instrument: string
+    readonly timeMs: number
+  }
+
+  /** Instruments with their legal status at `timeMs`, sorted by id. `onlyDue` selects those that need a repair or a verification by `dueByMs`, and `search` a part of the id or serial number. Pass `next` as `after` until it is null, and sum up the pages. `counts` and `due` ignore `statuses` and `onlyDue`. With a `limit`, the scan ends at that many rows, unless `countAll` is set. */
+  register(args: {
+    readonly timeMs: number
+    readonly statuses?: readonly (
+      | 'expired'
+      | 'rejected'
+      | 'removed'
+      | 'repaired'
+      | 'seal-broken'
+      | 'suspended'
+      | 'unknown'
+      | 'verified'
+    )[]
+    readonly dueByMs?: number
+    readonly onlyDue?: boolean
+    readonly limit?: number
+    readonly countAll?: boolean
+    readonly after?: string
+    readonly registrar?: string
+    readonly place?: string
+    readonly pump?: string
+    readonly type?: string
+    readonly approval?: string
+    readonly search?: string
+  }): {
+    readonly instruments: readonly RegisterRow[]
+    readonly counts: StatusCounts
+    readonly due: number
     readonly next: string | null
   }
 }

@@ -34,7 +34,7 @@ export const Approval = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A
 /**
  * Like SHOWN_NAME, but also forbids quotes and backslashes, so that JSON escaping cannot lengthen the stored string.
  */
-const PLAIN = '^[^\\u0000-\\u001f\\u007f-\\u009f\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069"\\\\]+$'
+export const PLAIN = '^[^\\u0000-\\u001f\\u007f-\\u009f\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069"\\\\]+$'
 export const InstrumentType = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
 export const Serial = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
 export const Signature = Type.String({ minLength: 1, maxLength: SIGNATURE_LENGTH_MAX })

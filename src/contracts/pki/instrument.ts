@@ -82,6 +82,8 @@ export function store(
   return after
 }
 
+export type Store = typeof store
+
 /** Returns `sinceMs`, which defaults to the block time. Refuses a time in the future. */
 export function pastTime(ctx: Context<'pki/invalid-since-in-future'>, sinceMs: TimeMs | undefined): TimeMs {
   if (sinceMs === undefined || sinceMs <= ctx.timeMs) return sinceMs ?? ctx.timeMs

@@ -3,7 +3,7 @@ import { Time } from '../../engine/argument-types.js'
 import { defineMethod } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { Instrument, KeyNumber, Reason } from '../arguments.js'
-import { entryOf, isParty, loadInstrument, loadKey, pastTime, store } from '../instrument.js'
+import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store } from '../instrument.js'
 
 /**
  * Maximum number of revocations per key. Each one after the first must declare the key invalid from an earlier time.
@@ -73,38 +73,41 @@ export const resume = defineMethod({
   },
 })
 
-export const revoke = defineMethod({
-  summary: 'Revokes a key as of the block time or earlier. A later revocation can only move that time back.',
-  args: object({ ...SCOPE, reason: Reason, invalidSinceMs: Time }),
-  roles: ['nmi', 'manufacturer'],
-  signed: true,
-  events: ['pki/revoked'],
-  refusals: [
-    'pki/unknown-instrument',
-    'pki/unknown-key',
-    'pki/not-proposer',
-    'pki/invalid-since-in-future',
-    'pki/already-revoked',
-    'pki/history-full',
-  ],
-  handler(ctx, { instrument, key: wanted, reason, invalidSinceMs: since }) {
-    const { organization, roles, member: by } = ctx.caller
-    const record = loadInstrument(ctx, instrument)
-    const { number } = loadKey(ctx, record, wanted)
-    if (record.organization !== organization && !roles.includes('nmi')) {
-      return ctx.refuse('pki/not-proposer', `${record.organization} registered ${instrument}`)
-    }
-    pastTime(ctx, since)
-    const known = invalidSinceMs(record, number)
-    const count = record.history.filter(({ event, key }) => event === 'revoked' && key === number).length
-    if (known !== undefined && (since >= known || count >= REVOCATIONS_MAX)) {
-      return ctx.refuse('pki/already-revoked', `${named(instrument, number)} is invalid since ${known}`)
-    }
-    store(ctx, record, entryOf(ctx, 'revoked', number, { sinceMs: since, reason }))
-    ctx.emit('pki/revoked', { instrument, number, organization, reason, invalidSinceMs: since, by })
-    return { instrument, key: number, status: 'revoked', invalidSinceMs: since }
-  },
-})
+export const revokeWith = (store: Store) =>
+  defineMethod({
+    summary: 'Revokes a key as of the block time or earlier. A later revocation can only move that time back.',
+    args: object({ ...SCOPE, reason: Reason, invalidSinceMs: Time }),
+    roles: ['nmi', 'manufacturer'],
+    signed: true,
+    events: ['pki/revoked'],
+    refusals: [
+      'pki/unknown-instrument',
+      'pki/unknown-key',
+      'pki/not-proposer',
+      'pki/invalid-since-in-future',
+      'pki/already-revoked',
+      'pki/history-full',
+    ],
+    handler(ctx, { instrument, key: wanted, reason, invalidSinceMs: since }) {
+      const { organization, roles, member: by } = ctx.caller
+      const record = loadInstrument(ctx, instrument)
+      const { number } = loadKey(ctx, record, wanted)
+      if (record.organization !== organization && !roles.includes('nmi')) {
+        return ctx.refuse('pki/not-proposer', `${record.organization} registered ${instrument}`)
+      }
+      pastTime(ctx, since)
+      const known = invalidSinceMs(record, number)
+      const count = record.history.filter(({ event, key }) => event === 'revoked' && key === number).length
+      if (known !== undefined && (since >= known || count >= REVOCATIONS_MAX)) {
+        return ctx.refuse('pki/already-revoked', `${named(instrument, number)} is invalid since ${known}`)
+      }
+      store(ctx, record, entryOf(ctx, 'revoked', number, { sinceMs: since, reason }))
+      ctx.emit('pki/revoked', { instrument, number, organization, reason, invalidSinceMs: since, by })
+      return { instrument, key: number, status: 'revoked', invalidSinceMs: since }
+    },
+  })
+
+export const revoke = revokeWith(store)
 
 export const retire = defineMethod({
   summary: 'Retires a key, for example because the instrument is out of service. Earlier signatures stay valid.',

@@ -17,6 +17,7 @@ import {
   NOT_ACTIVE,
   pastTime,
   reserveActive,
+  type Store,
   store,
   withKey,
 } from '../instrument.js'
@@ -91,58 +92,61 @@ export const rotate = defineMethod({
 const wasActive = ({ history }: InstrumentRecord, number: number): boolean =>
   history.some(({ event, key }) => event === 'activated' && key === number)
 
-export const emergencyRotate = defineMethod({
-  summary:
-    "Replaces a compromised key on the authority's decision. The old key is revoked and the new one becomes active immediately.",
-  args: object({
-    instrument: Instrument,
-    key: Type.Optional(KeyNumber),
-    ...NEW_KEY,
-    attested: Type.Optional(Attested),
-    reason: Reason,
-    invalidSinceMs: Time,
-  }),
-  roles: ['nmi'],
-  signed: true,
-  cost: SIGNATURE_COST,
-  events: ['pki/revoked', 'pki/rotated'],
-  refusals: [
-    'pki/unknown-instrument',
-    'pki/unknown-key',
-    'pki/wrong-state',
-    'pki/invalid-since-in-future',
-    'pki/usage-taken',
-    ...NEW_KEY_REFUSALS,
-    'pki/too-many-keys',
-    'pki/history-full',
-  ],
-  handler(ctx, { instrument, key: wanted, reason, invalidSinceMs: since, attested, ...given }) {
-    const before = loadInstrument(ctx, instrument)
-    const old = loadKey(ctx, before, wanted)
-    const { organization, member: by } = ctx.caller
-    if (!wasActive(before, old.number)) {
-      return ctx.refuse('pki/wrong-state', `key ${old.number} of ${instrument} was never active`)
-    }
-    pastTime(ctx, since)
-    demandFreeUsages(ctx, before, old.usages, old.number)
-    const { parsed, possession: proven } = admitKey(ctx, instrument, given, before.serial)
-    const possession = proven === 'none' ? attested : proven
-    if (possession === undefined) return ctx.refuse('pki/bad-possession', 'expected possession, record or attested')
-    const { validUntilMs = null } = given
-    const terms = { usages: old.usages, validUntilMs, replaces: old.number, possession }
-    const { record, key } = withKey(ctx, before, parsed, terms)
-    reserveActive(ctx, instrument, key)
-    const { number } = key
-    const revokes = standingOf(before, old.number) !== 'revoked'
-    store(
-      ctx,
-      record,
-      ...(revokes ? [entryOf(ctx, 'revoked', old.number, { sinceMs: since, reason })] : []),
-      entryOf(ctx, 'proposed', number, { reason }),
-      entryOf(ctx, 'activated', number, { reason }),
-    )
-    if (revokes)
-      ctx.emit('pki/revoked', { instrument, number: old.number, organization, reason, invalidSinceMs: since, by })
-    return announce(ctx, instrument, old.number, key, true)
-  },
-})
+export const emergencyRotateWith = (store: Store) =>
+  defineMethod({
+    summary:
+      "Replaces a compromised key on the authority's decision. The old key is revoked and the new one becomes active immediately.",
+    args: object({
+      instrument: Instrument,
+      key: Type.Optional(KeyNumber),
+      ...NEW_KEY,
+      attested: Type.Optional(Attested),
+      reason: Reason,
+      invalidSinceMs: Time,
+    }),
+    roles: ['nmi'],
+    signed: true,
+    cost: SIGNATURE_COST,
+    events: ['pki/revoked', 'pki/rotated'],
+    refusals: [
+      'pki/unknown-instrument',
+      'pki/unknown-key',
+      'pki/wrong-state',
+      'pki/invalid-since-in-future',
+      'pki/usage-taken',
+      ...NEW_KEY_REFUSALS,
+      'pki/too-many-keys',
+      'pki/history-full',
+    ],
+    handler(ctx, { instrument, key: wanted, reason, invalidSinceMs: since, attested, ...given }) {
+      const before = loadInstrument(ctx, instrument)
+      const old = loadKey(ctx, before, wanted)
+      const { organization, member: by } = ctx.caller
+      if (!wasActive(before, old.number)) {
+        return ctx.refuse('pki/wrong-state', `key ${old.number} of ${instrument} was never active`)
+      }
+      pastTime(ctx, since)
+      demandFreeUsages(ctx, before, old.usages, old.number)
+      const { parsed, possession: proven } = admitKey(ctx, instrument, given, before.serial)
+      const possession = proven === 'none' ? attested : proven
+      if (possession === undefined) return ctx.refuse('pki/bad-possession', 'expected possession, record or attested')
+      const { validUntilMs = null } = given
+      const terms = { usages: old.usages, validUntilMs, replaces: old.number, possession }
+      const { record, key } = withKey(ctx, before, parsed, terms)
+      reserveActive(ctx, instrument, key)
+      const { number } = key
+      const revokes = standingOf(before, old.number) !== 'revoked'
+      store(
+        ctx,
+        record,
+        ...(revokes ? [entryOf(ctx, 'revoked', old.number, { sinceMs: since, reason })] : []),
+        entryOf(ctx, 'proposed', number, { reason }),
+        entryOf(ctx, 'activated', number, { reason }),
+      )
+      if (revokes)
+        ctx.emit('pki/revoked', { instrument, number: old.number, organization, reason, invalidSinceMs: since, by })
+      return announce(ctx, instrument, old.number, key, true)
+    },
+  })
+
+export const emergencyRotate = emergencyRotateWith(store)

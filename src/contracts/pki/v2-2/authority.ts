@@ -14,7 +14,10 @@ const OF_AUTHORITY = { roles: ['nmi', 'notified-body'], signed: true } as const
 const REFUSALS = ['pki/unknown-instrument', 'pki/already-recorded', 'pki/history-full'] as const
 
 /** Loads an instrument, and refuses the call if the caller's own organization registered it. */
-function loadOthers(ctx: MethodContext<'pki/unknown-instrument' | 'pki/own-proposal'>, id: string): InstrumentRecord {
+export function loadOthers(
+  ctx: MethodContext<'pki/unknown-instrument' | 'pki/own-proposal'>,
+  id: string,
+): InstrumentRecord {
   const record = loadInstrument(ctx, id)
   if (record.organization !== ctx.caller.organization) return record
   return ctx.refuse('pki/own-proposal', `${record.organization} registered ${id}`)

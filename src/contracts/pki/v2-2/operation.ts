@@ -12,31 +12,38 @@ import { causeOf, storeLife } from './life-events.js'
 
 const REFUSALS = ['pki/unknown-instrument', 'pki/other-operator', 'pki/already-recorded', 'pki/history-full'] as const
 
-function demandOperator(ctx: MethodContext<'pki/other-operator'>, { instrument, operator }: InstrumentRecord): void {
+export function demandOperator(
+  ctx: MethodContext<'pki/other-operator'>,
+  { instrument, operator }: InstrumentRecord,
+): void {
   if (operator !== ctx.caller.organization) ctx.refuse('pki/other-operator', `${operator} operates ${instrument}`)
 }
 
-export const transfer = defineMethod({
-  summary: 'Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI.',
-  args: object({ instrument: Instrument, operator: Name, reason: Type.Optional(Reason) }),
-  roles: 'any',
-  signed: true,
-  events: ['pki/transferred', 'pki/serial-listed'],
-  refusals: [...REFUSALS, 'pki/unknown-organization'],
-  handler(ctx, { instrument, operator, reason = '' }) {
-    const record = loadInstrument(ctx, instrument)
-    if (operator === record.operator) return ctx.refuse('pki/already-recorded', `${operator} operates ${instrument}`)
-    if (!ctx.caller.roles.includes('nmi')) demandOperator(ctx, record)
-    const next = organizations.get(ctx.other('identity'), operator)
-    if (next === undefined || next.ended !== undefined) {
-      return ctx.refuse('pki/unknown-organization', `${operator} is not an organization of the network`)
-    }
-    const change = { from: record.operator, to: operator }
-    ctx.emit('pki/transferred', { ...causeOf(ctx, instrument, reason), ...change })
-    storeLife(ctx, { ...record, operator }, { ...entryOf(ctx, 'transferred', null, { reason }), ...change })
-    return { instrument, ...change, sinceMs: ctx.timeMs }
-  },
-})
+/** @param demandRight refuses a caller that is no NMI, and may not transfer the instrument */
+export const transferWith = (demandRight: typeof demandOperator) =>
+  defineMethod({
+    summary: 'Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI.',
+    args: object({ instrument: Instrument, operator: Name, reason: Type.Optional(Reason) }),
+    roles: 'any',
+    signed: true,
+    events: ['pki/transferred', 'pki/serial-listed'],
+    refusals: [...REFUSALS, 'pki/unknown-organization'],
+    handler(ctx, { instrument, operator, reason = '' }) {
+      const record = loadInstrument(ctx, instrument)
+      if (operator === record.operator) return ctx.refuse('pki/already-recorded', `${operator} operates ${instrument}`)
+      if (!ctx.caller.roles.includes('nmi')) demandRight(ctx, record)
+      const next = organizations.get(ctx.other('identity'), operator)
+      if (next === undefined || next.ended !== undefined) {
+        return ctx.refuse('pki/unknown-organization', `${operator} is not an organization of the network`)
+      }
+      const change = { from: record.operator, to: operator }
+      ctx.emit('pki/transferred', { ...causeOf(ctx, instrument, reason), ...change })
+      storeLife(ctx, { ...record, operator }, { ...entryOf(ctx, 'transferred', null, { reason }), ...change })
+      return { instrument, ...change, sinceMs: ctx.timeMs }
+    },
+  })
+
+export const transfer = transferWith(demandOperator)
 
 export const exchange = defineMethod({
   summary:

@@ -23,7 +23,7 @@ import { causeOf, ENTRY_LENGTH, storeLife } from '../v2-2/life-events.js'
  */
 export const RESERVED_SUSPENSIONS_MAX = 8
 
-const SCOPE = { instrument: Instrument, key: Type.Optional(KeyNumber) } as const
+export const SCOPE = { instrument: Instrument, key: Type.Optional(KeyNumber) } as const
 
 export const suspend = defineMethod({
   summary: `${before.suspend.summary} Only the caller's organization or an NMI can lift a \`reserved\` suspension.`,

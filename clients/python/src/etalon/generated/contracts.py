@@ -495,13 +495,13 @@ class Pki(_Calls[Submitted, Answered]):
         """Endorses a proposed key on behalf of the caller's organization. The key becomes active once it has enough endorsements. An endorsement can attest that the key belongs to the instrument, and since when."""
         return self._call("pki", "endorse", _given({"instrument": instrument, "key": key, "attested": attested, "sinceMs": since_ms}), idempotency_key, valid_until)
 
-    def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None, reserved: bool | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed. Only the caller's organization or an NMI can lift a `reserved` suspension."""
-        return self._call("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms, "reserved": reserved}), idempotency_key, valid_until)
+    def suspend(self, *, instrument: str, key: int | None = None, reason: str, case: str | None = None, since_ms: int | None = None, reserved: bool | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Suspends a key or an instrument for a case, as of the block or an earlier time. The case's name defaults to the reason. Only the caller's organization or an NMI can lift a `reserved` suspension."""
+        return self._call("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "case": case, "sinceMs": since_ms, "reserved": reserved}), idempotency_key, valid_until)
 
-    def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Lifts the calling organization's suspensions of a key or an instrument, or if it has none, all that it may lift. `remaining` lists any that are still in force."""
-        return self._call("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason}), idempotency_key, valid_until)
+    def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None, case: str | None = None, imposed_by: str | None = None, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Closes one case of a key or an instrument, as of the block or an earlier time. Without `case`, that is the caller's only case, or else the only one that it may close. `remaining` lists those that are still open."""
+        return self._call("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason, "case": case, "imposedBy": imposed_by, "sinceMs": since_ms}), idempotency_key, valid_until)
 
     def rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiRotateRecord | None = None, valid_until_ms: int | None = None, co_signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Replaces an active key with a new one, co-signed by the old key. The new key becomes active and the old one is retired immediately."""
@@ -516,16 +516,16 @@ class Pki(_Calls[Submitted, Answered]):
         return self._call("pki", "revoke", _given({"instrument": instrument, "key": key, "reason": reason, "invalidSinceMs": invalid_since_ms}), idempotency_key, valid_until)
 
     def retire(self, *, instrument: str, key: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Retires a key, for example because the instrument is out of service. Earlier signatures stay valid."""
+        """Retires a key, whose earlier signatures stay valid. An instrument without keys is removed, by its registrar or an NMI."""
         return self._call("pki", "retire", _given({"instrument": instrument, "key": key, "reason": reason}), idempotency_key, valid_until)
 
     def break_seal(self, *, instrument: str, reason: str, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records that a seal was broken in a repair or an inspection. The instrument may not measure until the seal is renewed."""
         return self._call("pki", "breakSeal", _given({"instrument": instrument, "reason": reason, "sinceMs": since_ms}), idempotency_key, valid_until)
 
-    def renew_seal(self, *, instrument: str, seals: Sequence[str], reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Records the seals of a new verification. They replace all previous seals."""
-        return self._call("pki", "renewSeal", _given({"instrument": instrument, "seals": seals, "reason": reason}), idempotency_key, valid_until)
+    def renew_seal(self, *, instrument: str, seals: Sequence[str], reason: str | None = None, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Records the seals of a new verification, as of the block or an earlier time. They replace all previous seals."""
+        return self._call("pki", "renewSeal", _given({"instrument": instrument, "seals": seals, "reason": reason, "sinceMs": since_ms}), idempotency_key, valid_until)
 
     def anchor(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused."""
@@ -548,11 +548,11 @@ class Pki(_Calls[Submitted, Answered]):
         return self._call("pki", "closeArchive", _given({"id": id, "closing": closing, "previous": previous, "root": root}), idempotency_key, valid_until)
 
     def set_verification(self, *, instrument: str, since_ms: int | None = None, until_ms: int, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Sets an instrument's verification period. From its start, it overrides all periods set earlier."""
+        """Sets an instrument's verification period. From its start, a running period overrides all periods set earlier. One that has ended overrides none that start later."""
         return self._call("pki", "setVerification", _given({"instrument": instrument, "sinceMs": since_ms, "untilMs": until_ms, "reason": reason}), idempotency_key, valid_until)
 
     def transfer(self, *, instrument: str, operator: str, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI."""
+        """Transfers an instrument to another operator, as of the block. The caller must be an NMI, its operator, or if it has no keys, its registrar."""
         return self._call("pki", "transfer", _given({"instrument": instrument, "operator": operator, "reason": reason}), idempotency_key, valid_until)
 
     def exchange(self, *, instrument: str, successor: str, since_ms: int, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
@@ -566,6 +566,30 @@ class Pki(_Calls[Submitted, Answered]):
     def correct_endorsement(self, *, instrument: str, key: int | None = None, since_ms: int, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Corrects when a key came into use, in the calling organization's endorsement. The latest time among all endorsements applies."""
         return self._call("pki", "correctEndorsement", _given({"instrument": instrument, "key": key, "sinceMs": since_ms, "reason": reason}), idempotency_key, valid_until)
+
+    def enter(self, *, instrument: str, type: str, serial: str | None = None, make: str | None = None, approval: str | None = None, place: str | None = None, pump: str | None = None, holder: str | None = None, public: bool | None = None, removed: bool | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Enters an instrument without keys under the caller's prefix, as in `office::4711`. Repeating it replaces all values, which records a move, a sale or a removal."""
+        return self._call("pki", "enter", _given({"instrument": instrument, "type": type, "serial": serial, "make": make, "approval": approval, "place": place, "pump": pump, "holder": holder, "public": public, "removed": removed, "reason": reason}), idempotency_key, valid_until)
+
+    def inspect(self, *, instrument: str, since_ms: int | None = None, latest_ms: int | None = None, order: int | None = None, due_ms: int | None = None, seals: Sequence[str] | None = None, reason: str | None = None, passed: bool, until_ms: int | None = None, error_ppm: int | None = None, certificate: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`."""
+        return self._call("pki", "inspect", _given({"instrument": instrument, "sinceMs": since_ms, "latestMs": latest_ms, "order": order, "dueMs": due_ms, "seals": seals, "reason": reason, "passed": passed, "untilMs": until_ms, "errorPpm": error_ppm, "certificate": certificate}), idempotency_key, valid_until)
+
+    def repair(self, *, instrument: str, since_ms: int | None = None, latest_ms: int | None = None, order: int | None = None, due_ms: int | None = None, seals: Sequence[str] | None = None, reason: str | None = None, repairer: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension."""
+        return self._call("pki", "repair", _given({"instrument": instrument, "sinceMs": since_ms, "latestMs": latest_ms, "order": order, "dueMs": due_ms, "seals": seals, "reason": reason, "repairer": repairer}), idempotency_key, valid_until)
+
+    def withdraw_entry(self, *, instrument: str, entry: int, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time."""
+        return self._call("pki", "withdrawEntry", _given({"instrument": instrument, "entry": entry, "reason": reason}), idempotency_key, valid_until)
+
+    def license(self, *, repairer: str, kinds: Sequence[str], since_ms: int | None = None, until_ms: int, organization: str | None = None, verify_within_ms: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Licenses a repairer, such as `office::R-17`, for some instrument types. For each type, the term that starts last applies. Only `organization` may report the repairs itself."""
+        return self._call("pki", "license", _given({"repairer": repairer, "kinds": kinds, "sinceMs": since_ms, "untilMs": until_ms, "organization": organization, "verifyWithinMs": verify_within_ms, "reason": reason}), idempotency_key, valid_until)
+
+    def revoke_licence(self, *, repairer: str, since_ms: int | None = None, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Ends all terms of a repairer's licence, as of the block or another time. Recorded repairs still count."""
+        return self._call("pki", "revokeLicence", _given({"repairer": repairer, "sinceMs": since_ms, "reason": reason}), idempotency_key, valid_until)
 
     def instrument(self, *, instrument: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An instrument with its history and its keys, their status and last counters."""
@@ -618,6 +642,22 @@ class Pki(_Calls[Submitted, Answered]):
     def by_approval(self, *, approval: str, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval."""
         return self._read("pki", "byApproval", _given({"approval": approval, "limit": limit, "after": after}), confirmed, fresh)
+
+    def legal_status(self, *, instrument: str, time_ms: int, known_at_height: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
+        """An instrument's legal status at a given time, as known now or at a given height."""
+        return self._read("pki", "legalStatus", _given({"instrument": instrument, "timeMs": time_ms, "knownAtHeight": known_at_height}), confirmed, fresh)
+
+    def register(self, *, time_ms: int, registrar: str | None = None, place: str | None = None, pump: str | None = None, type: str | None = None, approval: str | None = None, search: str | None = None, statuses: Sequence[Literal["removed", "suspended", "rejected", "seal-broken", "expired", "repaired", "verified", "unknown"]] | None = None, due_by_ms: int | None = None, only_due: bool | None = None, limit: int | None = None, count_all: bool | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
+        """Instruments with their legal status at `timeMs`, sorted by id. `onlyDue` selects those that need a repair or a verification by `dueByMs`, and `search` a part of the id or serial number. Pass `next` as `after` until it is null, and sum up the pages. `counts` and `due` ignore `statuses` and `onlyDue`. With a `limit`, the scan ends at that many rows, unless `countAll` is set."""
+        return self._read("pki", "register", _given({"timeMs": time_ms, "registrar": registrar, "place": place, "pump": pump, "type": type, "approval": approval, "search": search, "statuses": statuses, "dueByMs": due_by_ms, "onlyDue": only_due, "limit": limit, "countAll": count_all, "after": after}), confirmed, fresh)
+
+    def licence(self, *, repairer: str, confirmed: bool = False, fresh: bool = False) -> Answered:
+        """A repairer's licence with all its terms."""
+        return self._read("pki", "licence", _given({"repairer": repairer}), confirmed, fresh)
+
+    def licences(self, *, time_ms: int, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
+        """Repairers sorted by id, with the instrument types that they may repair at `timeMs`."""
+        return self._read("pki", "licences", _given({"timeMs": time_ms, "limit": limit, "after": after}), confirmed, fresh)
 
 
 class Privacy(_Calls[Submitted, Answered]):

@@ -1,0 +1,34 @@
+import { defaultKey, type InstrumentRecord, type KeyStatus, standingOf } from './key-status.js'
+import type { LegalStanding } from './legal-status.js'
+
+/** An instrument in a list, with its legal status. A value that the instrument does not have is `null`. */
+export type RegisterRow = LegalStanding & {
+  readonly instrument: string
+  readonly type: string
+  readonly serial: string | null
+  readonly make: string | null
+  readonly approval: string | null
+  readonly registrar: string | null
+  readonly place: string | null
+  readonly pump: string | null
+  readonly operator: string | null
+  /** The latest status of its default key, apart from expiry. */
+  readonly keyStatus: KeyStatus | null
+}
+
+export function registerRow(record: InstrumentRecord, standing: LegalStanding): RegisterRow {
+  const { instrument, type, serial, organization, operator, registration } = record
+  return {
+    instrument,
+    type,
+    serial,
+    make: registration === undefined ? organization : registration.make,
+    approval: record.approval ?? registration?.approval ?? null,
+    registrar: registration?.registrar ?? null,
+    place: registration?.place ?? null,
+    pump: registration?.pump ?? null,
+    operator: operator || null,
+    keyStatus: registration === undefined ? standingOf(record, defaultKey(record)) : null,
+    ...standing,
+  }
+}
