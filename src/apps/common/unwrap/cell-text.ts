@@ -12,7 +12,7 @@ export type NumberText = (value: number) => string
  * Day 0 in each date system. The 1900 system includes the nonexistent 29 February 1900, so its epoch is correct only
  * from March 1900 on.
  */
-const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
+export const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
 const END_MS = Date.UTC(10_000, 0, 1)
 
 /** Returns the formatter for a number format such as `0.00` or `dd.mm.yyyy`. */

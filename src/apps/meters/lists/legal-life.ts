@@ -26,7 +26,11 @@ const setVerification = event(
     fields: { found: FIELDS, named: ['since', 'until'] },
     needs: ['until'],
   },
-  (cells) => ({ sinceMs: cells.time('since'), untilMs: cells.requiredTime('until'), reason: cells.text('reason') }),
+  (cells) => ({
+    sinceMs: cells.time('since'),
+    untilMs: cells.end('until') ?? cells.requiredTime('until'),
+    reason: cells.text('reason'),
+  }),
   ({ args, record, organization }) => {
     const { sinceMs, untilMs = 0 } = args
     if (hasPeriod(record, sinceMs, untilMs)) return 'already'

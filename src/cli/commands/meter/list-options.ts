@@ -8,6 +8,7 @@ export interface ListOptions extends SubmitOptions {
   readonly part?: string
   readonly verbatim?: readonly string[]
   readonly zone?: string
+  readonly dates?: string
   readonly timeout?: string
 }
 
@@ -22,6 +23,10 @@ export const LIST_OPTIONS = {
     collect,
   ],
   zone: ['--zone <zone>', 'time zone of times in the list that have no offset, such as Europe/Berlin or +01:00'],
+  dates: [
+    '--dates <order>',
+    "dmy or mdy, if no row shows whether 03/04/2026 has the day or the month first; 1900 or 1904 for a spreadsheet's serial dates",
+  ],
   timeout: ['--timeout <duration>', 'give up if no row gets an answer for this long (default: 1m)'],
 } as const
 

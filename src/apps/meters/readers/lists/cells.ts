@@ -9,9 +9,9 @@ import { quoted, type Row } from '../../../common/table/records.js'
 import { widthOf } from '../../../common/table/table.js'
 import { type Zone, zoneNamed } from '../../../common/table/zones.js'
 import { conversionOf, hiddenDamage, INVISIBLE, lostValue } from './damage.js'
-import type { Defaults, Field, ListFile } from './list-file.js'
+import type { Defaults, Field, ListFile, TimeField } from './list-file.js'
 import { readListKey } from './list-key.js'
-import { readListTime } from './times.js'
+import { readListSpan, type Span } from './times.js'
 
 /** Thrown for a row that cannot be read. It has no stack trace, because a list can have a million bad rows. */
 export class BadRow {
@@ -178,19 +178,34 @@ export class Cells {
     return key
   }
 
-  requiredTime(field: Field): number {
-    const time = this.time(field)
-    if (time === undefined) throw new BadRow(`${field} is empty`)
-    return time
+  requiredTime(field: TimeField): number {
+    return this.requiredSpan(field).firstMs
   }
 
   /** Returns a time in ms since 1970. A date without a time is the start of that day. */
-  time(field: Field): number | undefined {
+  time(field: TimeField): number | undefined {
+    return this.span(field)?.firstMs
+  }
+
+  /** Returns the first moment after a period. A date without a time is the period's last day. */
+  end(field: TimeField): number | undefined {
+    const span = this.span(field)
+    return span && (span.isDay ? span.lastMs + 1 : span.lastMs)
+  }
+
+  requiredSpan(field: TimeField): Span {
+    const span = this.span(field)
+    if (span === undefined) throw new BadRow(`${field} is empty`)
+    return span
+  }
+
+  /** Returns the first and last millisecond of a date without a time, or else the exact time as both. */
+  span(field: TimeField): Span | undefined {
     const text = this.text(field)
     if (text === undefined) return undefined
-    const time = readListTime(text, this.#options.zone)
-    if (typeof time === 'number') return time
-    throw bad(field, text, hiddenDamage(text) ?? time.problem)
+    const span = readListSpan(text, this.#options.zone, this.#list.dates.get(field))
+    if (isProblem(span)) throw bad(field, text, hiddenDamage(text) ?? span.problem)
+    return span
   }
 }
 

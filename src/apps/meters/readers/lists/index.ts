@@ -13,6 +13,8 @@ export interface MeterListOptions {
   readonly curve?: string
   /** Time zone for timestamps without an offset, such as `Europe/Berlin`. */
   readonly zone?: string
+  /** `dmy` or `mdy` for a column whose dates fit both orders, or `1900` or `1904` for a spreadsheet's serial dates. */
+  readonly dates?: string
   /** Maps fields to custom column headers, such as `serial=S/N`. */
   readonly column?: readonly string[]
   /** Fields to accept as written even if they look like auto-converted numbers or dates, such as `serial`. */

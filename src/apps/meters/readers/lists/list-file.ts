@@ -4,6 +4,7 @@ import { badTable, type PartOptions, quoted, type Row } from '../../../common/ta
 import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../common/table/table.js'
 import { TableFile } from '../../../common/table/table-file.js'
 import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
+import { DateEvidence, type DateNotation, statedNotation } from './date-notation.js'
 
 /** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
 
@@ -69,6 +70,10 @@ const TITLES = {
 
 export type Field = keyof typeof TITLES
 
+/** The fields that hold dates. Their columns are scanned for the order of day and month. */
+const TIME_FIELDS = ['valid-until', 'since', 'until', 'at'] as const satisfies readonly Field[]
+export type TimeField = (typeof TIME_FIELDS)[number]
+
 /**
  * Fallback titles for fields that match none of `TITLES`, as normalized by `looseTitle`. Most are German or Portuguese.
  */
@@ -129,6 +134,8 @@ export interface ListFile {
   readonly columns: ReadonlyMap<Field, number>
   /** The fields whose long numbers have not been rounded by a spreadsheet, judging by the first rows. */
   readonly keepsDigits: ReadonlySet<Field>
+  /** How each column of dates writes them. */
+  readonly dates: ReadonlyMap<Field, DateNotation>
   /** Yields the rows below the header. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
   rows(onDropped?: (dropped: Dropped) => void): AsyncGenerator<Row>
 }
@@ -142,7 +149,7 @@ export async function openList(
   path: string,
   fields: Fields,
   mappings: readonly string[] = [],
-  options: PartOptions = {},
+  options: PartOptions & { readonly dates?: string | undefined } = {},
 ): Promise<ListFile> {
   const given = new Map(mappings.map((mapping) => readMapping(mapping, fields)))
   const file = await TableFile.open(path, options)
@@ -151,7 +158,7 @@ export async function openList(
   const titles = header === undefined ? ['instrument'] : header.cells.slice(0, widthOf(header)).map(unmarked)
   const columns = columnsOf(titles, fields, given)
   const exact = [...columns].filter(([, i]) => head.some(({ cells }) => hasAllDigits(unmarked(cells[i] ?? ''))))
-  return {
+  const list: Omit<ListFile, 'dates'> = {
     path,
     separator: file.separator,
     titles,
@@ -173,6 +180,17 @@ export async function openList(
       if (count === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
     },
   }
+  return { ...list, dates: await notationsOf(list, statedNotation(options.dates)) }
+}
+
+/** Reads the whole list if it has columns of dates, because any row may be the one that shows their order. */
+async function notationsOf(list: Omit<ListFile, 'dates'>, stated: DateNotation): Promise<ListFile['dates']> {
+  const columns = TIME_FIELDS.flatMap((field) => {
+    const column = list.columns.get(field)
+    return column === undefined ? [] : [[field, new DateEvidence(column, stated)] as const]
+  })
+  for await (const row of columns.length > 0 ? list.rows() : []) for (const [, evidence] of columns) evidence.add(row)
+  return new Map(columns.map(([field, { notation }]) => [field, notation]))
 }
 
 /**

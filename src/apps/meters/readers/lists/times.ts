@@ -1,7 +1,10 @@
 import { parseTime } from '../../../../base/time-text.js'
-import type { Problem } from '../../../../metrology/formats/frozen/problem.js'
+import { DAY_MS } from '../../../../base/units.js'
+import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.js'
 import { expandCompactDate, readDate } from '../../../common/table/dates.js'
 import { instantsOf, type Zone } from '../../../common/table/zones.js'
+import { EPOCH_MS } from '../../../common/unwrap/cell-text.js'
+import { type DateNotation, UNKNOWN_NOTATION } from './date-notation.js'
 
 /** Parses the time in a list cell. */
 
@@ -27,34 +30,63 @@ export function expandedDate(text: string): string | undefined {
   return iso !== undefined && readDate(iso, 'dmy') !== undefined ? iso : undefined
 }
 
-/**
- * Returns a time in ms since 1970, or a problem if the cell is invalid or ambiguous. A date without a time is the start
- * of that day.
- */
-export function readListTime(cell: string, zone: Zone | undefined): number | Problem {
+/** The time that a cell stands for: a whole day in the list's time zone, or a single millisecond. */
+export interface Span {
+  readonly firstMs: number
+  readonly lastMs: number
+  readonly isDay: boolean
+}
+
+const instant = (ms: number): Span => ({ firstMs: ms, lastMs: ms, isDay: false })
+
+/** Returns the first instant of a local day. Where the clocks skip midnight, that is the moment when they do. */
+const startOfDay = (localMs: number, zone: Zone): number =>
+  instantsOf(localMs, zone, false)[0] ?? localMs - zone(localMs - DAY_MS)
+
+/** Converts a spreadsheet's serial date to ISO 8601. Its fraction is the time of day, which is rounded to seconds. */
+function serialDate(text: string, epoch: 1900 | 1904): string {
+  const days = Number(text.replace(',', '.'))
+  const iso = new Date(EPOCH_MS[epoch] + Math.round(days * 86_400) * 1_000).toISOString()
+  return iso.slice(0, Number.isInteger(days) ? 10 : 19)
+}
+
+/** Returns the time that a cell stands for, or a problem if the cell is invalid or ambiguous. */
+export function readListSpan(
+  cell: string,
+  zone: Zone | undefined,
+  { order, epoch }: DateNotation = UNKNOWN_NOTATION,
+): Span | Problem {
   if (SHORT_YEAR.test(cell) || /^\d\d-\d\d-\d\d(?!\d)/.test(cell))
     return timeProblem('does not show which digits are the year')
   const text = expandedDate(cell) ?? cell
   const exact = MILLISECONDS.test(text) ? Number(text) : parseTime(text)
-  if (exact !== undefined) return exact
-  // Reject a spreadsheet serial date, which is ambiguous because it may count days from 1900 or from 1904.
-  if (/^(?:\d{5}|2958465)(?:[.,]\d+)?$/.test(text)) {
-    return {
-      problem: 'is not a time, but a spreadsheet serial date; format the column as a date in the original file',
-    }
-  }
+  if (exact !== undefined) return instant(exact)
+  if (/^(?:\d{5}|2958465)(?:[.,]\d+)?$/.test(text))
+    return typeof epoch === 'number' ? readListSpan(serialDate(text, epoch), zone) : epoch
   if (/^\d+(?:[.,]\d+)?$/.test(text)) return timeProblem('is not a time, but a number')
-  const [dayFirst, monthFirst] = [readDate(text, 'dmy'), readDate(text, 'mdy')]
-  const moment = dayFirst ?? monthFirst
+  const readings = { dmy: readDate(text, 'dmy'), mdy: readDate(text, 'mdy') }
+  const moment = (typeof order === 'string' ? readings[order] : undefined) ?? readings.dmy ?? readings.mdy
   if (moment === undefined) return timeProblem('is not a time')
   if (moment.ms < 0) return timeProblem('is before 1970, like an empty date in a spreadsheet')
-  if (moment.ms !== (monthFirst ?? moment).ms) return timeProblem('can have the day or the month first')
-  if (/T.*[Z+-]/.test(moment.iso)) return moment.ms
+  if (typeof order !== 'string' && moment.ms !== (readings.mdy ?? moment).ms) return order
+  if (/T.*[Z+-]/.test(moment.iso)) return instant(moment.ms)
   if (zone === undefined) return { problem: `has no time zone; use --zone, or ${ISO}` }
-  const [instant, other] = instantsOf(moment.ms, zone, false)
-  return instant !== undefined && other === undefined
-    ? instant
+  if (!moment.iso.includes('T'))
+    return { firstMs: startOfDay(moment.ms, zone), lastMs: startOfDay(moment.ms + DAY_MS, zone) - 1, isDay: true }
+  const [ms, other] = instantsOf(moment.ms, zone, false)
+  return ms !== undefined && other === undefined
+    ? instant(ms)
     : timeProblem('is in an hour that the clocks skip or repeat')
+}
+
+/** Returns a time in ms since 1970. A date without a time is the start of that day. */
+export function readListTime(cell: string, zone: Zone | undefined): number | Problem {
+  const span = readListSpan(cell, zone, { ...UNKNOWN_NOTATION, epoch: SERIAL_DATE })
+  return isProblem(span) ? span : span.firstMs
+}
+
+const SERIAL_DATE: Problem = {
+  problem: 'is not a time, but a spreadsheet serial date; format the column as a date in the original file',
 }
 
 const timeProblem = (why: string): Problem => ({ problem: `${why}; ${ISO}` })
