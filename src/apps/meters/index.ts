@@ -30,6 +30,7 @@ export { openBills } from './readers/lists/bills.js'
 export { cellsReader } from './readers/lists/cells.js'
 export { type Defaults, type ListFile, openList, requireFields } from './readers/lists/list-file.js'
 export { expandedDate } from './readers/lists/times.js'
+export { listRegister, type RegisterList } from './register-list.js'
 export {
   type ApprovalQuestion,
   type ApprovalStatus,

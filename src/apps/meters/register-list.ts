@@ -1,0 +1,59 @@
+import { EtalonError } from '../../base/errors.js'
+import type { QueryArgs } from '../../client/calls/typed.js'
+import type { CoreClient } from '../../client/index.js'
+import { LEGAL_STATUSES, type StatusCounts } from '../../metrology/rules/pki/legal-status.js'
+import type { RegisterRow } from '../../metrology/rules/pki/register-row.js'
+import type { Height } from '../../protocol/types/index.js'
+
+/** Lists instruments by their legal status, through all pages of the `register` query. */
+
+export interface RegisterSelection extends Omit<QueryArgs<'pki', 'register'>, 'limit' | 'countAll'> {
+  /** Maximum number of instruments to return. The counts still cover all. */
+  readonly limit?: number | undefined
+}
+
+export interface RegisterList {
+  readonly instruments: readonly RegisterRow[]
+  /** The number of selected instruments with each status, whatever `statuses`, `onlyDue` and `limit` say. */
+  readonly counts: StatusCounts
+  /** How many of those are due by `dueByMs`. */
+  readonly due: number
+}
+
+/** Largest `limit` that the query accepts. */
+const PAGE_ROWS_MAX = 10_000
+
+/**
+ * Returns the complete answer, or throws. It carries no proof.
+ * @param minHeight minimum height of every read, so that a lagging replica cannot leave instruments out
+ * @throws EtalonError `runtime/unknown-query` if the network runs a version of pki before 2.4.0
+ */
+export async function listRegister(
+  client: Pick<CoreClient, 'query'>,
+  { limit = Number.POSITIVE_INFINITY, ...selection }: RegisterSelection,
+  minHeight: Height = 0,
+): Promise<RegisterList> {
+  const instruments: RegisterRow[] = []
+  const counts = Object.fromEntries(LEGAL_STATUSES.map((it) => [it, 0])) as StatusCounts
+  let due = 0
+  for (let position = {}; ;) {
+    const room = { limit: Math.min(limit - instruments.length, PAGE_ROWS_MAX), countAll: true }
+    const page = await client
+      .query('pki', 'register', { ...selection, ...room, ...position }, { minHeight })
+      .catch(explainOlderVersion)
+    instruments.push(...page.instruments)
+    for (const status of LEGAL_STATUSES) counts[status] += page.counts[status]
+    due += page.due
+    if (page.next === null) return { instruments, counts, due }
+    position = { after: page.next }
+  }
+}
+
+function explainOlderVersion(error: unknown): never {
+  if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
+  throw EtalonError.reported(
+    'runtime/unknown-query',
+    'lists by legal status need pki 2.4.0, but the network runs an older version',
+    'Have its organizations switch, as docs/how-to/upgrade.md describes. `etalon meter show` gives the status of one instrument.',
+  )
+}
