@@ -41,6 +41,8 @@ export interface Action<Args = object> {
   /** @throws BadRow */
   read(cells: Cells): Request<Args>
   plan(request: Request<Args>, record: InstrumentRecord | null, submitter: Submitter): Plan
+  /** Returns the action to run, once it has seen every row of a registered instrument. Nothing has been sent by then. */
+  prepare?(rows: AsyncIterable<readonly [Request<Args>, InstrumentRecord]>, submitter: Submitter): Promise<Action<Args>>
   /** Returns whether a suspension is still in force once the row has been applied to `record`. */
   staysSuspended?(request: Request<Args>, record: InstrumentRecord, submitter: Submitter): boolean
 }

@@ -7,6 +7,7 @@ import {
   keyOf,
   standingOf,
 } from '../../../metrology/rules/pki/key-status.js'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
 import type { Cells } from '../readers/lists/cells.js'
 import { conversionOf } from '../readers/lists/damage.js'
 import { type Action, conflict, type Plan, type Refusal, type Request, type Submitter } from './action.js'
@@ -26,10 +27,12 @@ export interface EventArgs {
   readonly operator?: string
   readonly successor?: string
   readonly serial?: string
+  readonly case?: string
+  readonly reserved?: true
 }
 
 /** A row, together with its instrument's state on the ledger. */
-interface Target extends Submitter {
+export interface Target extends Submitter {
   readonly args: Request<EventArgs>['args']
   readonly record: InstrumentRecord
   /** The number of the key that the row refers to. The row may give either that number or the public key. */
@@ -37,6 +40,9 @@ interface Target extends Submitter {
 }
 
 export const KEY_FIELDS = ['instrument', 'key-number', 'public-key', 'curve'] as const
+
+/** The methods that do not apply to an instrument without keys. */
+const OF_KEYS: readonly string[] = ['endorse', 'revoke', 'exchange', 'correctEndorsement']
 
 export function event(
   definition: Omit<Action<EventArgs>, 'read' | 'plan'>,
@@ -55,6 +61,8 @@ export function event(
         const why = conversionOf(instrument, false)
         return refusal('pki/unknown-instrument', `${instrument} is not registered${why ? `, and ${why}` : ''}`)
       }
+      if (record.keys.length === 0 && OF_KEYS.includes(definition.method))
+        return refusal('pki/unknown-key', `${instrument} has no keys`)
       if (args.key !== undefined && keyOf(record, args.key) === undefined) {
         return refusal('pki/unknown-key', `${instrument} has no key ${args.key}`)
       }
@@ -96,8 +104,13 @@ const endorse = event(
 const retire = event(
   { method: 'retire', done: 'retired', fields: { found: [...KEY_FIELDS, 'reason'] }, needs: [] },
   (cells) => ({ reason: cells.text('reason') }),
-  ({ args, record, named: key = defaultKey(record), organization }) => {
-    const { instrument, operator } = record
+  ({ args, record, named: key = defaultKey(record), organization, roles }) => {
+    const { instrument, operator, registration } = record
+    if (registration !== undefined) {
+      if (legalStatusAt(record, Number.MAX_SAFE_INTEGER).status === 'removed') return 'already'
+      if (organization === registration.registrar || roles.includes('nmi')) return { send: args }
+      return refusal('pki/not-registrar', `${instrument} is in the register of ${registration.registrar}`)
+    }
     const standing = standingOf(record, key)
     if (standing === 'retired') return 'already'
     if (standing === 'revoked') return refusal('pki/wrong-state', `key ${key} of ${instrument} is revoked`)
@@ -110,7 +123,7 @@ const revoke = event(
   {
     method: 'revoke',
     done: 'revoked',
-    fields: { found: [...KEY_FIELDS, 'reason', 'since'] },
+    fields: { found: [...KEY_FIELDS, 'reason'], named: ['since'] },
     needs: ['reason', 'since'],
   },
   (cells) => ({ invalidSinceMs: cells.requiredTime('since'), reason: cells.required('reason') }),

@@ -1,3 +1,4 @@
+import { hasPeriodSet } from '../../../metrology/rules/pki/condition.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.js'
 import type { Refusal } from './action.js'
@@ -33,7 +34,9 @@ const setVerification = event(
   }),
   ({ args, record, organization }) => {
     const { sinceMs, untilMs = 0 } = args
-    if (hasPeriod(record, sinceMs, untilMs)) return 'already'
+    // Before pki 2.4.0, which marks it as `past`, a period that has ended overrides the others too.
+    const isFinal = untilMs > Date.now() || record.history.some((it) => it.past) || hasPeriod(record, sinceMs, untilMs)
+    if (isFinal && hasPeriodSet(record.history, sinceMs, untilMs, Date.now())) return 'already'
     if (untilMs <= (sinceMs ?? Date.now()))
       return refusal(
         'pki/bad-period',
@@ -59,7 +62,7 @@ const exchange = event(
   {
     method: 'exchange',
     done: 'exchanged',
-    fields: { found: [...FIELDS, 'successor', 'at'] },
+    fields: { found: [...FIELDS, 'successor'], named: ['at'] },
     needs: ['successor', 'at'],
   },
   (cells) => ({

@@ -1,6 +1,7 @@
 import { Compile } from 'typebox/compile'
 import { explain } from '../../../contracts/engine/schema.js'
-import { changes } from '../../../contracts/pki/v2-3/contract.js'
+import { changes as before } from '../../../contracts/pki/v2-3/contract.js'
+import { changes } from '../../../contracts/pki/v2-4/contract.js'
 import type { Row } from '../../common/table/records.js'
 import { BadRow, type Cells } from '../readers/lists/cells.js'
 import type { ListFile } from '../readers/lists/list-file.js'
@@ -9,7 +10,7 @@ import { Duplicates } from './duplicates.js'
 import type { ReadRow } from './list-run.js'
 import type { Tally } from './tally.js'
 
-export const METHODS = changes.methods
+export const METHODS = { ...before.methods, ...changes.methods }
 
 type Reader = (row: Row) => Request | Refusal
 

@@ -1,4 +1,4 @@
-import type { EventMethod, LifeMethod } from '../../../apps/meters/index.js'
+import type { Action, EventMethod, LifeMethod } from '../../../apps/meters/index.js'
 import { expandedDate } from '../../../apps/meters/index.js'
 import { timeText } from '../../../base/time-text.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
@@ -72,18 +72,26 @@ export const importList = withListOptions(
   await asList(path, (list) => submitList(list, action, defaults, options))
 })
 
-type EventOptions = ListOptions & { readonly reserved?: true } & Partial<
-    Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve' | 'until' | 'to' | 'at', string>>
-  >
+type EventOptions = ListOptions &
+  Partial<Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve' | 'until' | 'to' | 'at', string>>>
 
-async function submitEvents(method: EventMethod | LifeMethod, path: string, options: EventOptions): Promise<void> {
+type ListActions = typeof import('./list-actions.js')
+/** Builds a list's action from the module that only lists load. */
+type ActionOf = (actions: ListActions) => Promise<Action>
+
+async function submitEvents(
+  method: EventMethod | LifeMethod,
+  path: string,
+  options: EventOptions,
+  actionOf?: ActionOf,
+): Promise<void> {
   const { reason, attest, curve, to } = options
-  const { submitList, EVENT_ACTIONS, suspendReserved } = await import('./list-actions.js')
+  const actions = await import('./list-actions.js')
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]
   const defaults = { reason, attest, curve, since, until, to, at, 'key-number': number }
-  const action = options.reserved ? suspendReserved : EVENT_ACTIONS[method]
-  await submitList(path, action, defaults, options)
+  const action = (await actionOf?.(actions)) ?? actions.EVENT_ACTIONS[method as keyof ListActions['EVENT_ACTIONS']]
+  await actions.submitList(path, action, defaults, options)
 }
 
 /**
@@ -107,6 +115,7 @@ export const oneOrList =
   <Options extends EventOptions>(
     method: EventMethod | LifeMethod,
     one: (instrument: string, options: Options) => Promise<void>,
+    actionOf?: ActionOf,
   ) =>
   async (instrument: string | undefined, options: Options): Promise<void> => {
     const { list, out } = options
@@ -115,7 +124,7 @@ export const oneOrList =
         throw usage(`--list cannot be used with the instrument ${instrument}`, 'Use one of them.')
       if (out !== undefined)
         throw usage('--list cannot be used with --out', 'A list has no single receipt. Use --report FILE.')
-      return await explainingSurveillance(method, options, () => submitEvents(method, list, options))
+      return await explainingSurveillance(method, options, () => submitEvents(method, list, options, actionOf))
     }
     if (instrument === undefined) throw usage('no instrument given', 'Name one, or use --list FILE.')
     const [, [flags] = []] = Object.entries(LIST_OPTIONS).find(([name]) => name in options) ?? []

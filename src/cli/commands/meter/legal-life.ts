@@ -12,7 +12,7 @@ const NEEDED_REASON = ['--reason <text>', `reason, in free text (${NEEDED})`] as
 
 export const setVerification = forOneOrList('set-verification')
   .description('set the verification period, as an authority; readings after it get a finding')
-  .option('--until <time>', `first moment after the period (${NEEDED})`)
+  .option('--until <time>', `first moment after the period; in a list, a date alone is its last day (${NEEDED})`)
   .option('--since <time>', 'when it was verified (default: the block time)')
   .option(...REASON)
   .action(
@@ -24,7 +24,7 @@ export const setVerification = forOneOrList('set-verification')
   )
 
 export const transfer = forOneOrList('transfer')
-  .description('transfer an instrument to another operator, as its operator or an NMI')
+  .description('transfer an instrument to another operator, as its operator, its registrar or an NMI')
   .option('--to <organization>', `the new operator (${NEEDED})`)
   .option(...REASON)
   .action(

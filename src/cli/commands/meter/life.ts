@@ -20,6 +20,7 @@ import { submitterOf } from '../../submit/submitter.js'
 import { submitForInstrument } from './approval-warnings.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { INSTRUMENT, keyNumber, NUMBER, REASON, SINCE } from './options.js'
+import { demandPki } from './pki-version.js'
 import { explainingFormat } from './records.js'
 import { explainingSurveillance } from './surveillance.js'
 
@@ -160,7 +161,7 @@ export const endorse = submitting('endorse')
   .action((instrument, options) => submitEvent('endorse', instrument, options))
 
 export const retire = forOneOrList('retire')
-  .description('retire a key')
+  .description('retire a key, or remove an instrument without keys from its register')
   .option(...NUMBER)
   .option(...REASON)
   .action(oneOrList('retire', (instrument, options) => submitEvent('retire', instrument, options)))
@@ -225,10 +226,12 @@ export const renewSeal = submitting('renew-seal')
   .description('record the new seals after a re-verification')
   .argument(...INSTRUMENT)
   .requiredOption('--seal <number>', 'seal number; may be repeated', collect)
+  .option('--since <time>', 'when the seals were applied (default: the block time); requires pki 2.4.0')
   .option(...REASON)
   .action(async (instrument, options) => {
-    const { seal: seals, reason } = options
-    const args = { instrument, seals, ...defined({ reason }) }
+    const { seal: seals, reason, since } = options
+    const args = { instrument, seals, ...defined({ reason, sinceMs: optionalTime('--since', since) }) }
+    if (since !== undefined) await demandPki(options, '2.4.0', '--since', 'Without --since, the seals count from now.')
     await explainingSurveillance('renewSeal', options, () => submitForInstrument('renewSeal', args, options))
   })
 

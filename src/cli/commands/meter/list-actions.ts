@@ -1,8 +1,8 @@
-import { KEY_ACTIONS, LIFE_ACTIONS, SUSPENSION_ACTIONS } from '../../../apps/meters/index.js'
+import { KEY_ACTIONS, LIFE_ACTIONS } from '../../../apps/meters/index.js'
 
 /** What the commands load once they are given a list. */
 
-export { register, registerWithoutUsers, suspendReserved } from '../../../apps/meters/index.js'
+export { register, registerWithoutUsers, resuming, suspending } from '../../../apps/meters/index.js'
 export { submitList } from './submit-list.js'
 
-export const EVENT_ACTIONS = { ...KEY_ACTIONS, ...LIFE_ACTIONS, ...SUSPENSION_ACTIONS }
+export const EVENT_ACTIONS = { ...KEY_ACTIONS, ...LIFE_ACTIONS }

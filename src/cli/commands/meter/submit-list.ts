@@ -14,6 +14,7 @@ import {
   readerFor,
   requireFields,
   rowsToRun,
+  rowsWithRecords,
   runList,
   survey,
 } from '../../../apps/meters/index.js'
@@ -65,6 +66,7 @@ export async function submitList(
   const tally = new ShownTally(action.done, isDry)
   const hide = showing(() => `${grouped(tally.rows)} rows checked`)
   const duplicates = await survey(list, read, tally).catch(inFile(path)).finally(hide)
+  const prepared = await action.prepare?.(rowsWithRecords(rowsToRun(list, read, duplicates), registry), submitter)
   const sender = isDry
     ? await DryRun.of(submitting.client, submitting.genesis, action.method, registry)
     : senderOf(submitting, action, stop.signal, abandon.signal)
@@ -72,7 +74,7 @@ export async function submitList(
   const report = options.report === undefined ? undefined : new Report(options.report, list)
   const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sending?.obstacle })
   await runList(rowsToRun(list, read, duplicates), {
-    ...{ action, submitter, registry, sender, tally, stop },
+    ...{ action: prepared ?? action, submitter, registry, sender, tally, stop },
     beforeSend: listWarner(client, action.method, height),
     onRefused(rows) {
       for (const [{ line }, refusal] of rows) tally.list(line, refusal)

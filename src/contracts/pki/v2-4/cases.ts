@@ -43,7 +43,7 @@ const REFUSALS = [
 ] as const
 
 /** Returns whether a key, or the whole instrument, was out of use at a time and has been ever since. */
-function isGoneSince(record: InstrumentRecord, key: number | null, sinceMs: number, nowMs: number): boolean {
+export function isGoneSince(record: InstrumentRecord, key: number | null, sinceMs: number, nowMs: number): boolean {
   if (record.keys.length === 0) return [sinceMs, nowMs].every((it) => legalStatusAt(record, it).status === 'removed')
   const keys = record.keys.filter(({ number }) => number === (key ?? number))
   return keys.every(({ number }) => isOver(statusAt(record, number, sinceMs)))

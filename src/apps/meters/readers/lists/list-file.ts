@@ -1,6 +1,7 @@
 import { usage } from '../../../../base/errors.js'
 import { unmarked } from '../../../../metrology/formats/spreadsheet.js'
 import { badTable, type PartOptions, quoted, type Row } from '../../../common/table/records.js'
+import { countsRows, isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.js'
 import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../common/table/table.js'
 import { TableFile } from '../../../common/table/table-file.js'
 import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
@@ -37,7 +38,7 @@ const TITLES = {
   // The title `number` is not accepted for the key number, because many lists use it for a row number.
   'key-number': [],
   reason: [],
-  since: [],
+  since: ['effective', 'effective date', 'effective from', 'suspended since', 'invalid since'],
   attest: [],
   until: [],
   to: ['new operator'],
@@ -132,6 +133,8 @@ export interface ListFile {
   readonly titles: readonly string[]
   /** Index of the column of each field that the list has. */
   readonly columns: ReadonlyMap<Field, number>
+  /** The titles that `--column` gives, which are empty for fields that it ignores. */
+  readonly mapped: ReadonlyMap<Field, string>
   /** The fields whose long numbers have not been rounded by a spreadsheet, judging by the first rows. */
   readonly keepsDigits: ReadonlySet<Field>
   /** How each column of dates writes them. */
@@ -156,13 +159,27 @@ export async function openList(
   const head = await file.head()
   const header = headerOf(head, fields, given)
   const titles = header === undefined ? ['instrument'] : header.cells.slice(0, widthOf(header)).map(unmarked)
-  const columns = columnsOf(titles, fields, given)
+  // A column of row numbers is hidden, so that another one can be the id.
+  const body = head.filter((row) => header !== undefined && row.line > header.line && !whyNoData(row, header))
+  const isCounting = (title: string, i: number): boolean =>
+    !given.has('instrument') && isBareIdTitle(title) && countsRows(body.map(({ cells }) => cells[i] ?? ''))
+  const counting = titles.find(isCounting)
+  const columns = columnsOf(
+    titles.map((it, i) => (isCounting(it, i) && ![...given.values()].includes(it) ? '' : it)),
+    fields,
+    given,
+  )
+  if (counting !== undefined && !(fields.keys ?? ['instrument']).some((it) => columns.has(it))) {
+    const remedy = `Name the column of the ids with --column instrument=TITLE, even if it is this one. Found ${titleList(titles)}.`
+    throw badTable(`the column ${quoted(counting)} counts the rows, so it is not taken as the id`, remedy, header?.line)
+  }
   const exact = [...columns].filter(([, i]) => head.some(({ cells }) => hasAllDigits(unmarked(cells[i] ?? ''))))
   const list: Omit<ListFile, 'dates'> = {
     path,
     separator: file.separator,
     titles,
     columns,
+    mapped: given,
     keepsDigits: new Set(exact.map(([field]) => field)),
     async *rows(onDropped) {
       let count = 0
@@ -208,12 +225,32 @@ function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns'
   return (reason === 'comment' && isDamaged) || (reason === 'summary' && (hasId || hasKey)) ? undefined : reason
 }
 
-/** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option */
+/** The fields that say when an event takes effect. A wrong value can invalidate years of readings for good. */
+const EFFECTIVE_TIMES: readonly Field[] = ['since', 'at']
+
+/**
+ * An effective time comes from either its option or a column that `--column` maps. A column that merely has its title
+ * may mean something else, so it is neither used nor silently replaced by the block time.
+ */
+function requireOneSource({ path, titles, mapped }: ListFile, field: Field, option: string | undefined): void {
+  if (option !== undefined && mapped.get(field))
+    throw usage(`--${field} cannot be used with --column ${field}=${mapped.get(field)}`, 'Use one of them.')
+  const title = titles[matches(titles, field, undefined)[0] ?? -1]
+  if (option !== undefined || mapped.has(field) || title === undefined) return
+  throw usage(
+    `${path} has the column ${quoted(title)}, but the time of effect is read from a column only if you ask`,
+    `Use it with --column ${quoted(`${field}=${title}`)}, give all rows one time with --${field}, or ignore it with --column ${field}=.`,
+  )
+}
+
+/** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option, or a time's source is unclear */
 export function requireFields(
-  { path, columns, titles }: ListFile,
+  list: ListFile,
   { needs, fields }: { readonly needs: readonly Field[]; readonly fields: Fields },
   defaults: Defaults,
 ): void {
+  const { path, columns, titles } = list
+  for (const it of EFFECTIVE_TIMES) if (fields.named?.includes(it)) requireOneSource(list, it, defaults[it])
   const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
   if (field === undefined) return
   const option = field in defaults ? `, or give all rows one value with --${field}` : ''
@@ -242,6 +279,7 @@ function matches(cells: readonly string[], field: Field, title: string | undefin
   )
   const among = (names: readonly string[]) => plain.flatMap((it, i) => (names.includes(it) ? [i] : []))
   if (title !== undefined) return among([plainTitle(title.replace(/^#|[:*]$/g, ''))])
+  for (const [i, cell] of cells.entries()) if (isRowNumberTitle(cell)) plain[i] = ''
   const others = plain.filter((it) => OTHER_TITLES[field]?.test(looseTitle(it)))
   return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
 }

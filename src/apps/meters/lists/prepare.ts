@@ -1,0 +1,25 @@
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { Request } from './action.js'
+import type { ReadRow } from './list-run.js'
+import type { Registry } from './registry.js'
+
+/** Number of rows whose records are held at once. */
+const WINDOW_ROWS = 512
+/** Number of instruments per request. */
+const LOOK_UP_ROWS = 64
+
+/** Yields each readable row of a registered instrument with its record, for an action that must see the whole list. */
+export async function* rowsWithRecords(
+  rows: AsyncIterable<ReadRow>,
+  registry: Registry,
+): AsyncGenerator<readonly [Request, InstrumentRecord]> {
+  const window: Request[] = []
+  async function* flush(): AsyncGenerator<readonly [Request, InstrumentRecord]> {
+    const requests = window.splice(0)
+    const groups = Map.groupBy(requests, (_, i) => Math.floor(i / LOOK_UP_ROWS)).values()
+    const found = await Promise.all(groups.map((group) => registry.records(group.map(({ args }) => args.instrument))))
+    for (const [i, record] of found.flat().entries()) if (record !== null) yield [requests[i] as Request, record]
+  }
+  for await (const { read } of rows) if ('args' in read && window.push(read) === WINDOW_ROWS) yield* flush()
+  yield* flush()
+}

@@ -1,0 +1,27 @@
+import { runsVersion } from '../../../apps/operations/index.js'
+import { EtalonError } from '../../../base/errors.js'
+import type { SubmitOptions } from '../../command.js'
+import { readerOf } from '../../submit/submit-call.js'
+import { submitterOf } from '../../submit/submitter.js'
+
+/** Checks which version of `pki` the network runs. */
+
+export const UPGRADE = "Have the network's organizations switch, as docs/how-to/upgrade.md describes."
+
+export const runsPki = (options: SubmitOptions, least: string): Promise<boolean> =>
+  runsVersion(readerOf(options, submitterOf(options)), 'pki', least)
+
+/**
+ * @param otherwise what the user can do on the older version
+ * @throws EtalonError `runtime/invalid-arguments` if the network's version lacks a feature
+ */
+export async function demandPki(
+  options: SubmitOptions,
+  least: string,
+  feature: string,
+  otherwise: string,
+): Promise<void> {
+  if (await runsPki(options, least)) return
+  const message = `${feature} needs pki ${least}, but the network runs an older version`
+  throw EtalonError.reported('runtime/invalid-arguments', message, `${UPGRADE} ${otherwise}`)
+}
