@@ -29,6 +29,10 @@ WITH history AS (
   SELECT d.transaction_id, d.instrument, d.key_number, d.active_since, h.effective_time
   FROM dated d JOIN history h USING (instrument)
   WHERE h.effective_time BETWEEN d.earliest AND d.local_time + INTERVAL '12 hours' AND h.effective_time <= d.block_time
+), spans AS (
+  SELECT *, lead(valid_from) OVER (PARTITION BY instrument, height, transaction_index ORDER BY item_index) AS valid_until,
+    rank() OVER (PARTITION BY instrument ORDER BY height DESC, transaction_index DESC) AS age
+  FROM instrument_statuses
 ), statuses AS (
   SELECT m.transaction_id, m.moment, CASE
     WHEN bool_or(change = 'revoked') THEN 'the key was already revoked'
@@ -39,9 +43,12 @@ WITH history AS (
       OR max(step) FILTER (WHERE change = 'suspended' AND h.key_number IS NOT NULL)
        = max(step) FILTER (WHERE change IN ('suspended', 'resumed') AND h.key_number IS NOT NULL) THEN 'the key was suspended'
     WHEN max(step) FILTER (WHERE change = 'seal-broken')
-       = max(step) FILTER (WHERE change IN ('seal-broken', 'seal-renewed')) THEN 'the seal was broken'
+       = max(step) FILTER (WHERE change IN ('seal-broken', 'seal-renewed'))
+      THEN CASE WHEN bool_or(s.condition = 'rejected') THEN 'the instrument had been rejected' ELSE 'the seal was broken' END
     END AS fault
   FROM moments m
+  LEFT JOIN spans s ON s.instrument = m.instrument AND s.age = 1
+    AND s.valid_from <= m.moment AND coalesce(m.moment < s.valid_until, true)
   LEFT JOIN history h ON h.instrument = m.instrument
     AND coalesce(h.key_number, m.key_number) = m.key_number AND h.effective_time <= m.moment
   GROUP BY m.transaction_id, m.moment

@@ -16,7 +16,7 @@ WITH history AS (
   EXCEPT SELECT instrument, key_number FROM history WHERE change IN ('retired', 'revoked')
   EXCEPT SELECT instrument, replaces FROM history WHERE change = 'rotated'
 ), life AS (
-  SELECT *, row_number() OVER (PARTITION BY instrument, change ORDER BY height DESC, transaction_index DESC) AS age
+  SELECT *, row_number() OVER (PARTITION BY instrument, change ORDER BY height DESC, transaction_index DESC, event_index DESC) AS age
   FROM instrument_life
 )
 SELECT i.instrument, coalesce(t.operator, i.operator) AS operator, coalesce(v.effective_time, m.verified) AS verified, m.seal_broken

@@ -3,6 +3,7 @@ import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { LIFE_CASES } from './pki-life-chain.js'
 import { RECALL_CASES } from './pki-recall-chain.js'
+import { REGISTER_CASES } from './pki-register-chain.js'
 import { StationChain } from './pki-station.js'
 import { type MeterChain, newKey, testKey } from './pki-support.js'
 import type { Chain, Result } from './support.js'
@@ -304,6 +305,7 @@ const QUERIES: Readonly<Record<string, Case>> = {
 const LATER: Readonly<Record<string, Case>> = {
   ...LIFE_CASES,
   ...RECALL_CASES,
+  ...REGISTER_CASES,
   'pki.anchorRecords pki/already-anchored': () => {
     const chain = new StationChain('2.1.0')
     const call = { from: 'grid', args: { root: 'ab'.repeat(32), count: 1 } }

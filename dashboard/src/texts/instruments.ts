@@ -117,6 +117,11 @@ export const INSTRUMENTS = {
     'das Siegel war zur Zeit des Datensatzes gebrochen',
     'o lacre estava rompido na hora do registro',
   ],
+  'reason-rejected': [
+    KEY_REASONS.rejected,
+    'das Messgerät war zur Zeit des Datensatzes zurückgewiesen',
+    'o instrumento estava reprovado na hora do registro',
+  ],
   'reason-not-yet-active': [
     KEY_REASONS['not-yet-active'],
     'der Schlüssel war zur Zeit des Datensatzes noch nicht aktiv',

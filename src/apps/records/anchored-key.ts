@@ -3,10 +3,11 @@ import type { VerifiedReceipt } from '../../client/calls/verified-receipt.js'
 import type { CoreClient } from '../../client/client.js'
 import type { ChainedEvent } from '../../client/reads/event-chain.js'
 import type { ProvenState } from '../../client/reads/state-file.js'
-import { judgeLocalTime } from '../../metrology/rules/pki/batch-verdict.js'
+import { type BatchLegalVerdict, judgeLocalTime } from '../../metrology/rules/pki/batch-verdict.js'
 import { type InstrumentRecord, keyOf, statusAt } from '../../metrology/rules/pki/key-status.js'
 import { judgeKey, type LegalVerdict } from '../../metrology/rules/pki/record-verdict.js'
 import type { Height } from '../../protocol/types/index.js'
+import { markingRejection } from './key-reason.js'
 import { instrumentStateKey } from './pki.js'
 import { anchoredRecords, type RecordFilter } from './records.js'
 
@@ -42,7 +43,7 @@ const namedKey = (receipt: Pick<AnchoringReceipt, 'events'>): NamedKey | undefin
  * const key = instrumentStateKey('meter-7')
  * const legal = judgeAnchored({ key, ...(await client.state(key, { minHeight: receipt.height })) }, receipt)
  */
-export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): LegalVerdict | null {
+export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): BatchLegalVerdict | null {
   const { height, timeMs: anchoredMs } = receipt
   if (state.height < height) {
     const message = `the state is from height ${state.height}, but the record was anchored later, at height ${height}`
@@ -61,13 +62,13 @@ export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): Le
   const isBatch = legal === undefined && resultSigner(receipt) === undefined
   if (isBatch && statusAt(record, number, anchoredMs) !== 'revoked') return null
   const stated = judgeKey(record, key, { timeMs: legal?.timeMs ?? anchoredMs, anchoredMs })
-  return judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs)
+  return markingRejection(record, judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs))
 }
 
 /** The verdict on a record's key, as of a given height. */
 export interface CurrentVerdict {
   /** `null` for most batches, see `judgeAnchored`. */
-  readonly legal: LegalVerdict | null
+  readonly legal: BatchLegalVerdict | null
   readonly knownAtHeight: Height
 }
 

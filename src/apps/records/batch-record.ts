@@ -17,6 +17,7 @@ import { judgeRecord } from '../../metrology/rules/pki/record-verdict.js'
 import type { BareRecord, CryptographicVerdict, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import { readCorrectedRecord } from './corrected-record.js'
+import { markingRejection } from './key-reason.js'
 import { hasAmbiguousLeaf, instrumentStateKey, isInBatch } from './pki.js'
 import { type ApprovalNotice, approvalNotice } from './type-approval.js'
 
@@ -192,7 +193,7 @@ export function judgeByStates(
     return { cryptographic, legal: null, knownAtHeight, quality: { findings: [] } }
   }
   const { signed, cryptographic, key } = judged
-  const legal = { ...judgeInAllZones(keys, judged, anchoredMs), knownAtHeight }
+  const legal = { ...markingRejection(keys, judgeInAllZones(keys, judged, anchoredMs)), knownAtHeight }
   const latestMs = anchoredMs + light.genesis.parameters.clockDriftMsMax
   const { findings } = assess(signed, { curve: key.curve, serial, last: undefined, latestMs })
   const problem = problemOf(signed, keys)

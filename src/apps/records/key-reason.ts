@@ -1,4 +1,6 @@
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
+import { legalStatusAt } from '../../metrology/rules/pki/legal-status.js'
 
 /** The reasons for a verdict on a key. The Python client and the SQL in the how-to guide use the same wording. */
 export const KEY_REASONS = {
@@ -9,12 +11,21 @@ export const KEY_REASONS = {
   expired: 'the key had expired at the time of the record',
   suspended: 'the key was suspended at the time of the record',
   'seal-broken': 'the seal was broken at the time of the record',
+  rejected: 'the instrument had been rejected at the time of the record',
   'not-yet-active': 'the key was not yet active at the time of the record',
   'wrong-usage': 'the key may not sign measurements',
   'in-no-zone': 'the time zone is not signed, and the key was entitled at none of the possible times',
   'zone-not-signed': 'the time zone is not signed, and the key was entitled only at some of the possible times',
   'proof-too-old': 'the state of the instrument is older than the batch',
 } as const
+
+/** Marks a verdict whose key has the status `seal-broken` because the instrument had been rejected. */
+export function markingRejection(record: InstrumentRecord, legal: BatchLegalVerdict): BatchLegalVerdict {
+  const { status, timeMs, knownAtHeight } = legal
+  if (status !== 'seal-broken' || timeMs === null) return legal
+  const { condition } = legalStatusAt(record, timeMs, knownAtHeight ?? undefined)
+  return condition === 'rejected' ? { ...legal, rejected: true } : legal
+}
 
 /** Returns the name of the reason for a verdict. */
 export function keyReason(legal: BatchLegalVerdict): keyof typeof KEY_REASONS {
@@ -27,6 +38,7 @@ export function keyReason(legal: BatchLegalVerdict): keyof typeof KEY_REASONS {
   }
   if (status === 'active') return 'wrong-usage'
   if (possibleMs !== undefined) return 'in-no-zone'
+  if (legal.rejected) return 'rejected'
   return status === 'unknown' || status === 'proposed' ? 'not-yet-active' : status
 }
 

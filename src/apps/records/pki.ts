@@ -5,6 +5,7 @@ import type { ProvenState } from '../../client/reads/state-file.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
 import { readAnyRecord } from '../../metrology/rules/pki/any-record.js'
+import { conditionsOf } from '../../metrology/rules/pki/condition.js'
 import {
   defaultKey,
   type InstrumentRecord,
@@ -14,7 +15,7 @@ import {
   keyOf,
   statusAt,
 } from '../../metrology/rules/pki/key-status.js'
-import { isVerificationOver, verifiedUntilMs } from '../../metrology/rules/pki/legal-life.js'
+import { type LegalStatus, legalStatusAt } from '../../metrology/rules/pki/legal-status.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import { type BatchStatement, type LeafRecord, leafStatement } from '../../metrology/rules/pki/statements.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
@@ -52,6 +53,8 @@ export interface Entitlement {
   readonly verifiedUntilMs: TimeMs | null
   /** Whether that period had ended. The key stays entitled, and its records get a finding. */
   readonly verificationExpired: boolean
+  /** The legal status of the instrument itself, which may have no keys. */
+  readonly legalStatus: LegalStatus
 }
 
 /**
@@ -83,6 +86,7 @@ export function entitlementOf(
   const key = record && keyOf(record, chosen)
   const status = record === undefined ? 'unknown' : statusAt(record, chosen, timeMs, known)
   const history = record?.history.filter(({ height }) => height <= known) ?? []
+  const { untilMs } = conditionsOf(history)(timeMs)
   return {
     instrument,
     key: chosen,
@@ -94,8 +98,9 @@ export function entitlementOf(
     status,
     entitled: status === 'active',
     invalidSinceMs: (record && invalidSinceMs(record, chosen, known)) ?? null,
-    verifiedUntilMs: verifiedUntilMs({ history }, timeMs) ?? null,
-    verificationExpired: isVerificationOver({ history }, timeMs),
+    verifiedUntilMs: untilMs,
+    verificationExpired: untilMs !== null && timeMs >= untilMs,
+    legalStatus: record === undefined ? 'unknown' : legalStatusAt(record, timeMs, known).status,
   }
 }
 

@@ -53,7 +53,7 @@ function legalText(legal: BatchLegalVerdict): string {
     return `NOT DECIDED: entitled${at}, but not at all possible times; the zone is not signed`
   const since = invalidSinceMs === null ? '' : `; revoked as of ${timeText(invalidSinceMs)}`
   if (verdict === 'entitled') return `entitled to sign${at}${since}`
-  const why = status === 'active' ? `it may only sign for ${usages.join(', ')}` : status
+  const why = status === 'active' ? `it may only sign for ${usages.join(', ')}` : legal.rejected ? 'rejected' : status
   const late = keyReason(legal) === 'late' ? `; ${keyReasonText(legal)}` : ''
   return `NOT ENTITLED to sign${at}: ${why}${since}${late}`
 }

@@ -107,9 +107,20 @@ export async function populate(network: RealNetwork): Promise<void> {
   const refused = clientOf('nmi').submit('logbook', 'revokeDcc', { identifier: 'no "such"\0file', reason: 'none' })
   // Queries list instruments in the order of their registration, so these two must not race.
   const instruments = meters(submit).then(() => measuring(submit, clientOf('maker')))
-  await Promise.all([instruments, fuel(submit), logbook(submit), refused])
+  await Promise.all([instruments, fuel(submit), logbook(submit), register(submit), refused])
   await program(submit, network)
   await Promise.all([surveyStations(network), surveyPumps(network)])
+}
+
+async function register(submit: Submit): Promise<void> {
+  const [instrument, repairer] = ['utility::7', 'utility::R-1']
+  await Promise.all([
+    submit('utility', 'pki', 'enter', { instrument, type: 'scale', place: 'shop-1' }),
+    submit('utility', 'pki', 'license', { repairer, kinds: ['scale'], sinceMs: 0, untilMs: 10_000 }),
+  ])
+  await submit('utility', 'pki', 'inspect', { instrument, passed: false, sinceMs: 1_000 })
+  await submit('utility', 'pki', 'repair', { instrument, repairer, sinceMs: 2_000 })
+  await submit('utility', 'pki', 'withdrawEntry', { instrument, entry: 2, reason: 'another scale' })
 }
 
 async function meters(submit: Submit): Promise<void> {

@@ -6,6 +6,7 @@ from .content import TransactionContent
 from .errors import EtalonError, NoReplyError, OutcomeUnknownError, RefusedError, remedy_of
 from .events import LedgerEvent, Position
 from .identity import MemberKey, Token
+from .legal_status import LegalStanding, legal_status_of
 from .logs import AsyncLog, Log
 from .measurements import AttestationFailure, AttestedMeasurement, ReplicaAttestation
 from .readings import KeyVerdict, SignedTime, judge_anchored, signed_time_of
@@ -26,6 +27,7 @@ __all__ = [
     "Genesis",
     "KeyVerdict",
     "LedgerEvent",
+    "LegalStanding",
     "Log",
     "MemberKey",
     "NoReplyError",
@@ -42,6 +44,7 @@ __all__ = [
     "TransactionContent",
     "Verifier",
     "judge_anchored",
+    "legal_status_of",
     "remedy_of",
     "result_of",
     "signed_time_of",

@@ -6,7 +6,7 @@ from typing import Literal
 from .errors import EtalonError
 from .events import LedgerEvent
 from .verify import State
-from .verify.key_status import key_status
+from .verify.key_status import cause_of, key_status
 
 # Local times are between 12 hours behind UTC and 14 hours ahead of it.
 _BEHIND_MS_MAX = 12 * 3_600_000
@@ -19,6 +19,7 @@ _REASONS = {
     "expired": "the key had expired at the time of the record",
     "suspended": "the key was suspended at the time of the record",
     "seal-broken": "the seal was broken at the time of the record",
+    "rejected": "the instrument had been rejected at the time of the record",
 }
 _NOT_YET = "the key was not yet active at the time of the record"
 _LATE = "the record is dated before the revocation, but was not anchored by then; a stolen key can state any time"
@@ -96,7 +97,7 @@ def judge_anchored(state: State, event: LedgerEvent) -> KeyVerdict:
         return KeyVerdict("undecided", status, _SOME_ZONES)
     if "localMs" in legal and status != "revoked":
         return KeyVerdict("not-entitled", status, _NO_ZONE)
-    return KeyVerdict("not-entitled", status, _REASONS.get(status, _NOT_YET))
+    return KeyVerdict("not-entitled", status, _REASONS.get(cause_of(state.value, status, times[0]), _NOT_YET))
 
 
 def _require_anchored(event: LedgerEvent) -> None:

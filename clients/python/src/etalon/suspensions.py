@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Any
 
-from .errors import EtalonError
+from .legal_status import instrument_in
 from .verify import State
 
 
@@ -19,6 +19,8 @@ class Suspension:
     """Whether only that organization or an NMI can lift it."""
     since_ms: int
     reason: str
+    case: str = ""
+    """The name by which `resume` closes it."""
 
 
 def suspensions_of(state: State) -> list[Suspension]:
@@ -26,20 +28,32 @@ def suspensions_of(state: State) -> list[Suspension]:
 
     Those of revoked and retired keys are left out. Raises `proof/not-proven` if the state is not of an instrument.
     """
-    if not state.key.startswith("pki/instruments/") or not state.exists:
-        raise EtalonError("proof/not-proven", f"{state.key} does not contain an instrument")
-    history: list[dict[str, Any]] = state.value["history"]
-    found: list[Suspension] = []
-    for entry in history:
-        event, key, by = entry["event"], entry["key"], entry["by"]
-        ended = [it for it in found if it.key == key]
-        if event == "suspended":
-            found.append(Suspension(key, by, entry.get("reserved", False), entry["sinceMs"], entry["reason"]))
-        elif event == "resumed":
-            found = [it for it in found if it not in ended]
-        elif event == "lifted":
-            # An organization lifts its own suspensions, or if it has none, the ordinary one.
-            ended = [it for it in ended if it.by == by] or [it for it in ended if not it.reserved]
-            found = [it for it in found if it not in ended]
+    history: list[dict[str, Any]] = instrument_in(state)["history"]
     over = {entry["key"] for entry in history if entry["event"] in ("revoked", "retired")}
-    return [it for it in found if it.key not in over]
+    closed = {position for entry in history for position in entry.get("closes", ())}
+    counted = _counted(history)
+    found = []
+    for position, entry in counted.items():
+        key, reason = entry["key"], entry["reason"]
+        # After a vote back, pki 2.3.0 does not know that a case was closed, and keeps the instrument suspended for it.
+        are_all_closed = closed.issuperset(at for at, it in counted.items() if it["key"] == key)
+        if key not in over and (position not in closed or are_all_closed):
+            reserved, case = entry.get("reserved", False), entry.get("case", reason)
+            found.append(Suspension(key, entry["by"], reserved, entry["sinceMs"], reason, case))
+    return found
+
+
+def _counted(history: list[dict[str, Any]]) -> dict[int, dict[str, Any]]:
+    """Returns the suspensions that no `resumed` or `lifted` entry has ended, by their positions."""
+    counted: dict[int, dict[str, Any]] = {}
+    for position, entry in enumerate(history):
+        ended = [at for at, it in counted.items() if it["key"] == entry["key"]]
+        if entry["event"] == "suspended":
+            counted[position] = entry
+        elif entry["event"] in ("resumed", "lifted"):
+            if entry["event"] == "lifted":
+                # An organization lifts its own suspensions, or if it has none, the ordinary ones.
+                own = [at for at in ended if counted[at]["by"] == entry["by"]]
+                ended = own or [at for at in ended if not counted[at].get("reserved")]
+            counted = {at: it for at, it in counted.items() if at not in ended}
+    return counted

@@ -28,3 +28,8 @@ def test_an_instrument_is_suspended_until_its_last_suspension_is_lifted(network)
     assert submit("utility", "suspend", reason="recall", reserved=True) == both
     assert submit("notified", "resume") == ("suspended", [("utility", True)])
     assert submit("utility", "resume") == ("active", [])
+
+    submit("utility", "suspend", reason="fraud", case="17")
+    submit("utility", "suspend", reason="recall")
+    assert submit("utility", "resume", case="recall") == ("suspended", [("utility", False)])
+    assert [it.case for it in suspensions_of(network.client().state(f"pki/instruments/{instrument}"))] == ["17"]

@@ -146,6 +146,12 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
     'Die Ladevorgänge liefen über {count} verschiedene Karten oder Verträge. Prüfen Sie, ob alle Ihnen gehören.',
     'As recargas foram feitas com {count} cartões ou contratos diferentes. Confira se todos são seus.',
   ],
+  rejected: [
+    'serious',
+    'On {time} the meter had failed an inspection, so its readings may be wrong.',
+    'Am {time} hatte der Zähler eine Prüfung nicht bestanden. Seine Messwerte können daher falsch sein.',
+    'Em {time} o medidor estava reprovado em uma verificação, então suas leituras podem estar erradas.',
+  ],
   'seal-broken': [
     'serious',
     'A seal of the meter was broken on {time}, so its readings may be wrong.',

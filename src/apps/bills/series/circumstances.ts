@@ -1,6 +1,7 @@
 import { HOUR_MS } from '../../../base/units.js'
 import { type InstrumentRecord, statusAt } from '../../../metrology/rules/pki/key-status.js'
 import { operatorsBetween } from '../../../metrology/rules/pki/legal-life.js'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
 import type { Counted, Counters, Stream } from './counters.js'
 import { concernsOnlyTime, namesSerial, type Register } from './energy.js'
 import type { Period, SeriesFinding, SeriesFindingCode } from './findings.js'
@@ -29,7 +30,7 @@ export function periodInPlace(
 }
 
 /**
- * Reports a broken seal or a suspension, even if no record was signed while it lasted. The check covers the period,
+ * Reports a rejection, a broken seal or a suspension, even if no record was signed while it lasted. The check covers the period,
  * extended back to the earliest record in `used`.
  */
 export function legalStatusFindings(
@@ -42,8 +43,12 @@ export function legalStatusFindings(
   const changes = keys.history.map(({ sinceMs }) => sinceMs).filter((timeMs) => timeMs > firstMs && timeMs < toMs)
   const times = [firstMs, ...changes.sort((a, b) => a - b)]
   const numbers = [...new Set(counted.map(({ key }) => key))]
-  return (['seal-broken', 'suspended'] as const).flatMap((code) => {
-    const timeMs = times.find((it) => numbers.some((number) => statusAt(keys, number, it) === code))
+  const causeAt = (number: number, timeMs: number): string => {
+    const status = statusAt(keys, number, timeMs)
+    return status === 'seal-broken' && legalStatusAt(keys, timeMs).condition === 'rejected' ? 'rejected' : status
+  }
+  return (['rejected', 'seal-broken', 'suspended'] as const).flatMap((code) => {
+    const timeMs = times.find((it) => numbers.some((number) => causeAt(number, it) === code))
     return timeMs === undefined ? [] : [{ code, timeMs }]
   })
 }

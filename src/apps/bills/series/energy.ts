@@ -77,6 +77,7 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = [
   'proof-too-old',
   'serial-differs',
   'other-meter',
+  'rejected',
   'seal-broken',
   'suspended',
 ]

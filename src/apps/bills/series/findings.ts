@@ -32,6 +32,7 @@ const ofQuality = {
   'other-meter': "The bill names a serial number other than the instrument's.",
   'other-charges': 'No charge has the meter, the outlet and the card that the bill names.',
   'several-users': 'The transactions of the period name several users.',
+  rejected: 'The instrument had failed an inspection during part of the period.',
   'seal-broken': 'A seal of the instrument was broken during part of the period.',
   suspended: 'The instrument was suspended during part of the period.',
   'begin-missing': "A transaction's end is shown, but not its start.",

@@ -5,6 +5,7 @@ import { LOGBOOK } from './groups/logbook.js'
 import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, RETIREMENTS, SIGNED_MEASURING } from './groups/measuring.js'
 import { APPROVALS, LEGAL_LIFE, PKI } from './groups/pki.js'
 import { PUMPS } from './groups/pumps.js'
+import { REGISTER } from './groups/register.js'
 import { STATIONS } from './groups/stations.js'
 import { SUSPENSIONS } from './groups/suspensions.js'
 
@@ -35,6 +36,7 @@ const ALL = {
   ...SUSPENSIONS,
   ...APPROVALS,
   ...RETIREMENTS,
+  ...REGISTER,
 }
 
 export type TableName = keyof typeof ALL

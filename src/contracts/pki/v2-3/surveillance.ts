@@ -16,7 +16,7 @@ export function openToSurveillance<A, J extends Json, R extends string>(
   return {
     ...method,
     roles: [...roles, 'surveillance'],
-    refusals: [...method.refusals, 'pki/own-instrument'],
+    refusals: [...new Set([...method.refusals, 'pki/own-instrument'])],
     handler(ctx, args: { readonly instrument: string }) {
       if (!ctx.caller.roles.some((role) => roles.includes(role))) {
         const { organization } = ctx.caller

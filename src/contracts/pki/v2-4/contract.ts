@@ -58,7 +58,7 @@ export const changes = {
     'pki/entry-withdrawn': "An authority withdrew its `entry` in an instrument's history.",
     'pki/licensed': 'A repairer was licensed for `kinds` of instruments, from `sinceMs` until `untilMs`.',
     'pki/licence-revoked': "A repairer's licence ended at `sinceMs`.",
-    'pki/status-changed': "An instrument's legal status is now as `changes` lists it, for all past and future times.",
+    'pki/status-judged': "All `changes` of an instrument's legal status, past and future, as its history now stands.",
   },
   refusals,
 } satisfies ContractChanges

@@ -17,6 +17,8 @@ export interface BatchLegalVerdict extends LegalVerdict {
    * case, `timeMs` is `null`.
    */
   readonly possibleMs?: readonly [TimeMs, TimeMs]
+  /** Set if the status is `seal-broken` because an authority had rejected the instrument. */
+  readonly rejected?: true
 }
 
 /**

@@ -73,11 +73,10 @@ function stepsOf(facts: readonly Fact[]): readonly Step[] {
     return rejections.some((it) => it.sinceMs <= atMs && !follows(fact, it)) ? [] : { fact, atMs }
   })
   const rankOf = ({ event }: Fact): number => CONDITION_EVENTS.indexOf(event)
-  const turnOf = (it: Fact): number => (isUndated(it) ? Number.MAX_SAFE_INTEGER - 2 ** 20 + it.position : orderOf(it))
   // The sort is stable, so the order of recording decides last. A mend that is still here follows every rejection.
   return steps.sort(
     ({ fact: a, atMs: aMs }, { fact: b, atMs: bMs }) =>
-      aMs - bMs || Math.sign(rankOf(a)) - Math.sign(rankOf(b)) || turnOf(a) - turnOf(b) || rankOf(a) - rankOf(b),
+      aMs - bMs || Math.sign(rankOf(a)) - Math.sign(rankOf(b)) || orderOf(a) - orderOf(b) || rankOf(a) - rankOf(b),
   )
 }
 

@@ -304,6 +304,8 @@ describe('the tables exported from a network', () => {
     'instrument_suspensions',
     'instrument_approvals',
     'measuring_retired_parameters',
+    ...['register', 'inspections', 'repairs', 'withdrawals', 'cases', 'statuses'].map((it) => `instrument_${it}`),
+    'repairer_licences',
   ]
   const CHECK_TABLES = ['calibration_counters', 'findings']
   const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from .condition import condition_at
 from .shape import as_integer, as_list, as_object
 
 
@@ -19,11 +20,23 @@ def key_status(instrument: dict[str, Any], number: int, key: dict[str, Any], tim
         return "proposed"
     if key.get("validUntilMs") is not None and as_integer(key["validUntilMs"], "validUntilMs") <= time_ms:
         return "expired"
-    if _still(of_key, "suspended", "resumed") or _still(of_instrument, "suspended", "resumed"):
+    if is_suspended(instrument, number, time_ms) or is_suspended(instrument, None, time_ms):
         return "suspended"
     if measures(key) and _still(of_instrument, "seal-broken", "seal-renewed"):
         return "seal-broken"
     return "active"
+
+
+def is_suspended(instrument: dict[str, Any], number: int | None, time_ms: int) -> bool:
+    """Returns whether a key was suspended by itself, or with `None`, the whole instrument."""
+    events = [entry.get("event") for entry in _past(instrument, time_ms) if entry.get("key") == number]
+    return _still(events, "suspended", "resumed")
+
+
+def cause_of(instrument: dict[str, Any], status: str, time_ms: int) -> str:
+    """Returns a key's status, or `rejected` if that is why it counts as `seal-broken`."""
+    is_rejected = status == "seal-broken" and condition_at(_history(instrument), time_ms).name == "rejected"
+    return "rejected" if is_rejected else status
 
 
 def is_verification_over(instrument: dict[str, Any], time_ms: int) -> bool:

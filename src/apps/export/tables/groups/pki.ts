@@ -10,7 +10,7 @@ const RECORDS = integer('records', 'data.count', 'number of records')
 
 export const PKI = {
   instruments: eventTable({
-    about: 'One row per registered instrument. Its status follows from `instrument_history`.',
+    about: 'One row per instrument with keys. The others are in `instrument_register`.',
     events: ['pki/proposed'],
     only: ['data.number', 1],
     columns: [
@@ -22,7 +22,7 @@ export const PKI = {
   }),
   instrument_history: eventTable({
     about:
-      "One row per change to an instrument's keys or seals. `rotated` activates a new key and ends the use of the one it replaces.",
+      "One row per change to an instrument's keys or seals. `rotated` activates a new key and ends the use of the one it replaces. A rejection and its end appear as [derived](../explanation/contracts/register.md#instruments-with-keys) `seal-broken` and `seal-renewed` rows.",
     events: [
       'pki/proposed',
       'pki/endorsed',
@@ -42,7 +42,7 @@ export const PKI = {
       time(
         'effective_time',
         ['data.invalidSinceMs', 'data.sinceMs', 'header.timeMs'],
-        'when the change takes effect. For a revocation, suspension, broken seal or retirement by exchange, this can precede its block',
+        'when the change takes effect. It can precede its block',
       ),
       ORGANIZATION,
       text('member', 'data.by', 'calling member'),
@@ -116,7 +116,8 @@ export const PKI = {
 
 export const LEGAL_LIFE = {
   instrument_life: eventTable({
-    about: 'One row per verification period, transfer and correction, and two per exchange. Requires pki 2.2.0.',
+    about:
+      'One row per verification period, transfer and correction, and two per exchange. Requires pki 2.2.0. Inspections and repairs of instruments with keys add [derived](../explanation/contracts/register.md#instruments-with-keys) periods.',
     added: 2,
     events: ['pki/verified', 'pki/transferred', 'pki/exchanged', 'pki/installed', 'pki/corrected'],
     columns: [

@@ -3,7 +3,7 @@ import { boolean, eventTable, INSTRUMENT, integer, ORGANIZATION, text, time } fr
 export const SUSPENSIONS = {
   instrument_suspensions: eventTable({
     about:
-      'One row per suspension and per lifting. Since pki 2.3.0, several suspensions can be in force at once: `suspension-lifted` ends those of one organization, and `resumed` ends all that remain.',
+      'One row per suspension and per lifting. Since pki 2.3.0, several suspensions can be in force at once: `suspension-lifted` ends those of one organization, and `resumed` ends all that remain. `instrument_cases` also has the cases that pki 2.4.0 closes one at a time.',
     added: 8,
     events: ['pki/suspended', 'pki/suspension-lifted', 'pki/resumed'],
     columns: [

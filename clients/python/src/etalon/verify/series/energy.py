@@ -14,7 +14,7 @@ from .values import total
 
 _UNDECIDING = INVALID | {
     *("not-signed", "counter-conflict", "other-archive", "proof-too-old"),
-    *("serial-differs", "other-meter", "seal-broken", "suspended"),
+    *("serial-differs", "other-meter", "rejected", "seal-broken", "suspended"),
 }
 _UNDECIDING_AN_INCREASE = _UNDECIDING | {"record-hidden", "closings-missing"}
 _KEEP_RANGE = {"boundary-apart", "begin-missing", "end-missing"}

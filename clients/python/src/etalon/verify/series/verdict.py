@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, replace
 
-from ..key_status import key_status
+from ..key_status import cause_of, key_status
 from ..state import State
 from ..type_approval import UncheckedApproval, unchecked_approval
 from .bill import Billed, BillVerdict, billed_energy, compare_bill, is_export, unless_import_is_lost
@@ -169,12 +169,13 @@ def _in_place(instrument: Instrument, period: Period) -> tuple[Period, list[Seri
 
 
 def _life(instrument: Instrument, counted: list[Counted], first_ms: int, to_ms: int) -> list[SeriesFinding]:
-    """Finds a broken seal or a suspension between the readings."""
+    """Finds a rejection, a broken seal or a suspension between the readings."""
     times = [first_ms, *sorted(it["sinceMs"] for it in instrument.history if first_ms < it["sinceMs"] < to_ms)]
     keys = [(number, instrument.keys[number - 1]) for number in {it.key for it in counted}]
     statuses = [(key_status(instrument.members, *key, time_ms), time_ms) for time_ms in times for key in keys]
-    first_times = dict(reversed(statuses))
-    return [SeriesFinding(code, first_times[code]) for code in ("seal-broken", "suspended") if code in first_times]
+    first_times = {cause_of(instrument.members, *it): it[1] for it in reversed(statuses)}
+    codes = ("rejected", "seal-broken", "suspended")
+    return [SeriesFinding(code, first_times[code]) for code in codes if code in first_times]
 
 
 def _hidden(series: ProvenSeries, span: list[int], is_period: bool) -> list[SeriesFinding]:

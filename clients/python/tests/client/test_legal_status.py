@@ -1,0 +1,69 @@
+"""The legal status that the client computes from a proven state is the contract's."""
+
+import random
+import secrets
+import time
+from dataclasses import astuple
+
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+
+from etalon import legal_status_of, result_of
+from etalon.verify.key_status import cause_of, key_status
+
+DAY_MS = 86_400_000
+
+
+def test_the_status_after_unsorted_calls_is_that_of_the_contract(network):
+    office = network.client(identity=network.admin("utility"))
+    name = secrets.token_hex(6)
+    pump, meter, repairer = f"utility::{name}", f"meter-{name}", f"utility::R-{name}"
+    start_ms = (int(time.time() * 1000) // DAY_MS - 30) * DAY_MS
+
+    def day(number):
+        return start_ms + int(number * DAY_MS)
+
+    def on(number, **args):
+        return {"sinceMs": day(number), "latestMs": day(number + 1) - 1, **args}
+
+    public = Ed25519PrivateKey.generate().public_key().public_bytes_raw().hex()
+    proposal = {"instrument": meter, "type": "pump", "publicKey": public, "curve": "ed25519"}
+    result_of(network.client(identity=network.admin("maker")).submit("pki", "propose", proposal))
+    endorsement = {"instrument": meter, "attested": "register", "sinceMs": 0}
+    result_of(network.client(identity=network.admin("notified")).submit("pki", "endorse", endorsement))
+    result_of(office.submit("pki", "enter", {"instrument": pump, "type": "pump"}))
+    licence = {"repairer": repairer, "kinds": ["pump"], "sinceMs": 0, "untilMs": day(99), "verifyWithinMs": DAY_MS}
+    result_of(office.submit("pki", "license", licence))
+
+    calls = [
+        ("inspect", on(1, passed=True, untilMs=day(3))),
+        ("inspect", on(4, passed=False, dueMs=day(9))),
+        ("inspect", on(4, passed=True)),
+        ("repair", on(6, repairer=repairer)),
+        ("repair", on(7, repairer=repairer)),
+        ("inspect", {"sinceMs": day(10.2), "passed": False}),
+        ("repair", {"sinceMs": day(10.3), "order": 1, "repairer": repairer}),
+        ("inspect", on(10, passed=True, order=2, untilMs=day(60))),
+        ("setVerification", {"sinceMs": day(12), "untilMs": day(14)}),
+        ("setVerification", {"sinceMs": day(15), "untilMs": day(50)}),
+        ("suspend", {"sinceMs": day(22), "reason": "fraud"}),
+    ]
+    random.Random(1).shuffle(calls)
+    calls += [("breakSeal", {"sinceMs": day(16), "reason": "opened"}), ("renewSeal", {"sinceMs": day(18), "seals": ["S"]})]
+    seen = set()
+    for instrument in (pump, meter):
+        for method, args in calls:
+            result_of(office.submit("pki", method, {"instrument": instrument, **args}))
+        entry = result_of(office.submit("pki", "inspect", on(20, instrument=instrument, passed=False)))["entry"]
+        result_of(office.submit("pki", "withdrawEntry", {"instrument": instrument, "entry": entry, "reason": "typo"}))
+        if instrument == pump:
+            result_of(office.submit("pki", "retire", {"instrument": pump}))
+        state = office.state(f"pki/instruments/{instrument}")
+        for time_ms in [day(it + 0.5) for it in (*range(24), 40)]:
+            expected = office.query("pki", "legalStatus", {"instrument": instrument, "timeMs": time_ms})
+            fields = ("status", "condition", "sinceMs", "untilMs", "dueMs")
+            assert astuple(legal_status_of(state, time_ms)) == tuple(expected[it] for it in fields)
+            seen.add(expected["status"])
+    assert len(seen) == 8
+    key = state.value["keys"][0]
+    causes = [cause_of(state.value, key_status(state.value, 1, key, day(it)), day(it)) for it in (2, 5, 17)]
+    assert causes == ["active", "rejected", "seal-broken"]
