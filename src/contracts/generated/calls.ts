@@ -2112,6 +2112,8 @@ export interface PkiQueries {
       readonly verdict: CryptographicVerdict
     }
     readonly legal: {
+      /** Set if the status is `seal-broken` because an authority had rejected the instrument. */
+      readonly rejected?: true
       /** `undecided` if the evidence is inconclusive, for example for a local time whose zone is not signed. */
       readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
       readonly status: KeyStatus

@@ -46,12 +46,18 @@ def legal_status_of(state: State, time_ms: int) -> LegalStanding:
     in_use = [key for key, status in zip(keys, statuses, strict=True) if status not in out_of_use]
 
     condition, since_ms, until_ms, due_ms = condition_at(instrument["history"], time_ms)
-    key_end = max((math.inf if key["validUntilMs"] is None else key["validUntilMs"] for key in in_use), default=math.inf)
+    key_end = max(
+        (math.inf if key["validUntilMs"] is None else key["validUntilMs"] for key in in_use), default=math.inf
+    )
     until_ms = earlier_of(until_ms, None if key_end == math.inf else int(key_end))
     if until_ms is not None and until_ms <= time_ms and condition not in ("rejected", "seal-broken"):
         condition, since_ms = "expired", until_ms
 
-    moves = [it["event"] for it in instrument["history"] if it["event"] in ("entered", "removed") and it["sinceMs"] <= time_ms]
+    moves = [
+        it["event"]
+        for it in instrument["history"]
+        if it["event"] in ("entered", "removed") and it["sinceMs"] <= time_ms
+    ]
     is_removed = all(it in ("revoked", "retired") for it in statuses) if keys else moves[-1:] == ["removed"]
     are_keys_suspended = bool(in_use) and all(is_suspended(instrument, key["number"], time_ms) for key in in_use)
     status = condition

@@ -48,7 +48,10 @@ def test_the_status_after_unsorted_calls_is_that_of_the_contract(network):
         ("suspend", {"sinceMs": day(22), "reason": "fraud"}),
     ]
     random.Random(1).shuffle(calls)
-    calls += [("breakSeal", {"sinceMs": day(16), "reason": "opened"}), ("renewSeal", {"sinceMs": day(18), "seals": ["S"]})]
+    calls += [
+        ("breakSeal", {"sinceMs": day(16), "reason": "opened"}),
+        ("renewSeal", {"sinceMs": day(18), "seals": ["S"]}),
+    ]
     seen = set()
     for instrument in (pump, meter):
         for method, args in calls:

@@ -25,7 +25,7 @@ class _Fact:
     is_undated: bool
     entry: dict[str, Any]
 
-    def follows(self, other: "_Fact") -> bool:
+    def follows(self, other: _Fact) -> bool:
         """Returns whether the data shows that this happened after the other."""
         if self.since_ms > other.latest_ms or (self.is_undated and self.position > other.position):
             return True
@@ -58,7 +58,9 @@ def _facts(history: list[dict[str, Any]]) -> list[_Fact]:
         if entry["event"] in _EVENTS and not entry.get("derived") and position not in withdrawn:
             since_ms = entry["sinceMs"]
             latest_ms, order = entry.get("latestMs", since_ms), entry.get("order", 0)
-            facts.append(_Fact(position, entry["event"], since_ms, latest_ms, order, since_ms == entry.get("timeMs"), entry))
+            facts.append(
+                _Fact(position, entry["event"], since_ms, latest_ms, order, since_ms == entry.get("timeMs"), entry)
+            )
     return facts
 
 
