@@ -1,8 +1,11 @@
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { fromBase64 } from '../../base/bytes.js'
 import { withoutStateKey } from '../../replica/index.js'
 import { PROBES } from './health.js'
 import type { RouteModules } from './modules.js'
+import { isPublicRead, isPublicRecord } from './public-instruments.js'
 import { requireReader } from './readers.js'
+import type { ProvenValue } from './responses.js'
 
 /** Routes whose responses can include free-text problem descriptions. */
 const REPORTS = [...PROBES, '/v1/status']
@@ -30,16 +33,21 @@ const OPEN_ROUTES = [
  */
 export function restrictReads(app: FastifyInstance, modules: RouteModules, pages: readonly string[]): void {
   const open = new Set([...OPEN_ROUTES, ...pages])
+  const publicReads = new WeakSet<FastifyRequest>()
   // `preParsing` runs after rate limiting, which bounds the signature checks, and before the body is read.
   app.addHook('preParsing', async (request) => {
-    if (!open.has(request.routeOptions.url ?? '')) await requireReader(modules, request)
+    if (modules.publicInstruments && isPublicRead(modules, request)) publicReads.add(request)
+    else if (!open.has(request.routeOptions.url ?? '')) await requireReader(modules, request)
   })
   app.addHook('onSend', async (request, reply) => {
     // Disable caching, or the response would stay in the browser's cache after the user signs out.
     if (!open.has(request.routeOptions.url ?? '')) reply.header('cache-control', 'no-store')
   })
-  app.addHook('preSerialization', async ({ routeOptions }, _reply, answer: object) => {
-    if (!REPORTS.includes(routeOptions.url ?? '')) return answer
+  app.addHook('preSerialization', async (request, _reply, answer: object) => {
+    // The instrument may have become private while the read waited for a block.
+    if (publicReads.has(request) && !isPublicRecord(fromBase64((answer as ProvenValue).value ?? '')))
+      await requireReader(modules, request)
+    if (!REPORTS.includes(request.routeOptions.url ?? '')) return answer
     // Redact state keys, which may identify an instrument or a person. They remain in the replica's log.
     const fields = Object.entries(answer).map(([name, it]) => [name, typeof it === 'string' ? withoutStateKey(it) : it])
     return Object.fromEntries(fields)

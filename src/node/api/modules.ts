@@ -16,6 +16,8 @@ import type { TlsFiles } from './tls-certificate.js'
 
 /** The parts of a node that the API exposes. */
 export interface ApiModules {
+  /** Sends an observer's read to the voters, without credentials, and discards their answers. */
+  readonly askVoters?: (path: string, signal: AbortSignal) => void
   readonly replica: Pick<
     Replica,
     | 'submitAll'
@@ -100,6 +102,8 @@ export interface ApiOptions {
   readonly trustedProxies?: readonly string[] | undefined
   /** Who reads receipts, state, blocks and events: only members and token holders (default), or everyone. */
   readonly reads?: 'open' | 'members' | undefined
+  /** Whether anyone may read the proofs of public instruments, even if `reads` is `members`. */
+  readonly publicInstruments?: boolean | undefined
   /** Time limit for receiving a whole request, in ms. Default: 30 s. */
   readonly requestMs?: number | undefined
 }
@@ -116,6 +120,7 @@ export interface RouteModules extends ApiModules {
   readonly gate: HeightGate
   readonly metrics: Metrics
   readonly reads?: ApiOptions['reads']
+  readonly publicInstruments?: ApiOptions['publicInstruments']
 }
 
 /** Query parameter `minHeight`: the read waits until this height is final. */

@@ -11,6 +11,7 @@ import { hasHeight, nextHeight } from '../../protocol/types/index.js'
 import { loadFinalBlock } from '../../replica/index.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
+import { recentBlocks } from './recent-block.js'
 import type * as responses from './responses.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 import { viewsAnswer } from './views.js'
@@ -34,8 +35,12 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
   blockRoute(app, modules)
   provenBlockRoute(app, modules)
   entriesRoute(app, modules)
+  const recentBlock = recentBlocks(modules)
 
-  app.get<{ Params: { '*': string }; Querystring: MinHeightQuery & { readonly settled?: 'true' } }>(
+  app.get<{
+    Params: { '*': string }
+    Querystring: MinHeightQuery & { readonly settled?: 'true'; readonly recent?: 'true' }
+  }>(
     '/v1/state/*',
     {
       schema: {
@@ -48,6 +53,11 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
                 'wait up to a few seconds until every block this replica has accepted is final; used by quorum reads',
             }),
           ),
+          recent: Type.Optional(
+            Type.Literal('true', {
+              description: 'if the newest block is over a minute old, ask for a new one, and wait a few seconds for it',
+            }),
+          ),
         }),
       },
     },
@@ -55,6 +65,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       // A client that lacks the network's contracts cannot verify the genesis state, so it asks for the first block.
       if (query.minHeight === '1' && ledger.tip().header.height === 0 && hasCustomContracts(modules.context.genesis))
         modules.replica.requestBlock()
+      if (query.recent === 'true') await recentBlock(params['*'])
       await atLeast(modules, query)
       // For a quorum read, first wait for the blocks that this replica has accepted, because another replica may
       // already have acknowledged them to a client.

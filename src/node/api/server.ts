@@ -102,7 +102,8 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   await registerAccess(app, options, modules)
   const metrics = metricsOf(modules, certificate)
   const serving = { ...modules, replica: measured(modules.replica, metrics) }
-  await registerRoutes(app, { ...serving, gate, metrics, reads: options.reads })
+  const { reads, publicInstruments } = options
+  await registerRoutes(app, { ...serving, gate, metrics, reads, publicInstruments })
   const channel = channelServer(app.server, serving, proxies, checkHost)
   try {
     const { host, port } = options

@@ -60,6 +60,7 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     api: {
       tls: null,
       reads: 'members',
+      publicInstruments: false,
       origins: [],
       trustedProxies: [],
       requestsPerSecond: REQUESTS_PER_SECOND_MAX,

@@ -99,6 +99,8 @@ export interface NodeConfigFile {
     readonly trustedProxies?: readonly string[]
     /** Who may read receipts, state, blocks and events: only members and token holders (default), or everyone. */
     readonly reads?: 'open' | 'members'
+    /** Lets anyone read the proofs of the instruments that their registrar marked public. Default: `false`. */
+    readonly publicInstruments?: boolean
   }
   /** The organization's clients that this replica vouches for, with the SHA-256 hashes of their bearer tokens. */
   readonly clients?: readonly {
@@ -190,6 +192,7 @@ const ConfigSchema = Type.Object(
         requestsPerSecond: Type.Optional(RequestsPerSecond),
         trustedProxies: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 64 })),
         reads: Type.Optional(Type.Enum(['open', 'members'])),
+        publicInstruments: Type.Optional(Type.Boolean()),
       },
       Closed,
     ),

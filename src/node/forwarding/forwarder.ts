@@ -160,6 +160,13 @@ export class VoterForwarder implements Forwarder {
     return forwardingProblem(this.targets)
   }
 
+  /** Sends a read to all voters without credentials, and discards their answers. */
+  ask(path: string, signal: AbortSignal): void {
+    const question = { as: 'nobody', signal: AbortSignal.any([signal, this.#closing.signal]) } as const
+    for (const url of this.#requests.urls)
+      this.#requests.askOne(url, path, question, () => undefined).catch(() => undefined)
+  }
+
   /** Replaces the voters' addresses. Connections to those that remain stay open. */
   use(urls: readonly string[]): void {
     if (!this.#closing.signal.aborted) this.#requests = this.#connect(urls)

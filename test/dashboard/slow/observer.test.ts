@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { admittedObserver, caughtUp } from '../../support/forwarding-observer.js'
+import { seemingIdle } from '../../support/seeming-idle.js'
 
 // Needs Chromium, which CI installs.
 test.skipIf(!isInstalled)(
@@ -33,5 +34,12 @@ test.skipIf(!isInstalled)(
       .getByRole('row', { name: `National Metrology Institute ${observer.parts.context.self} connected` })
       .waitFor()
     expect(await page.getByText('This is an observer').count()).toBe(0)
+
+    // An instrument's page needs a recent block, which an observer can only get from the voters.
+    const { height } = seemingIdle(observer)
+    const { requestBlock } = seemingIdle(observer.network.node(1))
+    await fetch(`${observer.url}/v1/state/pki/instruments/any?recent=true`)
+    await observer.reaches(height + 1)
+    expect(requestBlock).toHaveBeenCalledOnce()
   },
 )
