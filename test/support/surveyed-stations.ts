@@ -101,3 +101,18 @@ export async function surveyPumps(network: Network): Promise<void> {
   await reporter('mg', 'c'.repeat(64))(nmi, 1, [at('cleared', {})])
   await submit(utility, 'inspectStation', { station: 'mg/sealed', pump: '2', passed: false, note: ODD_NAME })
 }
+
+/** Enters a verified dispenser at pump 1 of `mg/mixed`, a rejected one at its suspect pump, and one elsewhere. */
+export async function enterDispensers(network: RealNetwork): Promise<void> {
+  const nmi = network.client(0, 0)
+  for (const [id, place, pump] of [
+    ['a', 'mg/mixed', '1'],
+    ['b', 'mg/mixed', '3'],
+    ['c', 'mg/sealed', '3'],
+  ] as const) {
+    const instrument = `nmi::${id}`
+    await nmi.submit('pki', 'enter', { instrument, type: 'fuel dispenser', place, pump })
+    const result = pump === '1' ? { passed: true, untilMs: Date.UTC(2091, 0, 1) } : { passed: false }
+    await nmi.submit('pki', 'inspect', { instrument, ...result })
+  }
+}

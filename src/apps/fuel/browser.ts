@@ -17,3 +17,4 @@ export {
   statusOf,
   worseLately,
 } from './reports/figures.js'
+export { type PumpInstrument, pumpInstruments } from './reports/pump-instruments.js'

@@ -36,6 +36,7 @@ export {
   latelyText,
   uncreditedText,
 } from './reports/phrases.js'
+export { type PumpInstrument, pumpInstruments } from './reports/pump-instruments.js'
 export { notesOnPump } from './reports/pump-report.js'
 export { counted, type FuelReport, type Row, tablesOf, withCoverage } from './reports/report.js'
 export {

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { dispenserReport, groupReport } from '../../../src/apps/fuel/reports/dispenser-report.js'
 import { oddsText } from '../../../src/apps/fuel/reports/report.js'
 import { stationReport } from '../../../src/apps/fuel/reports/station-report.js'
+import { EtalonError } from '../../../src/base/errors.js'
 import { fuelText } from '../../../src/cli/text/fuel-text.js'
 import { emptyFinding } from '../../../src/contracts/fuel/methods/analyse.js'
 import type { JudgedPump, JudgedStation, PumpResult } from '../../../src/contracts/index.js'
@@ -11,7 +12,7 @@ import { verifyEvidence } from '../../../src/entries/verify.js'
 import { resume } from '../../stored/resume.js'
 import { etalon, fixtureCopies } from '../../stored/support.js'
 import { RealNetwork } from '../../support/real-network.js'
-import { ODD_NAME, RANKED, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
+import { enterDispensers, ODD_NAME, RANKED, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** The commands of an inspector, and `etalon verify` on their files, against one replica. */
@@ -110,7 +111,8 @@ describe('etalon fuel ranking', () => {
 
 describe('the evidence on a station', () => {
   it.each(RANKED)('gives the same verdict in the query, the command and the library: %s', async (station) => {
-    const judged = lastJson(await fuel('verdict', station, '--json'))
+    const { instruments, ...judged } = lastJson(await fuel('verdict', station, '--json'))
+    expect(instruments).toEqual([])
     const path = await evidenceOn(station)
     const printed = lastJson(await inProcess('verify', path, '--json'))
     const { timeMs } = await network.node(0).block(Number(printed.height))
@@ -187,6 +189,25 @@ describe('single pumps', () => {
     expect(text).toMatch(/pump 2: it FAILED its last inspection on \S+ pump 2: before an inspection, it was suspect/)
   })
 
+  it('lead to their instruments, starting with the suspect pump', async () => {
+    await enterDispensers(network)
+    expect(oneLine((await fuel('verdict', 'mg/mixed')).stdout)).toMatch(
+      /legal status 3 \(suspect\) nmi::b - rejected 1 nmi::a - verified, expires 2091-01-01\S+ $/,
+    )
+    expect(lastJson(await fuel('verdict', 'mg/mixed', '--json')).instruments).toMatchObject([
+      { instrument: 'nmi::a', pump: '1', status: 'verified' },
+      { instrument: 'nmi::b', pump: '3', status: 'rejected' },
+    ])
+  })
+
+  it('have a verdict without instruments before pki 2.4.0', async () => {
+    const answer = await network.client(0).query('fuel', 'stationVerdict', { station: 'mg/mixed', timeMs: Date.now() })
+    const spy = vi.spyOn(EtalonClient.prototype, 'query').mockResolvedValueOnce(answer as never)
+    spy.mockRejectedValueOnce(EtalonError.reported('runtime/unknown-query', 'unknown query pki/register'))
+    const { exit, stdout } = await fuel('verdict', 'mg/mixed').finally(() => spy.mockRestore())
+    expect([exit, stdout.includes('SUSPECT'), stdout.includes('Instruments')]).toEqual([0, true, false])
+  })
+
   it('are counted if the answer had no room for some that may need attention', async () => {
     const answer = lastJson(await fuel('ranking', 'mg', '--limit', '1', '--json'))
     const [mixed] = answer.stations as [JudgedStation]
@@ -214,7 +235,7 @@ describe('single pumps', () => {
     ['cleared', 'open', /^valid The station mg\/cleared \(Posto cleared\) is inconclusive(?!.*(Pumps|pump \d))/],
   ])('are named by `etalon verify`, with the verdicts of the contract: %s', async (id, tone, words) => {
     const path = await evidenceOn(`mg/${id}`)
-    const judged = lastJson(await fuel('verdict', `mg/${id}`, '--json'))
+    const { instruments: _, ...judged } = lastJson(await fuel('verdict', `mg/${id}`, '--json'))
     expect(lastJson(await inProcess('verify', path, '--json')).fuel).toEqual(expect.objectContaining({ judged }))
     expect(oneLine((await inProcess('verify', path, '--page', `${path}.html`)).stdout)).toMatch(words)
     const page = readFileSync(`${path}.html`, 'utf8')

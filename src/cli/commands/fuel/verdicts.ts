@@ -1,4 +1,16 @@
-import { errorText, percent, readingsText, stationReport, verdictText, withMark } from '../../../apps/fuel/index.js'
+import {
+  errorText,
+  type PumpInstrument,
+  percent,
+  pumpInstruments,
+  readingsText,
+  stationReport,
+  verdictText,
+  withMark,
+} from '../../../apps/fuel/index.js'
+import { listRegister } from '../../../apps/meters/index.js'
+import { EtalonError } from '../../../base/errors.js'
+import { timeText } from '../../../base/time-text.js'
 import { type DispenserRecord, FINDINGS_SIZE, findingGroups } from '../../../contracts/fuel/records.js'
 import { stationEvidence } from '../../../contracts/fuel/v1-1/records.js'
 import type { EtalonClient } from '../../../entries/client.js'
@@ -6,7 +18,7 @@ import { writeNewFile } from '../../../node/files/new-file.js'
 import { reading } from '../../command.js'
 import { printResult, say } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
-import { card } from '../../table.js'
+import { card, columns, indent } from '../../table.js'
 import { fuelText } from '../../text/fuel-text.js'
 
 export const verdict = reading('verdict')
@@ -30,7 +42,28 @@ export const verdict = reading('verdict')
 async function printStation(client: EtalonClient, station: string, json: boolean | undefined): Promise<void> {
   const timeMs = Date.now()
   const answer = await client.query('fuel', 'stationVerdict', { station, timeMs })
-  printResult(json, answer, fuelText(stationReport(answer, timeMs)))
+  const register = await listRegister(client, { place: station, timeMs }).catch((error: unknown) => {
+    // Before pki 2.4.0, no instrument has a place.
+    if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
+  })
+  const instruments = register?.instruments ?? []
+  const parts = [fuelText(stationReport(answer, timeMs)), ...instrumentsText(pumpInstruments(answer, instruments))]
+  printResult(json, { ...answer, instruments }, parts.join('\n\n'))
+}
+
+function instrumentsText(instruments: readonly PumpInstrument[]): readonly string[] {
+  if (instruments.length === 0) return []
+  const rows = instruments.map(({ pump, flagged, instrument, serial, status, untilMs }) => [
+    flagged ? `${pump} (${flagged.failedInspection ? 'failed' : flagged.verdict})` : (pump ?? '-'),
+    instrument,
+    serial ?? '-',
+    untilMs !== null && (status === 'verified' || status === 'repaired')
+      ? `${status}, expires ${timeText(untilMs)}`
+      : status,
+  ])
+  return [
+    `Instruments at this station\n${indent(columns([['pump', 'instrument', 'serial', 'legal status'], ...rows]))}`,
+  ]
 }
 
 async function printDispenser(client: EtalonClient, dispenser: string, json: boolean | undefined): Promise<void> {
