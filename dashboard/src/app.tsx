@@ -35,7 +35,7 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string, status: Node
   block: (_, height) => <BlockPage height={height} />,
   transaction: (_, id) => <TransactionPage id={id} />,
   instruments: () => <InstrumentsPage />,
-  instrument: (_, id) => <InstrumentPage id={id} />,
+  instrument: (live, id) => <InstrumentPage id={id} live={live} />,
   approval: (_, id) => <ApprovalPage id={id} />,
   fuel: (_, view) => <FuelPage view={view} />,
   measuring: () => <MeasuringPage />,
@@ -97,8 +97,11 @@ function Page(properties: {
   const { live, page, argument, hasNames } = properties
   const { status, isReachable, answeredMs } = live
   if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
-  if (needsSignIn(status)) return <SignInPage />
-  if (!hasNames && isReachable) return <p class="note">{t('loading')}</p>
+  const isSignedOut = needsSignIn(status)
+  if (isSignedOut && page !== 'instrument') return <SignInPage />
+  if (!isSignedOut && !hasNames && isReachable) return <p class="note">{t('loading')}</p>
+  // An instrument's page begins with its answer, which includes the notices below.
+  if (page === 'instrument') return PAGES[page]?.(live, argument, status)
   return (
     <>
       {PROVEN.includes(page) ? null : (

@@ -19,6 +19,7 @@ const shortClock = new Intl.DateTimeFormat(language, {
   ...zone,
 })
 const date = new Intl.DateTimeFormat(language, { dateStyle: 'medium', ...zone })
+const utcDate = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeZone: 'UTC' })
 const zoneName = new Intl.DateTimeFormat(language, { timeZoneName: 'short', ...zone })
 const relative = new Intl.RelativeTimeFormat(language, { numeric: 'always', style: 'narrow' })
 const compact = new Intl.NumberFormat(language, { notation: 'compact', maximumSignificantDigits: 2 })
@@ -42,6 +43,29 @@ export const onChosenClock = (localMs: number): number =>
 export const formatClock = (ms: number): string => shortClock.format(ms)
 
 export const formatDate = (ms: number): string => date.format(ms)
+
+const HALF_DAY_MS = 43_200_000
+/** Every zone's midnight is a multiple of this. */
+const QUARTER_HOUR_MS = 900_000
+
+/**
+ * Formats the day before or after an authority's midnight. The ledger does not hold its zone, so this is the device's
+ * if that has midnight then, and otherwise the one within 12 hours of UTC. Any other time is shown in full.
+ */
+function formatDayBeside(midnightMs: number, side: -1 | 1): string {
+  const local = new Date(midnightMs)
+  const isDate = !Number.isNaN(new Date(midnightMs + 2 * HALF_DAY_MS).valueOf())
+  if (midnightMs % QUARTER_HOUR_MS !== 0 || !isDate) return formatTime(midnightMs)
+  const isLocal = local.getHours() === 0 && local.getMinutes() === 0
+  const offsetMs = isLocal ? -60_000 * local.getTimezoneOffset() : 0
+  return utcDate.format(midnightMs + offsetMs + side * HALF_DAY_MS)
+}
+
+/** Formats the last day of a period whose end is exclusive. */
+export const formatLastDay = (untilMs: number): string => formatDayBeside(untilMs, -1)
+
+/** Formats the day that begins at this time. */
+export const formatDayFrom = (sinceMs: number): string => formatDayBeside(sinceMs, 1)
 
 /**
  * Returns the instant for a day such as "2026-11-25" and a time of day in the chosen zone, or `undefined` if invalid.

@@ -8,6 +8,7 @@ import { HOME } from './texts/home.js'
 import { INSTRUMENTS } from './texts/instruments.js'
 import { NETWORK } from './texts/network.js'
 import { PROGRAMS } from './texts/programs.js'
+import { REGISTER } from './texts/register.js'
 import { STATIONS } from './texts/stations.js'
 
 /** A text's translations, in the order of `LANGUAGES`. `{name}` is a placeholder for a value. */
@@ -23,6 +24,7 @@ export const TEXTS = {
   ...INSTRUMENTS,
   ...NETWORK,
   ...PROGRAMS,
+  ...REGISTER,
   ...STATIONS,
 } as const satisfies Record<string, Translations>
 

@@ -47,16 +47,19 @@ export const pumpsText = (station: JudgedStation): string =>
     .join(' ')
     .trim()
 
+export const PumpMark = ({ of }: { readonly of: JudgedPump }) =>
+  of.failedInspection ? (
+    <Mark isGood={false}>{headlineOf(of)}</Mark>
+  ) : (
+    <VerdictMark of={of.verdict}>{headlineOf(of)}</VerdictMark>
+  )
+
 /** Names a station's flagged pumps. */
 export const PumpVerdicts = ({ of }: { readonly of: JudgedStation }) => (
   <>
     {flaggedPumps(of).map((it) => (
       <div key={it.pump}>
-        {it.failedInspection ? (
-          <Mark isGood={false}>{headlineOf(it)}</Mark>
-        ) : (
-          <VerdictMark of={it.verdict}>{headlineOf(it)}</VerdictMark>
-        )}
+        <PumpMark of={it} />
         <small class="remark">{remarksOn(it)}</small>
       </div>
     ))}

@@ -15,6 +15,7 @@ import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
 import { query } from '../replica.js'
 import { t } from '../texts.js'
 import { deviationText, oddsText, periodText } from './findings.js'
+import { StationInstruments } from './instruments.js'
 import { pumpsText } from './pumps.js'
 import { addressOf, failureOf, remarksOn, Station, StationVerdict } from './station.js'
 
@@ -150,6 +151,7 @@ function Chosen({ station, isAsked }: { readonly station: string; readonly isAsk
   return (
     <div ref={card}>
       <Loaded of={verdict}>{(loaded) => <Station {...loaded} />}</Loaded>
+      {verdict.data && <StationInstruments of={verdict.data.judged} />}
     </div>
   )
 }

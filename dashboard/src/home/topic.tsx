@@ -13,11 +13,13 @@ export interface Item {
 export interface Found {
   /** The most urgent first. */
   readonly items: readonly Item[]
+  /** How many there are, if `items` has only the first. */
+  readonly count?: number
   /** Qualifies the items, for example if not everything was searched. */
   readonly note?: string | undefined
 }
 
-const ITEMS_SHOWN = 4
+export const ITEMS_SHOWN = 4
 
 /** A card with the first items of one kind. */
 export function Topic(properties: {
@@ -26,13 +28,13 @@ export function Topic(properties: {
   readonly of: { readonly data?: Found; readonly error?: string }
 }) {
   const { title, href, of } = properties
-  const { items = [], note } = of.data ?? {}
-  const hidden = items.length - ITEMS_SHOWN
+  const { items = [], count = items.length, note } = of.data ?? {}
+  const hidden = count - ITEMS_SHOWN
   return (
     <section class="card" aria-label={title}>
       <h2>
         <a href={href}>{title}</a>
-        {items.length > 0 && <Mark isWarning>{formatNumber(items.length)}</Mark>}
+        {items.length > 0 && <Mark isWarning>{formatNumber(count)}</Mark>}
       </h2>
       {of.error !== undefined && <p class="problem">{of.error}</p>}
       {items.length === 0 && of.error === undefined && <p class="note">{t(of.data ? 'noneFound' : 'loading')}</p>}

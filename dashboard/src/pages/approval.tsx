@@ -6,6 +6,9 @@ import {
 } from '../../../src/apps/meters/browser.js'
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import { formatNumber } from '../format.js'
+import { InstrumentLink } from '../instrument/columns.js'
+import { byInstrument, readRegister } from '../instrument/register.js'
+import { keyStatusText } from '../instrument/status.js'
 import { useData } from '../live.js'
 import { approvalText } from '../parts/approval.js'
 import { Card } from '../parts/card.js'
@@ -15,7 +18,6 @@ import { Figure } from '../parts/figures.js'
 import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Organization } from '../parts/organization.js'
-import { InstrumentLink } from '../parts/serial-search.js'
 import { type Column, Table } from '../parts/table.js'
 import { Verdict } from '../parts/verdict.js'
 import { verifyingClient } from '../proofs.js'
@@ -90,8 +92,22 @@ function Content({ record, height }: Proven) {
   )
 }
 
+/** Reads the instruments of an approval. Only the register tells a rejection from a broken seal. */
+async function loadInstruments({ record, height }: Proven) {
+  const [found, register] = await Promise.all([
+    instrumentsOfApproval(await verifyingClient(), record, height),
+    readRegister({ approval: record.approval }),
+  ])
+  const standings = byInstrument(register?.instruments)
+  const instruments = found.instruments.map((row) => ({
+    ...row,
+    status: keyStatusText(row.status, standings.get(row.instrument)),
+  }))
+  return { ...found, instruments }
+}
+
 function Instruments({ record, height }: Proven) {
-  const found = useData(async () => instrumentsOfApproval(await verifyingClient(), record, height), record.approval)
+  const found = useData(() => loadInstruments({ record, height }), record.approval)
   return (
     <Loaded of={found}>
       {({ instruments, withoutApproval }) => (

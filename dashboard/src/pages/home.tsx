@@ -1,6 +1,7 @@
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { awaitedVotes, recentFindings, suspects, suspendedInstruments, withdrawnTypes } from '../home/attention.js'
 import { Topic } from '../home/topic.js'
+import { REGISTER_MS } from '../instrument/register.js'
 import { type Live, useCurrent } from '../live.js'
 import { nameOf } from '../names.js'
 import { healthOf } from '../parts/health.js'
@@ -15,7 +16,7 @@ const SEARCH_MS = 10_000
 export function HomePage({ live, status }: { readonly live: Live; readonly status: NodeStatus }) {
   const fuel = useCurrent(suspects, '', SEARCH_MS)
   const types = useCurrent(withdrawnTypes, '', SEARCH_MS)
-  const suspended = useCurrent(() => suspendedInstruments(live.blocks), '', SEARCH_MS)
+  const suspended = useCurrent(() => suspendedInstruments(live.blocks), '', REGISTER_MS)
   const { isGood, text } = healthOf(live, status)
   const isQuiet = status.advice === undefined && status.silentMembers.length === 0
   return (

@@ -14,7 +14,7 @@ import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
-import { Pages } from '../parts/pages.js'
+import { Pages, pagesOf } from '../parts/pages.js'
 import { type Column, Table } from '../parts/table.js'
 import { formatQuantity } from '../quantity.js'
 import { allEntries, type Entry } from '../replica.js'
@@ -199,8 +199,7 @@ const CERTIFICATES: readonly Column<Certificate>[] = [
 const Certificates = () => (
   <Card title={t('certificates')} note={t('certificatesNote')}>
     <Pages<Certificate>
-      contract="logbook"
-      name="dccs"
+      read={pagesOf('logbook', 'dccs')}
       cursorOf={({ organization, identifier }) => `${organization}/${identifier}`}
     >
       {(rows, all) => (

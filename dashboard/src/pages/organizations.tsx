@@ -2,7 +2,7 @@ import type { OrganizationRecord } from '../../../src/contracts/identity/records
 import { isoTime } from '../csv.js'
 import { formatTime } from '../format.js'
 import { Card } from '../parts/card.js'
-import { Pages } from '../parts/pages.js'
+import { Pages, pagesOf } from '../parts/pages.js'
 import { type Column, Table } from '../parts/table.js'
 import { t } from '../texts.js'
 
@@ -23,7 +23,7 @@ const COLUMNS: readonly Column<OrganizationRecord>[] = [
 
 export const OrganizationsPage = () => (
   <Card title={t('organizations')}>
-    <Pages<OrganizationRecord> contract="identity" name="organizations" cursorOf={({ id }) => id}>
+    <Pages<OrganizationRecord> read={pagesOf('identity', 'organizations')} cursorOf={({ id }) => id}>
       {(rows, all) => (
         <Table label={t('organizations')} rows={rows} keyOf={({ id }) => id} columns={COLUMNS} all={all} />
       )}

@@ -22,7 +22,7 @@ export function ProofCode({ receipt, networkId }: { readonly receipt: VerifiedRe
   return <Code text={data.digits} name={t('proof')} caption={t('proofCode')} isLarge />
 }
 
-function Code(properties: {
+export function Code(properties: {
   readonly text: string
   readonly name: string
   readonly caption: string

@@ -6,22 +6,25 @@ import { Loaded } from './loaded.js'
 
 const PAGE = 100
 
+/** Returns a function that reads a page of a query. */
+export const pagesOf =
+  <T,>(contract: string, name: string) =>
+  async (page: object): Promise<readonly T[]> =>
+    (await query<readonly T[]>(contract, name, page)).value
+
 /** A list that a contract returns in pages. */
 export function Pages<T>(properties: {
-  readonly contract: string
-  readonly name: string
+  readonly read: (page: { readonly limit: number; readonly after?: string | number }) => Promise<readonly T[]>
   /** Returns where the next page begins. */
   readonly cursorOf: (row: T) => string | number
   /** Receives the loaded rows, and a function that loads all of them. */
   readonly children: (rows: readonly T[], all: () => AsyncIterable<T>) => ComponentChildren
 }) {
-  const { contract, name, cursorOf, children } = properties
+  const { read, cursorOf, children } = properties
   const [state, setState] = useState<{ readonly data?: readonly T[]; readonly error?: string }>({})
   const [hasMore, setHasMore] = useState(false)
-  const pageAfter = async (last: T | undefined): Promise<readonly T[]> => {
-    const args = { limit: PAGE, ...(last === undefined ? {} : { after: cursorOf(last) }) }
-    return (await query<readonly T[]>(contract, name, args)).value
-  }
+  const pageAfter = (last: T | undefined): Promise<readonly T[]> =>
+    read({ limit: PAGE, ...(last === undefined ? {} : { after: cursorOf(last) }) })
   async function* all(): AsyncGenerator<T> {
     for (let page = await pageAfter(undefined); page.length > 0; page = await pageAfter(page.at(-1))) yield* page
   }

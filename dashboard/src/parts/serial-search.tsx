@@ -1,32 +1,13 @@
 import { runsPki22 } from '../../../src/apps/records/index.js'
 import { defaultKey, type InstrumentRecord, standingOf } from '../../../src/metrology/rules/pki/key-status.js'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
+import { type InstrumentRow, instrumentColumns } from '../instrument/columns.js'
+import { readStanding } from '../instrument/register.js'
 import { useData } from '../live.js'
 import { get, query } from '../replica.js'
 import { t } from '../texts.js'
 import { Loaded } from './loaded.js'
-import { Organization } from './organization.js'
-import { type Column, Table } from './table.js'
-
-export interface InstrumentRow {
-  readonly instrument: string
-  readonly type: string
-  readonly operator: string
-  readonly status: string
-  readonly keys: number
-}
-
-export const InstrumentLink = ({ id }: { readonly id: string }) => (
-  <a href={`#/instrument/${encodeURIComponent(id)}`}>{id}</a>
-)
-
-export const INSTRUMENT_COLUMNS: readonly Column<InstrumentRow>[] = [
-  { title: t('instrument'), cell: ({ instrument }) => <InstrumentLink id={instrument} /> },
-  { title: t('type'), cell: ({ type }) => type },
-  { title: t('operator'), cell: ({ operator }) => <Organization id={operator} /> },
-  { title: t('status'), cell: ({ status }) => status },
-  { title: t('keys'), cell: ({ keys }) => keys },
-]
+import { Table } from './table.js'
 
 /** The maximum number of directory pages to scan for instruments registered before pki 2.2.0 added its serial index. */
 const DIRECTORY_PAGES = 20
@@ -58,7 +39,11 @@ async function search(serial: string): Promise<Found> {
 
 /** The instruments with exactly this serial number. */
 export function WithSerial({ serial }: { readonly serial: string }) {
-  const found = useData(() => search(serial), serial)
+  const found = useData(async (): Promise<Found> => {
+    const { rows, isPartial } = await search(serial)
+    const judged = rows.map(async (row) => ({ ...row, standing: await readStanding(row.instrument) }))
+    return { rows: await Promise.all(judged), isPartial }
+  }, serial)
   return (
     <Loaded of={found}>
       {({ rows, isPartial }) => (
@@ -67,7 +52,7 @@ export function WithSerial({ serial }: { readonly serial: string }) {
             label={t('instruments')}
             rows={rows}
             keyOf={({ instrument }) => instrument}
-            columns={INSTRUMENT_COLUMNS}
+            columns={instrumentColumns(rows)}
             isFiltered
           />
           {isPartial ? <p class="note">{t('serialPartial')}</p> : null}

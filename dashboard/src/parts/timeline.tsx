@@ -1,11 +1,13 @@
-import { type InstrumentRecord, type KeyStatus, statusAt } from '../../../src/metrology/rules/pki/key-status.js'
+import { type InstrumentRecord, statusAt } from '../../../src/metrology/rules/pki/key-status.js'
+import { standingsOf } from '../../../src/metrology/rules/pki/legal-status.js'
 import { formatTime } from '../format.js'
+import { keyStatusText } from '../instrument/status.js'
 import { t } from '../texts.js'
 
 interface Period {
   readonly fromMs: number
   readonly untilMs: number
-  readonly status: KeyStatus
+  readonly status: string
 }
 
 /** The status of each key of an instrument over time, as it was known at a height. */
@@ -66,9 +68,10 @@ function periodsOf(
 ): readonly Period[] {
   const changes = [startMs, ...timesOf(record), ...record.keys.map((it) => it.validUntilMs)]
   const times = [...new Set(changes)].filter((ms): ms is number => ms !== null && ms < nowMs).sort((a, b) => a - b)
+  const standingAt = standingsOf(record, knownAtHeight)
   const periods: Period[] = []
   for (const [at, fromMs] of times.entries()) {
-    const status = statusAt(record, key, fromMs, knownAtHeight)
+    const status = keyStatusText(statusAt(record, key, fromMs, knownAtHeight), standingAt(fromMs))
     const untilMs = times[at + 1] ?? nowMs
     const last = periods.at(-1)
     if (last?.status === status) periods[periods.length - 1] = { ...last, untilMs }

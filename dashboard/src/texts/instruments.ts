@@ -224,9 +224,9 @@ export const INSTRUMENTS = {
   ],
   verifiedUntil: ['Verified until', 'Geeicht bis', 'Verificado até'],
   verificationOver: [
-    'Its verification period ended on {time}. Later readings are flagged with a finding.',
-    'Die Eichfrist endete am {time}. Spätere Messwerte erhalten einen Befund.',
-    'O prazo de verificação terminou em {time}. As leituras posteriores recebem uma observação.',
+    'Its verification period ended on {time}.',
+    'Die Eichfrist endete am {time}.',
+    'O prazo de verificação terminou em {time}.',
   ],
   lastExchange: ['Exchange', 'Gerätewechsel', 'Substituição'],
   successor: ['successor', 'Nachfolger', 'sucessor'],

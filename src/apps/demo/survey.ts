@@ -31,10 +31,10 @@ const STATIONS = 24
 /** The station that under-delivers, and by how much. */
 const SHORT_STATION = { id: '1004', shortage: 0.1 }
 /** The pump that under-delivers at an otherwise honest station. */
-const SHORT_PUMP = { station: '1001', pump: 3, shortage: 0.1 } as const
+export const SHORT_PUMP = { station: '1001', pump: 3, shortage: 0.1 } as const
 /** The busiest stations have `PUMPS` numbered pumps each. The others' receipts show no pump number. */
 const NUMBERED_STATIONS = ['1001', '1002', '1003']
-const PUMPS = 4
+export const PUMPS = 4
 const MONTHS = 6
 
 /** Returns the shortage of a refuel in a town where `shortStation` and `SHORT_PUMP` under-deliver. */

@@ -8,6 +8,7 @@ import { CoreClient, type Identity, type VerifiedReceipt } from '../../client/in
 import type { Entries } from '../../node/api/responses.js'
 import type { LocalCluster } from '../../node/cluster/local-cluster.js'
 import { createSigner } from '../../node/keys/signer.js'
+import { dispensersScene } from './dispensers.js'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
 import { fuelScene } from './fuel.js'
 import { governanceScene } from './governance.js'
@@ -24,7 +25,7 @@ import { chargeAtStation, saveSession } from './station.js'
 const PAUSE_MS = 200
 const SEED = 1
 const JOURNAL_FILE = 'demo.json'
-const SCENES: readonly Scene[] = [fuelScene, recallScene, measuringScene, logbookScene, privacyScene]
+const SCENES: readonly Scene[] = [dispensersScene, fuelScene, recallScene, measuringScene, logbookScene, privacyScene]
 
 /**
  * Submits the demo's transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations

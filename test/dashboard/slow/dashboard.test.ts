@@ -131,6 +131,12 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
   expect(await top.locator('[data-label=Verdict]').textContent()).toBe(verdict)
   expect(await top.textContent()).toContain('3 organizations, ')
   expect(await ranked.nth(1).locator('[data-label=Verdict]').textContent()).toContain(pumpVerdict)
+  await ranked.nth(1).getByRole('link').first().click()
+  const suspect = page.getByRole('region', { name: 'Instruments at this station' }).locator('tbody tr').first()
+  expect(await suspect.textContent()).toMatch(/^Pump 3: suspect.*repaired, awaiting verification$/)
+  await suspect.getByRole('link').click()
+  await page.getByRole('heading', { name: 'Repaired: may be used' }).waitFor()
+  await page.getByRole('cell', { name: 'rejected', exact: true }).waitFor()
 
   const [measuring = '', version = '', choose = '', file = '', field = '', compute = ''] = brakeTest
   await link(measuring).click()

@@ -50,7 +50,7 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     for (const [name, labels, target] of [
       ['Suspect stations and pumps', ['Posto short', 'Posto mixed, Pump 3'], 'Station sp/short'],
       ['Withdrawn types', ['T-2, heat meter'], 'withdrawn by National Metrology Institute'],
-      ['Suspended instruments', ['stopped'], 'stopped may not sign readings'],
+      ['Suspended instruments', ['stopped'], 'Must not be used: suspended'],
     ] as const) {
       await open()
       await itemsOf(name).first().waitFor()
@@ -76,7 +76,11 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     await page.unrouteAll({ behavior: 'ignoreErrors' })
   })
 
-  test('searches a bounded number of instruments, says so, and still finds a recent suspension', async () => {
+  test('before pki 2.4.0, searches a bounded number of instruments, says so, and still finds a recent suspension', async () => {
+    const json = { status: 404, code: 'runtime/unknown-query', detail: 'pki has no query register' }
+    await page.route('**/v1/query/pki/register*', (route) =>
+      route.fulfill({ status: 404, contentType: 'application/problem+json', json }),
+    )
     await page.route('**/v1/query/pki/instruments', (route) => {
       const first = Number(route.request().postDataJSON().after ?? 0) + 1
       const value = Array.from({ length: 100 }, (_, i) => ({ instrument: `${first + i}`, status: 'active' }))
@@ -85,6 +89,9 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     await open()
     await topic('Suspended instruments').getByText('Only the first 1,000 were searched.').waitFor()
     await itemsOf('Suspended instruments').getByText('stopped').waitFor()
+    await page.unroute('**/v1/query/pki/instruments')
+    await open('instruments')
+    await page.getByRole('row', { name: /^stopped .* suspended 1$/ }).waitFor()
     await page.unrouteAll({ behavior: 'ignoreErrors' })
   })
 

@@ -1,0 +1,119 @@
+import type { ComponentChildren } from 'preact'
+import { caseNameOf, casesOf, type SuspensionCase } from '../../../src/metrology/rules/pki/cases.js'
+import type { HistoryEntry, InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
+import { isoTime } from '../csv.js'
+import { formatDayFrom, formatLastDay, formatPpm, formatTime } from '../format.js'
+import { Card } from '../parts/card.js'
+import { Time } from '../parts/cells.js'
+import { Organization } from '../parts/organization.js'
+import { type Column, PlainTable, Table } from '../parts/table.js'
+import { t } from '../texts.js'
+import { InstrumentLink } from './columns.js'
+
+/** An instrument's open cases and its history. */
+
+const keyColumns = <T extends { readonly key: number | null }>({ keys }: InstrumentRecord): readonly Column<T>[] =>
+  keys.length === 0 ? [] : [{ title: t('key'), cell: ({ key }) => key ?? t('all') }]
+
+export function OpenCases({ record }: { readonly record: InstrumentRecord }) {
+  const cases = casesOf(record)
+  if (cases.length === 0) return null
+  const columns: readonly Column<SuspensionCase>[] = [
+    { title: t('case'), cell: ({ name }) => name || '–' },
+    ...keyColumns<SuspensionCase>(record),
+    { title: t('by'), cell: ({ by }) => <Organization id={by} /> },
+    { title: t('since'), cell: ({ sinceMs }) => <Time ms={sinceMs} /> },
+    { title: t('reason'), cell: ({ entries }) => [...new Set(entries.map(({ reason }) => reason))].join('; ') },
+    { title: t('eventDetail'), cell: ({ reserved }) => reserved && t('reservedSuspension') },
+  ]
+  return (
+    <Card title={t('openCases')}>
+      <PlainTable rows={cases} keyOf={({ key, by, name }) => `${key} ${by} ${name}`} columns={columns} />
+    </Card>
+  )
+}
+
+/** Returns the other instrument of an exchange. */
+export function exchangeOf({ event, successor, predecessor }: HistoryEntry) {
+  const other = successor ?? predecessor
+  if (other === undefined) return undefined
+  return (
+    <span>
+      {t(event === 'exchanged' ? 'successor' : 'predecessor')} <InstrumentLink id={other} />
+    </span>
+  )
+}
+
+const labelled = (label: string, value: string | null | undefined) => value && `${label} ${value}`
+
+/** Returns an event's details, other than its time. */
+function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
+  const closed = new Set(it.closes?.flatMap((position) => history[position] ?? []).map(caseNameOf))
+  const replaced = it.previousSeals?.length ? `${it.previousSeals.join(', ')} → ` : ''
+  const details = [
+    labelled(t('case'), it.case ?? [...closed].join(', ')),
+    it.reserved && t('reservedSuspension'),
+    it.event === 'lifted' && t('stillSuspended'),
+    it.untilMs !== undefined && t('untilTime', { time: formatLastDay(it.untilMs) }),
+    it.dueMs !== undefined && t('deadline', { day: formatLastDay(it.dueMs) }),
+    it.errorPpm !== undefined && `${t('measuredError')} ${formatPpm(it.errorPpm)}`,
+    labelled(t('certificateNumber'), it.certificate),
+    labelled(t('repairer'), it.repairer),
+    it.seals?.length && `${t('seals')} ${replaced}${it.seals.join(', ')}`,
+    labelled(t('place'), it.place),
+    labelled(t('pump'), it.pump),
+    labelled(t('holder'), it.holder),
+    it.withdraws !== undefined && t('withdrawsEntry', { entry: it.withdraws }),
+    it.to !== undefined && `${it.from || '–'} → ${it.to}`,
+    it.serial !== undefined && `${t('serial')} ${it.previousSerial ?? '–'} → ${it.serial}`,
+    it.previousSinceMs !== undefined && t('endorsedBefore', { time: formatTime(it.previousSinceMs) }),
+  ]
+  return details.filter(Boolean).join('; ')
+}
+
+type Row = HistoryEntry & { readonly position: number; readonly isWithdrawn: boolean }
+
+const struck = (cell: (row: Row) => ComponentChildren) => (row: Row) =>
+  row.isWithdrawn ? <s>{cell(row)}</s> : cell(row)
+
+const dateOf = ({ sinceMs, latestMs }: Row) =>
+  latestMs === undefined ? <Time ms={sinceMs} /> : <time dateTime={isoTime(sinceMs)}>{formatDayFrom(sinceMs)}</time>
+
+/** Lists the entries that somebody submitted, with the latest date first. */
+export function History({ record }: { readonly record: InstrumentRecord }) {
+  const { history } = record
+  const withdrawn = new Set(history.map(({ withdraws }) => withdraws))
+  const rows = history
+    .flatMap((it, position) => (it.derived ? [] : { ...it, position, isWithdrawn: withdrawn.has(position) }))
+    .sort((a, b) => b.sinceMs - a.sinceMs || (b.order ?? 0) - (a.order ?? 0) || b.position - a.position)
+  const nameOf = struck(({ event }) => t(`event-${event}`))
+  const columns: readonly Column<Row>[] = [
+    {
+      title: t('eventName'),
+      cell: (row) => (
+        <strong>
+          {nameOf(row)} {row.isWithdrawn && `(${t('entryWithdrawn')})`}
+        </strong>
+      ),
+      csv: ({ event }) => ({ [t('eventName')]: event }),
+    },
+    ...keyColumns<Row>(record),
+    { title: t('by'), cell: struck(({ by }) => <Organization id={by} />) },
+    { title: t('since'), cell: struck(dateOf) },
+    { title: t('height'), cell: ({ height }) => <a href={`#/block/${height}`}>{height}</a> },
+    { title: t('reason'), cell: struck(({ reason }) => reason) },
+    { title: t('eventDetail'), cell: struck((row) => exchangeOf(row) ?? detailsOf(row, history)) },
+    {
+      title: t('entryNumber'),
+      cell: ({ position }) => position,
+      csv: (row) => ({ [t('entryNumber')]: String(row.position), [t('entryWithdrawn')]: String(row.isWithdrawn) }),
+    },
+  ]
+  return (
+    <div class="history">
+      <Card title={t('history')}>
+        <Table label={t('history')} rows={rows} keyOf={({ position }) => position} columns={columns} />
+      </Card>
+    </div>
+  )
+}

@@ -1,0 +1,33 @@
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
+import type { LegalStanding, LegalStatus } from '../../../src/metrology/rules/pki/legal-status.js'
+import { formatDayFrom, formatLastDay, formatTime } from '../format.js'
+import { Mark } from '../parts/mark.js'
+import { t } from '../texts.js'
+
+/** Words an instrument's legal status, for its own page and for lists. */
+
+/** Returns whether an instrument may be used, or `undefined` if that is unknown. */
+const mayBeUsed = (status: LegalStatus): boolean | undefined =>
+  status === 'unknown' ? undefined : status === 'verified' || status === 'repaired'
+
+/** For example "verified until Dec 31, 2027", or "rejected". */
+export const statusText = ({ status, untilMs }: Pick<LegalStanding, 'status' | 'untilMs'>): string =>
+  status === 'verified' && untilMs !== null
+    ? t('verifiedUntilDay', { day: formatLastDay(untilMs) })
+    : t(`legal-${status}`)
+
+export const StatusMark = ({ of }: { readonly of: LegalStanding }) => (
+  <Mark isGood={of.status === 'repaired' ? undefined : mayBeUsed(of.status)} isWarning={of.status === 'repaired'}>
+    {statusText(of)}
+  </Mark>
+)
+
+/** A rejection bars an instrument's keys as a broken seal does, so their status alone would name the wrong cause. */
+export const keyStatusText = (status: string, standing: LegalStanding | undefined): string =>
+  status === 'seal-broken' && standing?.condition === 'rejected' ? 'rejected' : status
+
+/** Formats when an event took effect, as a day if the record knows only that. */
+export const sinceText = ({ history }: InstrumentRecord, sinceMs: number): string =>
+  history.some((it) => it.sinceMs === sinceMs && it.latestMs !== undefined)
+    ? formatDayFrom(sinceMs)
+    : formatTime(sinceMs)
