@@ -7,6 +7,7 @@ import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.js'
 import { verifiedUntilMs } from '../../metrology/rules/pki/legal-life.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import { Registry } from './lists/registry.js'
+import { listRegister } from './register-list.js'
 
 /** Finds all instruments of a type approval, with any version of `pki`. */
 
@@ -37,6 +38,35 @@ export async function instrumentsOfApproval(
   record: ApprovalRecord,
   minHeight: Height,
 ): Promise<ApprovedInstruments> {
+  const [keyed, keyless] = await Promise.all([
+    withKeys(client, record, minHeight),
+    withoutKeys(client, record.approval, minHeight),
+  ])
+  const instruments = [...keyed.instruments, ...keyless].sort((a, b) => (a.instrument < b.instrument ? -1 : 1))
+  return { ...keyed, instruments }
+}
+
+/** Returns the instruments whose registers give exactly this text as the approval. Their status is the legal one. */
+async function withoutKeys(client: CoreClient, approval: string, minHeight: Height): Promise<ApprovedInstrument[]> {
+  try {
+    // Only their ids contain `::`, which keeps the instruments with keys out of the answer.
+    const { instruments } = await listRegister(client, { approval, search: '::', timeMs: Date.now() }, minHeight)
+    return instruments
+      .filter(({ registrar }) => registrar !== null)
+      .map(({ instrument, serial, operator, status, untilMs }) => ({
+        instrument,
+        serial,
+        operator: operator ?? '',
+        status,
+        verifiedUntilMs: untilMs,
+      }))
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'runtime/unknown-query') return []
+    throw error
+  }
+}
+
+async function withKeys(client: CoreClient, record: ApprovalRecord, minHeight: Height): Promise<ApprovedInstruments> {
   const { approval } = record
   try {
     return await allPages((after) =>

@@ -1,8 +1,13 @@
-import { approvalStatus, approvalText, instrumentsOfApproval } from '../../../apps/meters/index.js'
+import { approvalStatus, approvalText, instrumentsOfApproval, listRegister } from '../../../apps/meters/index.js'
+import { defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../entries/client.js'
 import { printResult, say } from '../../output.js'
+import { listByStatus } from './list-register.js'
 import { grouped } from './shown-tally.js'
+
+const NOT_ON_LEDGER: readonly string[] = ['pki/unknown-approval', 'runtime/invalid-arguments']
 
 interface Selection {
   readonly after: string | undefined
@@ -20,7 +25,18 @@ export async function listApproval(
   json: boolean | undefined,
 ): Promise<void> {
   const minHeight = await client.height()
-  const record = await client.query('pki', 'typeApproval', { approval }, { minHeight })
+  const record = await client
+    .query('pki', 'typeApproval', { approval }, { minHeight })
+    .catch(async (error: unknown) => {
+      // A register's approvals need not be on the ledger.
+      const named = await listRegister(client, { approval, timeMs: Date.now(), limit: 1 }, minHeight).catch(
+        () => undefined,
+      )
+      if (!(error instanceof EtalonError && NOT_ON_LEDGER.includes(error.code) && named?.instruments.length))
+        throw error
+    })
+  if (record === undefined)
+    return await listByStatus(client, { approval, csv: true, ...defined({ after: after || undefined, json }) }, limit)
   const { instruments: all, withoutApproval } = await instrumentsOfApproval(client, record, minHeight)
   const instruments = all.filter(({ instrument }) => instrument > after).slice(0, limit)
   const typeApproval = approvalStatus(record)

@@ -1,8 +1,12 @@
-import { reading } from '../../command.js'
+import { Registry } from '../../../apps/meters/index.js'
+import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
+import { authorityOf } from '../../../metrology/rules/pki/register.js'
+import { collect, reading } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
 import { listApproval } from './list-approval.js'
+import { FILTERS, listByStatus } from './list-register.js'
 
 /** Largest value of `--limit`: one page of the query. */
 const LIMIT_MAX = 100
@@ -14,27 +18,56 @@ const UNPROVEN = 'this answer carries no proof; `etalon meter show` reads one in
 
 /** Lists the registered instruments. */
 export const list = reading('list')
-  .description('list the registered instruments')
-  .option('--limit <n>', 'maximum number of instruments; with --approval, all are listed by default', '100')
+  .description('list the registered instruments, or those with a legal status, a due date or a place')
+  .option(
+    '--limit <n>',
+    'maximum number of instruments; with --csv or a filter other than --serial, all are listed by default',
+    '100',
+  )
   .option('--after <instrument>', 'continue after this id')
   .option('--serial <text>', 'only those with exactly this serial number')
   .option('--approval <id>', 'only those with this type approval, as CSV for commands that take --list')
+  .option(
+    '--status <status>',
+    `only those with this legal status; may be repeated: ${LEGAL_STATUSES.join(', ')}`,
+    collect,
+  )
+  .option(
+    '--due <month>',
+    'only those that need a repair or a verification by the end of this month or day, such as 2027-01',
+  )
+  .option('--place <reference>', 'only those at this place, or within it, as north/7 is within north')
+  .option('--pump <n>', 'only those of this pump')
+  .option('--registrar <organization>', "only those in this authority's register")
+  .option('--type <type>', 'only those of exactly this type')
+  .option('--csv', 'print CSV, for spreadsheets and for commands that take --list')
   .action(async (options, command) => {
-    const { approval, after } = options
-    if (approval !== undefined) {
-      if (options.serial !== undefined) throw usage('--approval cannot be used with --serial', 'Use one of them.')
+    const { approval, after, csv, json } = options
+    if (csv && json) throw usage('--csv cannot be used with --json', 'Use one of them.')
+    const filter = [...FILTERS, 'approval' as const, 'csv' as const].find((it) => options[it] !== undefined)
+    if (filter !== undefined) {
+      if (options.serial !== undefined) throw usage(`--${filter} cannot be used with --serial`, 'Use one of them.')
       const isLimited = command.getOptionValueSource('limit') !== 'default'
       const limit = isLimited ? readInteger('--limit', options.limit, 1, LISTED_MAX) : undefined
-      await listApproval(readerOf(options), approval, { after, limit }, options.json)
+      if (filter === 'approval' && approval !== undefined)
+        await listApproval(readerOf(options), approval, { after, limit }, json)
+      else await listByStatus(readerOf(options), options, limit)
       return say(UNPROVEN)
     }
     const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
     const page = { limit, ...(after === undefined ? {} : { after }) }
     const client = readerOf(options)
     const { serial } = options
-    const instruments = await (serial === undefined
+    const found = await (serial === undefined
       ? client.query('pki', 'instruments', page)
       : client.query('pki', 'bySerial', { serial, ...page }))
+    // These queries give the status of a key, so an instrument without keys gets its legal status instead.
+    const keyless = found.flatMap(({ instrument }) => (authorityOf(instrument) === undefined ? [] : instrument))
+    const records = await new Registry(client, 0, new AbortController().signal).records(keyless)
+    const instruments = found.map((it) => {
+      const record = records[keyless.indexOf(it.instrument)]
+      return record?.registration === undefined ? it : { ...it, status: legalStatusAt(record, Date.now()).status }
+    })
     if (serial !== undefined && instruments.length === 0) say(UNLISTED)
     const rows = instruments.map(({ instrument, type, operator, status }) => [instrument, type, operator, status])
     const text = rows.length === 0 ? 'no instruments' : columns([['instrument', 'type', 'operator', 'status'], ...rows])

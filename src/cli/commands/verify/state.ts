@@ -12,14 +12,17 @@ import { approvalText } from '../../../apps/meters/index.js'
 import { approvalNotice } from '../../../apps/records/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
+import { blockTimeOf } from '../../../client/reads/state-file.js'
 import { instrumentStateKey, readStateFile } from '../../../entries/client.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import type { Check } from '../../check.js'
 import { printResult, say, usage } from '../../output.js'
 import { escaped, indent } from '../../table.js'
 import { fuelText } from '../../text/fuel-text.js'
 import { valueText } from '../../text/value-text.js'
+import { standingText } from '../meter/instrument-text.js'
 import type { VerifyOptions } from './options.js'
 
 /**
@@ -36,7 +39,9 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
       'Omit it, or pass a file written by `etalon fuel verdict --out`.',
     )
   }
-  const notice = approvalNotice(key.startsWith(instrumentStateKey('')) ? (value as InstrumentRecord) : undefined)
+  const record = key.startsWith(instrumentStateKey('')) ? (value as InstrumentRecord | undefined) : undefined
+  const notice = approvalNotice(record)
+  const legalStatus = record && legalStatusOf(record, blockTimeOf(nativeSuite.sha256, text))
   const result = {
     valid: true,
     key,
@@ -44,12 +49,17 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
     ...(present ? { value } : {}),
     height,
     fuel,
+    legalStatus,
     ...notice,
     ...check.finish(),
   }
   if (fuel === undefined) {
     const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
-    printResult(json, result, present ? `${title}\n${indent(valueText(value))}` : title)
+    const status =
+      legalStatus &&
+      `legal status at ${timeText(legalStatus.timeMs)}, the time of that block: ${standingText(legalStatus)}`
+    const details = [present && valueText(value), status].flatMap((it) => (it ? indent(it) : []))
+    printResult(json, result, [title, ...details].join('\n'))
     if (notice.typeApproval !== undefined) say(`type approval ${approvalText(notice.typeApproval)}`)
     return
   }
@@ -62,6 +72,8 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
   }
   printResult(json, result, `valid\n${fuelText(report)}`)
 }
+
+const legalStatusOf = (record: InstrumentRecord, timeMs: number) => ({ timeMs, ...legalStatusAt(record, timeMs) })
 
 function reportOf(fuel: FuelEvidence): FuelReport {
   if (fuel.kind === 'station') {
