@@ -22,7 +22,7 @@ const pumps = async (paths, options = {}) => (await readStatement(paths, options
 
 describe('the pump column of a statement', () => {
   it.each(
-    `Pump|Pump Number|PUMP_NO|Pump #|Fuel Pump ID|Dispenser|Fueling Position|Zapfsäule|Säulen-Nr.|Zapfsaeulennummer|Bomba|Nº da bomba|Bico|N° de pompe|Surtidor|Numero erogatore|Pompnummer`.split(
+    `Pump|Pump Number|PUMP_NO|Pump #|Fuel Pump ID|Dispenser|Fueling Position|Zapfsäule|Säulen-Nr.|Zapfsaeulennummer|Bomba|Nº da bomba|N° de pompe|Surtidor|Numero erogatore|Pompnummer`.split(
       '|',
     ),
   )('is found under "%s"', async (title) => {
@@ -30,15 +30,20 @@ describe('the pump column of a statement', () => {
   })
 
   it.each(
-    'Pump price|Pump ($)|Pump (gal)|Pump Gallons|Pump total|Pay at pump|Preço bomba|Prix pompe|Hose|Nozzle'.split('|'),
+    'Pump price|Pump ($)|Pump (gal)|Pump Gallons|Pump total|Pay at pump|Preço bomba|Prix pompe|Hose|Nozzle|Bico'.split(
+      '|',
+    ),
   )('is not found under "%s"', async (title) => {
     expect(await pumps([statement(['3'], title)])).toEqual([undefined])
   })
 
-  it('is preferred to a nozzle column, whose use is noted', async () => {
+  it('is never a nozzle column, except to reproduce an older report', async () => {
     expect(await pumps([statement(['11;3'], 'Bico;Bomba')])).toEqual(['3'])
     const { files } = await readStatement([statement(['11'], 'Bico')])
-    expect(files[0].notes).toEqual(['"Bico" numbers nozzles, so each nozzle counts as a pump'])
+    expect(files[0].notes).toEqual(['"Bico" numbers nozzles, not pumps, so the refuels count only for their stations'])
+    const path = statement(['11'], 'Bico')
+    await expect(pumps([path], { column: ['pump=Bico'] })).rejects.toThrow('numbers nozzles, not pumps')
+    expect(await pumps([path], { reading: 4 })).toEqual(['11'])
   })
 
   it('can be chosen or ignored with --column', async () => {
@@ -103,6 +108,11 @@ describe('the pump of a refuel with several rows', () => {
   })
 })
 
+it("reads a statement with a spreadsheet's serial dates", async () => {
+  const { refuels } = await readStatement([file(HEADER, 'T1;46091,25;7;Diesel;41,5;1000')])
+  expect(refuels).toMatchObject([{ timeMs: Date.UTC(2026, 2, 10, 6) }])
+})
+
 describe("a driver's note", () => {
   it.each([
     'pump 3',
@@ -116,7 +126,7 @@ describe("a driver's note", () => {
     'Säule 3',
     'Säule 3'.normalize('NFD'),
     'Zapfsaeule Nr. 3',
-    'bomba nº 3 bico 11',
+    'bomba nº 3',
     'pompe n°3',
     'surtidor 3',
     'erogatore 3',
@@ -141,6 +151,11 @@ describe("a driver's note", () => {
     'Wasserpumpe 120',
     'heatpump 3',
     'bico 3',
+    'bomba 3 bico 11',
+    'pump 3, 4',
+    'pump 3 (maybe 4)',
+    'Säule 3 bzw. 4',
+    '2 or pump 3',
   ])('names no pump in %j', (note) => {
     expect(pumpInNote(note)).toBeUndefined()
   })

@@ -75,6 +75,23 @@ export function expandCompactDate(cell: string, form: RegExp): string | undefine
   return hour === undefined ? date : `${date}T${hour}:${minute}:${second}${offset}`
 }
 
+/**
+ * Day 0 in each of a spreadsheet's date systems. The 1900 system includes the nonexistent 29 February 1900, so its epoch
+ * is correct only from March 1900 on.
+ */
+export const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
+
+/**
+ * Converts a spreadsheet's serial date to ISO 8601, or returns `undefined` if the cell is none. Its fraction is the time
+ * of day, which is rounded to seconds.
+ */
+export function serialDate(cell: string, epoch: 1900 | 1904): string | undefined {
+  if (!/^(?:\d{5}|2958465)(?:[.,]\d+)?$/.test(cell)) return undefined
+  const days = Number(cell.replace(',', '.'))
+  const iso = new Date(EPOCH_MS[epoch] + Math.round(days * 86_400) * 1_000).toISOString()
+  return iso.slice(0, Number.isInteger(days) ? 10 : 19)
+}
+
 /** Parses a cell that holds only a time of day, and returns the milliseconds since midnight. */
 export function readClock(cell: string): number | undefined {
   return readDate(`1970-01-01 ${cell}`, 'dmy')?.ms

@@ -1,5 +1,6 @@
 import { format, getFormatDateInfo, getFormatInfo, isValidFormat, tokenize } from 'numfmt'
 import { DAY_MS } from '../../../base/units.js'
+import { EPOCH_MS } from '../table/dates.js'
 
 /**
  * Formats a workbook's numbers as locale-independent text. A cell's format determines whether its number is a date, an
@@ -8,11 +9,6 @@ import { DAY_MS } from '../../../base/units.js'
 
 export type NumberText = (value: number) => string
 
-/**
- * Day 0 in each date system. The 1900 system includes the nonexistent 29 February 1900, so its epoch is correct only
- * from March 1900 on.
- */
-export const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
 const END_MS = Date.UTC(10_000, 0, 1)
 
 /** Returns the formatter for a number format such as `0.00` or `dd.mm.yyyy`. */

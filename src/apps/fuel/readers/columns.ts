@@ -2,6 +2,7 @@ import { usage } from '../../../base/errors.js'
 import { unmarked } from '../../../metrology/formats/spreadsheet.js'
 import { isBlank, isSpreadsheetError } from '../../common/table/numbers.js'
 import { badTable, type Row } from '../../common/table/records.js'
+import { isRowNumberTitle } from '../../common/table/row-numbers.js'
 import { columnNamed, plainTitle, titleList } from '../../common/table/table.js'
 
 /** Finds the columns of a fuel statement or a station register by their titles. */
@@ -54,7 +55,7 @@ export class Columns<Role extends string> {
     this.header = header
     for (const [role, title] of chosen) if (title !== '') this.#indexes.set(role, columnNamed(header.cells, title))
     const taken = new Set(this.#indexes.values())
-    const keys = header.cells.map((cell, i) => (taken.has(i) ? '' : keyOf(cell)))
+    const keys = header.cells.map((cell, i) => (taken.has(i) || isRowNumberTitle(cell) ? '' : keyOf(cell)))
     for (const role of roles.filter((it) => !chosen.has(it))) {
       const found = titlesOf(role).map((title) => keys.indexOf(keyOf(title)))
       const index = found.find((it) => it >= 0)

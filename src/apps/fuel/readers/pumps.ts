@@ -19,11 +19,12 @@ function titleTest(words: string): (title: string) => boolean {
 }
 
 export const isPumpTitle = titleTest(`${PUMP_WORDS}|fuell?ingpo(?:int|sition)`)
-/**
- * Brazilian stations number their nozzles across the whole forecourt, so that number identifies a meter too. Elsewhere,
- * a hose or nozzle number starts again at each pump, and is not read.
- */
-export const isNozzleTitle = titleTest('bico')
+/** A pump has several nozzles, so a nozzle's number is often that of another pump. */
+export const isNozzleTitle = titleTest(
+  'bico|nozzle|hose|(?:zapf)?pistole|zapfventil|pistolet|pistola|manguera|mangueira',
+)
+/** The only nozzle column that version 4 of the rules read, as pumps. */
+export const isBicoTitle = titleTest('bico')
 
 /**
  * Returns the pump number in a cell, which is 1 to 999. Terminals pad it with zeros, and spreadsheets add decimals.
@@ -45,10 +46,11 @@ export class PumpColumn {
     return undefined
   }
 
-  /** Returns the warnings about the column, which has the given title. */
-  notes(title: string): string[] {
+  /** Returns the warnings about the column. @param nozzles the title of a column of nozzles, if there is none of pumps */
+  notes(nozzles: string | undefined): string[] {
     const notes: string[] = []
-    if (isNozzleTitle(title)) notes.push(`${quoted(title)} numbers nozzles, so each nozzle counts as a pump`)
+    if (nozzles !== undefined)
+      notes.push(`${quoted(nozzles)} numbers nozzles, not pumps, so the refuels count only for their stations`)
     if (this.#invalid > 0) {
       const rows = this.#invalid === 1 ? '1 row counts' : `${this.#invalid} rows count`
       notes.push(`${rows} only for the station, because the pump is not a number from 1 to 999 (${this.#example})`)

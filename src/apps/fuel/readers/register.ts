@@ -3,9 +3,11 @@ import { CsvError, parse } from 'csv-parse/sync'
 import { Id } from '../../../contracts/fuel/arguments.js'
 import { LISTING_LENGTHS_MAX } from '../../../contracts/fuel/v1-1/arguments.js'
 import {
+  badTable,
   CSV_DIALECT,
   HEAD_LINES_MAX,
   LINE_BREAK,
+  quoted,
   type Row,
   readTableText,
   refuseBinary,
@@ -13,6 +15,7 @@ import {
   separatorOf,
   withPathInErrors,
 } from '../../common/table/records.js'
+import { countsRows, isBareIdTitle } from '../../common/table/row-numbers.js'
 import { whyNoData, widthOf } from '../../common/table/table.js'
 import { Columns, plainText, type Titles } from './columns.js'
 import { LeftOut, noRows } from './left-out.js'
@@ -113,6 +116,7 @@ function registerOf(rows: readonly Row[], titles: Titles<Role>, named: readonly 
     return first.address === address && first.city === city ? 'repeats a station' : 'repeats an id with another address'
   }
   const body = rows.filter(({ line }) => line > header.line).map((row) => withoutWebAddress(row, header))
+  if (!named.some((it) => it.startsWith('id='))) refuseRowNumbers(columns, body)
   const given = body.map((row) => entryOf(row, columns))
   const all = columns.has('id') ? given : withIds(given)
   for (const [i, row] of body.entries()) {
@@ -126,6 +130,26 @@ function registerOf(rows: readonly Row[], titles: Titles<Role>, named: readonly 
   }
   if (entries.size === 0) throw noRows('a station', leftOut)
   return { entries: [...entries.values()], rows: kept, columns, leftOut }
+}
+
+/** @throws EtalonError `cli/bad-table` if the column `id` counts the rows, and another one may hold the real ids */
+function refuseRowNumbers(columns: Columns<Role>, body: readonly Row[]): void {
+  const { header, used } = columns
+  const ids = body.filter((row) => whyNoData(row, header) === undefined).map((row) => columns.cell(row, 'id'))
+  if (!isBareIdTitle(columns.title('id')) || !countsRows(ids)) return
+  const other = header.cells.find(
+    (it) =>
+      !Object.values(used).includes(it) &&
+      /^(?:store|station|site|shop|facility|permit|licen[cs]e|business) ?(?:id|no|nr|number|code)$|^(?:code|codigo)$/.test(
+        plainText(it),
+      ),
+  )
+  if (other === undefined) return
+  throw badTable(
+    `the column ${quoted(columns.title('id'))} counts the rows, so it is not taken as the id`,
+    `Name the column whose ids stay the same in every edition, as in --column ${quoted(`id=${other}`)}.`,
+    header.line,
+  )
 }
 
 /** Derives ids from addresses, which survive a change of owner. If stations share an address, the name is included. */
@@ -179,8 +203,8 @@ function registerRows(text: string): Row[] {
   const lines = text.split(LINE_BREAK)
   const delimiter = separatorOf(lines)
   const ofLine = (line: string, i: number): Row[] => {
-    const [quoted] = (line.includes('"') ? properRows(line, delimiter) : undefined) ?? []
-    const row = rowOf(quoted?.cells ?? line.split(delimiter), i + 1)
+    const [proper] = (line.includes('"') ? properRows(line, delimiter) : undefined) ?? []
+    const row = rowOf(proper?.cells ?? line.split(delimiter), i + 1)
     return row === undefined ? [] : [row]
   }
   return properRows(lines.join('\n'), delimiter) ?? lines.flatMap(ofLine)

@@ -1,8 +1,8 @@
-import type { Row } from '../../common/table/records.js'
+import { badTable, quoted, type Row } from '../../common/table/records.js'
 import { plainTitle } from '../../common/table/table.js'
 import { Columns, type Forms, type Titles } from './columns.js'
 import { PLACE_FORMS, PLACE_TITLES } from './places.js'
-import { isNozzleTitle, isPumpTitle } from './pumps.js'
+import { isBicoTitle, isNozzleTitle, isPumpTitle } from './pumps.js'
 import type { Reading } from './reading.js'
 
 /** The columns of a statement. */
@@ -74,7 +74,12 @@ export function columnsOf(head: readonly Row[], named: readonly string[], readin
   if (reading < 4) return columnsWith(TITLES, head, named, reading)
   const columns = columnsWith({ ...TITLES, pump: '' }, head, named, reading)
   if (isBill(columns) && !named.includes('pump=')) {
-    for (const isTitle of [isPumpTitle, isNozzleTitle]) columns.claim('pump', isTitle)
+    columns.claim('pump', isPumpTitle)
+    if (reading === 4) columns.claim('pump', isBicoTitle)
+  }
+  if (reading > 4 && isNozzleTitle(columns.title('pump'))) {
+    const remedy = 'Omit --column pump, or add a column with the number of the pump that each nozzle belongs to.'
+    throw badTable(`${quoted(columns.title('pump'))} numbers nozzles, not pumps`, remedy, columns.header.line)
   }
   return columns
 }

@@ -1,4 +1,4 @@
-import type { DateOrder } from '../../common/table/dates.js'
+import { type DateOrder, serialDate } from '../../common/table/dates.js'
 import { badTable, type Row } from '../../common/table/records.js'
 import { whyNoData, widthOf } from '../../common/table/table.js'
 import type { TableFile } from '../../common/table/table-file.js'
@@ -6,7 +6,7 @@ import { type Columns, plainText } from './columns.js'
 import { noRows } from './left-out.js'
 import { type Place, placeKey, placeLabel, plainNumber, refuseRounded } from './places.js'
 import { type Product, productReader } from './products.js'
-import { PumpColumn, withAgreedPumps } from './pumps.js'
+import { isNozzleTitle, PumpColumn, withAgreedPumps } from './pumps.js'
 import type { Reading } from './reading.js'
 import type { FileRefuels, Refuel, StatementFile } from './refuel.js'
 import type { Role } from './statement-columns.js'
@@ -79,7 +79,8 @@ export class RowReader {
       else {
         this.#rows += 1
         partials.push(refuel)
-        times.add(columns.cell(row, 'date'), columns.cell(row, 'time'))
+        const date = columns.cell(row, 'date')
+        times.add((this.#reading >= 5 && serialDate(date, 1900)) || date, columns.cell(row, 'time'))
         for (const role of roles) texts[role].push(columns.cell(row, role))
       }
       if (this.#rows > STATEMENT_ROWS_MAX) {
@@ -90,7 +91,7 @@ export class RowReader {
     if (!read.refuels.some(({ litres }) => litres > 0 || !file.isBill)) {
       throw noRows(file.isBill ? 'a refuel with a volume' : 'a refuel', file.leftOut)
     }
-    file.notes.push(...pumps.notes(columns.title('pump')))
+    file.notes.push(...pumps.notes(columns.has('pump') ? undefined : columns.header.cells.find(isNozzleTitle)))
     return read
   }
 

@@ -7,7 +7,7 @@ import { remedyOf } from '../../../contracts/remedies.js'
 import type { Say } from '../../common/progress.js'
 import { plainNumber } from '../readers/places.js'
 import type { RegisterEntry } from '../readers/register.js'
-import { hasNewOwner, registerId } from './matching.js'
+import { addressKey, hasNewOwner, isElsewhere, registerId } from './matching.js'
 
 /** Reads a region's station list from the ledger, and synchronizes it with a register. */
 
@@ -47,11 +47,20 @@ export async function readListings(client: CoreClient, region: string): Promise<
 
 type Change = RegisterEntry & { readonly closed: boolean; readonly newOwner?: boolean }
 
+/** An id that a register gives to another address than the ledger does. */
+interface Move {
+  readonly from: StationListing
+  readonly to: RegisterEntry
+  /** Whether another station is listed at the new address, as happens when the ids are row numbers. */
+  readonly isTaken: boolean
+}
+
 export interface ImportPlan {
   readonly added: readonly Change[]
   readonly updated: readonly Change[]
   /** The subset of `updated` that seems to have a new owner. */
   readonly sold: ReadonlySet<Change>
+  readonly moves: readonly Move[]
   readonly unchanged: number
   /** Changes that would close the stations that are open on the ledger but missing from the register. */
   readonly missing: readonly Change[]
@@ -65,6 +74,8 @@ export function planImport(entries: readonly RegisterEntry[], listings: readonly
   const added: Change[] = []
   const updated: Change[] = []
   const sold = new Set<Change>()
+  const moves: Move[] = []
+  const addresses = new Set(listings.map(addressKey))
   for (const entry of entries) {
     const listed = rest.get(plainNumber(entry.id))
     rest.delete(plainNumber(entry.id))
@@ -73,13 +84,15 @@ export function planImport(entries: readonly RegisterEntry[], listings: readonly
       const change = { ...entry, id: registerId(listed), closed: false }
       updated.push(change)
       if (hasNewOwner(listed, entry)) sold.add(change)
+      const isTaken = addressKey(entry) !== addressKey(listed) && addresses.has(addressKey(entry))
+      if (isTaken || isElsewhere(listed, entry)) moves.push({ from: listed, to: entry, isTaken })
     }
   }
   const missing = [...rest.values()].flatMap((listing) => {
     const { station: _, closed, ...fields } = listing
     return closed ? [] : [{ ...fields, id: registerId(listing), closed: true }]
   })
-  return { added, updated, sold, unchanged: entries.length - added.length - updated.length, missing }
+  return { added, updated, sold, moves, unchanged: entries.length - added.length - updated.length, missing }
 }
 
 /** @throws EtalonError with the contract's code if it refused the call */

@@ -33,8 +33,9 @@ const wordsOf = (text: string): string[] =>
     .split(' ')
     .map((word) => ABBREVIATIONS.get(word) ?? word)
 
-const addressKey = ({ address, city }: Place | StationListing): string =>
-  `${wordsOf(address).join(' ')}|${plainText(city)}`
+type Address = Pick<Place, 'address' | 'city'>
+
+export const addressKey = ({ address, city }: Address): string => `${wordsOf(address).join(' ')}|${plainText(city)}`
 
 const cityWords = ({ name, address, city }: Place | StationListing): string[] =>
   [...new Set(wordsOf(`${name} ${address}`))]
@@ -58,6 +59,12 @@ export function hasNewOwner(before: StationListing, now: Pick<StationListing, 'n
   const [old, current] = [before, now].map(({ taxId }) => plainNumber(taxId.replaceAll(/\D/g, '')))
   if (old !== '' && current !== '') return old !== current
   return shareNoWord(before.name, now.name) || shareNoWord(before.address, now.address)
+}
+
+/** Returns whether two addresses differ by more than their spelling, or than details that only one of them has. */
+export function isElsewhere(a: Address, b: Address): boolean {
+  const [first, second] = [a, b].map((it) => new Set(wordsOf(`${it.address} ${it.city}`))) as [Set<string>, Set<string>]
+  return !first.isSubsetOf(second) && !second.isSubsetOf(first)
 }
 
 export class Matcher {

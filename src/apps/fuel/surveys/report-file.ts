@@ -21,7 +21,7 @@ const ReportFile = Type.Object(
   {
     format: Type.Literal('etalon-fuel-report-1'),
     /** Version of the rules by which the statement is read. Absent in the reports of release 0.4.0. */
-    reading: Type.Optional(Type.Union([Type.Literal(2), Type.Literal(3), Type.Literal(4)])),
+    reading: Type.Optional(Type.Union([Type.Literal(2), Type.Literal(3), Type.Literal(4), Type.Literal(5)])),
     organization: Type.String(),
     region: Type.String(),
     from: Month,

@@ -13,6 +13,7 @@ import { EtalonError } from '../../../base/errors.js'
 import type { StationListing } from '../../../contracts/index.js'
 import type { EtalonClient } from '../../../entries/client.js'
 import { collect, submittingAs } from '../../command.js'
+import { confirm, YES } from '../../confirm.js'
 import { printResult, say } from '../../output.js'
 import { readerOf, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
@@ -30,18 +31,23 @@ export const importRegister = submittingAs('import')
     collect,
   )
   .option('--part <name>', 'which worksheet (xlsx) or ZIP entry to read, if there are several')
+  .option(...YES)
   .action(async (path, options) => {
     const { region, dryRun = false, closeMissing = false } = options
     const register = await readRegister(path, options)
     const { client, submitter } = submittingClient(options)
     const reader = readerOf(options, submitter)
     const listings = await listed(reader, region)
-    const { added, updated, sold, unchanged, missing } = planImport(register.entries, listings)
+    const { added, updated, sold, moves, unchanged, missing } = planImport(register.entries, listings)
     const knowsOwners = listings[0] !== undefined && (await featuresOf(reader, listings[0].station)).hasDates
     const newOwners = updated.filter((it) => sold.has(it) && options.sameOwners === undefined)
     const isSold = new Set(newOwners)
     const changed = updated.map((it) => (knowsOwners ? { ...it, newOwner: isSold.has(it) } : it))
     const closed = closeMissing ? missing : []
+    const moved = moves.filter(({ isTaken }) => isTaken || options.sameOwners === undefined)
+    if (moved.length > 0) say(movesText(moved))
+    if (moved.length > 0 && !dryRun)
+      await confirm({ question: 'Move these ids anyway?', otherwise: 'nothing was submitted' }, options)
     if (!dryRun) await listStations(client, region, [...added, ...changed, ...closed], atMostEvery(2_000, say))
     const counts = {
       added: added.length,
@@ -64,6 +70,17 @@ export const importRegister = submittingAs('import')
     }
     if (missing.length > closed.length) say('the missing stations stay listed; --close-missing marks them as closed')
   })
+
+/** Maximum number of moved ids that the warning shows. */
+const MOVES_SHOWN_MAX = 10
+
+function movesText(moves: ReturnType<typeof planImport>['moves']): string {
+  const rows = moves
+    .slice(0, MOVES_SHOWN_MAX)
+    .map(({ from, to }) => [from.station, `from ${from.address}, ${from.city} to ${to.address}, ${to.city}`] as const)
+  const ids = moves.length === 1 ? '1 id moves' : `${moves.length} ids move`
+  return card(`warning: ${ids} to another address, with any inspections; check that the ids are not row numbers`, rows)
+}
 
 /** Returns a region's listed stations, or an empty list before the first import. */
 async function listed(client: EtalonClient, region: string): Promise<readonly StationListing[]> {

@@ -8,12 +8,16 @@ const MENTION = new RegExp(
   'gu',
 )
 
+/** Matches the unit after a quantity, as in "40 l" or "50 €". */
+const UNIT = /^ ?(?:[\p{Sc}%]|(?:l|lit(?:er|re|ro|ri)s?|gal(?:lon)?s?|km|mi|eur(?:os?)?|reais|bar|psi|times|mal)\b)/u
+/** Matches a number with any decimals, unless it is a price such as "$50" or a product such as "E10". */
+const NUMBER = /(?<!\d|\p{Sc} ?|\b[ebs])\d+(?:[.,:]\d+)*/gu
+
 /** Each of these matches what follows a number that is not certainly one pump's. */
 const DOUBTS = [
   // Part of a longer word or number, as in "3a", "3.49" or "12:30".
   /^(?:\p{L}|[.,:]\d)/u,
-  // A quantity, as in "40 l" or "50 €".
-  /^ ?(?:[\p{Sc}%]|(?:l|lit(?:er|re|ro|ri)s?|gal(?:lon)?s?|km|mi|eur(?:os?)?|reais|bar|psi|times|mal)\b)/u,
+  UNIT,
   // A choice, as in "3 or 4", "3/4" or "3?".
   /^(?:[-–/+]\d| ?(?:[/+&]|or|and|oder|und|ou|of|en|et|[eoy]) \d| ?\?)/u,
 ]
@@ -28,5 +32,9 @@ export function pumpInNote(note: string): string | undefined {
     const rest = text.slice(index + mention.length)
     return DOUBTS.some((it) => it.test(rest)) ? undefined : pumpOf(digits)
   })
-  return new Set(pumps).size === 1 ? pumps[0] : undefined
+  // Any other number that is not plainly a quantity could be the pump's too.
+  const numbers = Array.from(text.matchAll(NUMBER))
+    .filter(({ 0: number, index }) => !UNIT.test(text.slice(index + number.length)))
+    .map(([number]) => pumpOf(number))
+  return new Set([...pumps, ...numbers]).size === 1 ? pumps[0] : undefined
 }

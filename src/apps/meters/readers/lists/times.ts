@@ -1,9 +1,8 @@
 import { parseTime } from '../../../../base/time-text.js'
 import { DAY_MS } from '../../../../base/units.js'
 import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.js'
-import { expandCompactDate, readDate } from '../../../common/table/dates.js'
+import { expandCompactDate, readDate, serialDate } from '../../../common/table/dates.js'
 import { instantsOf, type Zone } from '../../../common/table/zones.js'
-import { EPOCH_MS } from '../../../common/unwrap/cell-text.js'
 import { type DateNotation, UNKNOWN_NOTATION } from './date-notation.js'
 
 /** Parses the time in a list cell. */
@@ -43,13 +42,6 @@ const instant = (ms: number): Span => ({ firstMs: ms, lastMs: ms, isDay: false }
 const startOfDay = (localMs: number, zone: Zone): number =>
   instantsOf(localMs, zone, false)[0] ?? localMs - zone(localMs - DAY_MS)
 
-/** Converts a spreadsheet's serial date to ISO 8601. Its fraction is the time of day, which is rounded to seconds. */
-function serialDate(text: string, epoch: 1900 | 1904): string {
-  const days = Number(text.replace(',', '.'))
-  const iso = new Date(EPOCH_MS[epoch] + Math.round(days * 86_400) * 1_000).toISOString()
-  return iso.slice(0, Number.isInteger(days) ? 10 : 19)
-}
-
 /** Returns the time that a cell stands for, or a problem if the cell is invalid or ambiguous. */
 export function readListSpan(
   cell: string,
@@ -61,8 +53,8 @@ export function readListSpan(
   const text = expandedDate(cell) ?? cell
   const exact = MILLISECONDS.test(text) ? Number(text) : parseTime(text)
   if (exact !== undefined) return instant(exact)
-  if (/^(?:\d{5}|2958465)(?:[.,]\d+)?$/.test(text))
-    return typeof epoch === 'number' ? readListSpan(serialDate(text, epoch), zone) : epoch
+  const serial = serialDate(text, epoch === 1904 ? 1904 : 1900)
+  if (serial !== undefined) return typeof epoch === 'number' ? readListSpan(serial, zone) : epoch
   if (/^\d+(?:[.,]\d+)?$/.test(text)) return timeProblem('is not a time, but a number')
   const readings = { dmy: readDate(text, 'dmy'), mdy: readDate(text, 'mdy') }
   const moment = (typeof order === 'string' ? readings[order] : undefined) ?? readings.dmy ?? readings.mdy
