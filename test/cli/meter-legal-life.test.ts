@@ -115,7 +115,9 @@ it("a reading taken after the meter's legal verification expired gets a finding,
   expect((await verify()).stdout).toContain('no findings')
   const periods = file('meter,since,until', `m-1,${iso(0)},${iso(100)}`, `m-2,${iso(0)},${iso(100)}`, 'm-3,,')
   const set = ['set-verification', '--list', periods]
-  expect((await by('notified', 'meter', ...set)).stderr).toContain('until is your own declaration')
+  expect((await by('notified', 'meter', ...set, '--column', 'since=')).stderr).toContain(
+    'until is your own declaration',
+  )
   const columns = ['--column', 'since=since', '--column', 'until=until']
   await twice('notified', 3, ...set, ...columns, '--until', '2099-01-01T00:00:00Z')
   const finding = { exit: 0, stdout: expect.stringContaining('verification-expired: The period') }
@@ -129,7 +131,15 @@ it("a reading taken after the meter's legal verification expired gets a finding,
 })
 
 it('etalon meter records a meter exchange, and corrects a serial number', async () => {
-  await twice('utility', 1, 'exchange', '--list', file('meter,successor,at', `m-1,m-3,${iso(200)}`))
+  await twice(
+    'utility',
+    1,
+    'exchange',
+    '--list',
+    file('meter,successor,at', `m-1,m-3,${iso(200)}`),
+    '--column',
+    'at=at',
+  )
   expect((await anchor(reading(1, 200))).exit).toBe(0)
   expect((await anchor(reading(1, 201))).stderr).toContain('pki/retired')
   await twice('nmi', 1, 'correct-serial', '--list', file('meter,serial', 'm-1,S-01'), '--reason', 'zero lost')
