@@ -48,16 +48,20 @@ const HALF_DAY_MS = 43_200_000
 /** Every zone's midnight is a multiple of this. */
 const QUARTER_HOUR_MS = 900_000
 
+const isLocalMidnight = (ms: number): boolean => new Date(ms).setHours(0, 0, 0, 0) === ms
+
+/** Returns whether a time can be midnight only in another zone than UTC or the device's, so that its day is a guess. */
+export const isForeignMidnight = (ms: number): boolean =>
+  ms % QUARTER_HOUR_MS === 0 && ms % (2 * HALF_DAY_MS) !== 0 && !isLocalMidnight(ms)
+
 /**
  * Formats the day before or after an authority's midnight. The ledger does not hold its zone, so this is the device's
  * if that has midnight then, and otherwise the one within 12 hours of UTC. Any other time is shown in full.
  */
 function formatDayBeside(midnightMs: number, side: -1 | 1): string {
-  const local = new Date(midnightMs)
   const isDate = !Number.isNaN(new Date(midnightMs + 2 * HALF_DAY_MS).valueOf())
   if (midnightMs % QUARTER_HOUR_MS !== 0 || !isDate) return formatTime(midnightMs)
-  const isLocal = local.getHours() === 0 && local.getMinutes() === 0
-  const offsetMs = isLocal ? -60_000 * local.getTimezoneOffset() : 0
+  const offsetMs = isLocalMidnight(midnightMs) ? -60_000 * new Date(midnightMs).getTimezoneOffset() : 0
   return utcDate.format(midnightMs + offsetMs + side * HALF_DAY_MS)
 }
 

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { entitlementOf, instrumentStateKey } from '../../../src/apps/records/index.js'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { type LegalStanding, legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.js'
-import { formatLastDay, formatTime } from '../format.js'
+import { formatLastDay, formatTime, isForeignMidnight } from '../format.js'
 import { useEvery } from '../live.js'
 import { approvalText } from '../parts/approval.js'
 import { t } from '../texts.js'
@@ -38,8 +38,13 @@ function wordingOf(record: InstrumentRecord, standing: LegalStanding): Wording {
   if (status === 'unknown') return unknown(t('noVerification'))
   if (status === 'verified') {
     const text = statusText(standing)
-    const period = t(untilMs === null ? 'periodWithoutEnd' : 'periodFromTo', { since, time: formatTime(untilMs ?? 0) })
-    return { kind: 'good', headline: text.charAt(0).toUpperCase() + text.slice(1), lines: [period] }
+    const lines = [
+      t('verifiedOn', { since }),
+      untilMs === null
+        ? t('periodWithoutEnd')
+        : isForeignMidnight(untilMs) && t('periodEnds', { time: formatTime(untilMs) }),
+    ]
+    return { kind: 'good', headline: text.charAt(0).toUpperCase() + text.slice(1), lines }
   }
   if (status === 'repaired') {
     const lines = [t('repairedOn', { since }), untilMs !== null && t('verifyBy', { day: formatLastDay(untilMs) })]

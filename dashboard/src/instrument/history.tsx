@@ -19,12 +19,14 @@ export function OpenCases({ record }: { readonly record: InstrumentRecord }) {
   const cases = casesOf(record)
   if (cases.length === 0) return null
   const columns: readonly Column<SuspensionCase>[] = [
-    { title: t('case'), cell: ({ name }) => name || '–' },
+    {
+      title: t('case'),
+      cell: ({ name, reserved }) => `${name || '–'}${reserved ? ` (${t('reservedSuspension')})` : ''}`,
+    },
     ...keyColumns<SuspensionCase>(record),
     { title: t('by'), cell: ({ by }) => <Organization id={by} /> },
     { title: t('since'), cell: ({ sinceMs }) => <Time ms={sinceMs} /> },
     { title: t('reason'), cell: ({ entries }) => [...new Set(entries.map(({ reason }) => reason))].join('; ') },
-    { title: t('eventDetail'), cell: ({ reserved }) => reserved && t('reservedSuspension') },
   ]
   return (
     <Card title={t('openCases')}>

@@ -51,7 +51,7 @@ export function InstrumentPage({ id, live }: { readonly id: string; readonly liv
         </Card>
       )}
       {status && !needsSignIn(status) && (
-        <p class="note">{t('unproven', { organization: nameOf(status.organization) })}</p>
+        <p class="note">{t('restUnproven', { organization: nameOf(status.organization) })}</p>
       )}
     </>
   )

@@ -30,15 +30,12 @@ export const REGISTER = {
     'Für dieses Messgerät ist hier keine Eichung eingetragen.',
     'Não há verificação deste instrumento registrada aqui.',
   ],
-  periodFromTo: [
-    'Date of verification: {since}. The period ends on {time}.',
-    'Geeicht am {since}. Die Eichfrist endet am {time}.',
-    'Verificado em {since}. O prazo termina em {time}.',
-  ],
+  verifiedOn: ['It was verified on {since}.', 'Geeicht am {since}.', 'Verificado em {since}.'],
+  periodEnds: ['The period ends on {time}.', 'Die Eichfrist endet am {time}.', 'O prazo termina em {time}.'],
   periodWithoutEnd: [
-    'Date of verification: {since}. No end of the period is recorded.',
-    'Geeicht am {since}. Ein Ende der Eichfrist ist nicht eingetragen.',
-    'Verificado em {since}. O fim do prazo não está registrado.',
+    'No end of the period is recorded.',
+    'Ein Ende der Eichfrist ist nicht eingetragen.',
+    'O fim do prazo não está registrado.',
   ],
   repairedOn: [
     'A licensed repairer repaired it on {since}.',
@@ -87,6 +84,11 @@ export const REGISTER = {
     'Este servidor não tem registro público de {id}. Os membros podem entrar para consultá-lo.',
   ],
   stationInstruments: ['Instruments at this station', 'Messgeräte dieser Tankstelle', 'Instrumentos deste posto'],
+  restUnproven: [
+    'Names of organizations and search results are as reported by the replica of {organization}.',
+    'Namen von Organisationen und Suchergebnisse sind Angaben der Replik von {organization}.',
+    'Os nomes das organizações e os resultados de busca são informados pela réplica de {organization}.',
+  ],
   registrar: ['Registered by', 'Eingetragen von', 'Registrado por'],
   place: ['Place', 'Standort', 'Local'],
   holder: ['Holder', 'Verwender', 'Detentor'],

@@ -622,6 +622,7 @@ test.skipIf(!isInstalled)(
       ...['heat-meter-1', 'heat-meter-2'],
       ...['house-1', 'house-2', 'house-3', 'house-4', 'house-5', 'house-6'],
       ...['meter-1', 'meter-2', 'meter-3', 'meter-4'],
+      ...[1, 2, 3, 4].map((pump) => `nmi::dispenser-${pump}`),
     ])
     expect(await keys('fuel/regions/')).toEqual(['north', 'south'])
     expect(await keys('governance/proposals/')).toHaveLength(3)
@@ -635,7 +636,7 @@ test.skipIf(!isInstalled)("the demo's meters are approved, sealed and verified, 
     const { entries } = await (await fetch(`${processes.node(0).url}/v1/entries?prefix=${prefix}`)).json()
     return entries.map(({ value }: { readonly value: T }) => value)
   }
-  const meters = await valuesOf<InstrumentRecord>('pki/instruments/')
+  const meters = (await valuesOf<InstrumentRecord>('pki/instruments/')).filter(({ keys }) => keys.length > 0)
   const having = (event: string) => meters.filter(({ history }) => history.some((it) => it.event === event))
   expect(meters.filter(({ approval, serial, seals }) => approval && serial && seals.length > 0)).toHaveLength(12)
   expect(new Set(meters.map(({ serial }) => serial)).size).toBe(12)
