@@ -1,3 +1,4 @@
+import type { Schema } from '../../../contracts/engine/type.js'
 import type { CurveKey } from '../../../metrology/formats/frozen/public-key.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Role } from '../../../protocol/types/index.js'
@@ -8,18 +9,24 @@ import type { Field, Fields } from '../readers/lists/list-file.js'
 
 export type EventMethod = 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
 export type LifeMethod = 'setVerification' | 'transfer' | 'exchange' | 'correctSerial' | 'correctEndorsement'
-export type ListMethod = 'propose' | EventMethod | LifeMethod
+export type RegisterMethod = 'enter' | 'inspect' | 'repair' | 'license'
+export type ListMethod = 'propose' | EventMethod | LifeMethod | RegisterMethod
 
 export interface Refusal {
   readonly code: string
   readonly reason: string
 }
 
+type OfInstrument = { readonly instrument: string }
+export type OfRepairer = { readonly repairer: string }
+
 /** The change that a row requests. */
-export interface Request<Args = object> {
-  readonly args: Args & { readonly instrument: string }
+export interface Request<Args = object, Subject = OfInstrument> {
+  readonly args: Args & Subject
   /** The public key in the row. */
   readonly key: CurveKey | undefined
+  /** The serial number in the row, if it only serves to confirm the instrument. */
+  readonly serial?: string | undefined
 }
 
 /** The organization that submits the list, and its roles. */
@@ -31,7 +38,21 @@ export interface Submitter {
 /** How to handle a row: skip it because the network is `already` in that state, refuse it, or send these arguments. */
 export type Plan = 'already' | Refusal | { readonly send: object }
 
-export interface Action<Args = object> {
+/** A request with its subject's full id, and the record if that is a registered instrument. */
+export interface Located<Args = object, Subject = OfInstrument> {
+  readonly request: Request<Args, Subject>
+  readonly record: InstrumentRecord | null
+}
+
+/** How to handle a list that may have several rows per subject. */
+export interface HistoryRules<Args> {
+  /** Sorts a subject's rows into the order in which they are sent. */
+  compare(a: Args, b: Args): number
+  /** Returns what two different rows of a subject disagree on, if they cannot both be right. */
+  clash(a: Args, b: Args): string | undefined
+}
+
+export interface Action<Args = object, Subject = OfInstrument> {
   readonly method: ListMethod
   /** The action's past participle, such as `endorsed`, for use in messages. */
   readonly done: string
@@ -39,12 +60,31 @@ export interface Action<Args = object> {
   /** Required fields, which must come from a column or a command-line option. */
   readonly needs: readonly Field[]
   /** @throws BadRow */
-  read(cells: Cells): Request<Args>
-  plan(request: Request<Args>, record: InstrumentRecord | null, submitter: Submitter): Plan
+  read(cells: Cells): Request<Args, Subject>
+  /** The schema of what `read` returns, if it differs from the method's. */
+  readonly schema?: Schema
+  /** Returns the id that `read` makes of the one in a cell, if they differ. */
+  fullId?(cell: string): string
+  readonly history?: HistoryRules<Args>
+  /** Looks up a group of rows, if their ids need more than that of an instrument with exactly that id. */
+  locate?(requests: readonly Request<Args, Subject>[]): Promise<readonly (Located<Args, Subject> | Refusal)[]>
+  /** Receives each row that the network has accepted, with the record from before. */
+  onDone?(row: Located<Args, Subject>): void
+  /** Receives a group's rows that are now applied, with the records as they are afterwards. */
+  onApplied?(rows: readonly Located<Args, Subject>[]): void
+  plan(request: Request<Args, Subject>, record: InstrumentRecord | null, submitter: Submitter): Plan
   /** Returns the action to run, once it has seen every row of a registered instrument. Nothing has been sent by then. */
-  prepare?(rows: AsyncIterable<readonly [Request<Args>, InstrumentRecord]>, submitter: Submitter): Promise<Action<Args>>
+  prepare?(
+    rows: AsyncIterable<readonly [Request<Args, Subject>, InstrumentRecord]>,
+    submitter: Submitter,
+  ): Promise<Action<Args, Subject>>
   /** Returns whether a suspension is still in force once the row has been applied to `record`. */
-  staysSuspended?(request: Request<Args>, record: InstrumentRecord, submitter: Submitter): boolean
+  staysSuspended?(request: Request<Args, Subject>, record: InstrumentRecord, submitter: Submitter): boolean
 }
+
+export type AnyRequest = Request<object, OfInstrument | OfRepairer>
+export type AnyAction = Action<object, OfInstrument | OfRepairer>
+
+export const subjectOf = ({ args }: AnyRequest): string => ('instrument' in args ? args.instrument : args.repairer)
 
 export const conflict = (reason: string): Refusal => ({ code: 'list/conflict', reason })

@@ -1,4 +1,4 @@
-import { utf8 } from '../../../base/bytes.js'
+import { fromUtf8, utf8 } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { Delivery } from '../../../client/calls/sender.js'
@@ -83,6 +83,12 @@ export class DryRun {
     const delivery = run()
     this.#latest.push(delivery)
     return delivery
+  }
+
+  /** Returns an instrument's record after the calls so far, if the dry run still has it in memory. */
+  record(instrument: string): InstrumentRecord | undefined {
+    const value = this.#state.get(instrumentStateKey(instrument))
+    return value && (JSON.parse(fromUtf8(value) ?? '') as InstrumentRecord)
   }
 
   /** Fetches the state that an attempt read, and repeats the call until everything it reads is up to date. */

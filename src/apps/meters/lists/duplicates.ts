@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { LIST_ROWS_MAX } from '../readers/lists/list-file.js'
-import type { Refusal, Request } from './action.js'
+import { type AnyRequest, type Refusal, subjectOf } from './action.js'
 
 /**
  * Finds the rows of a list that name the same instrument and key number, or the same public key. There is no way to
@@ -17,13 +17,22 @@ export class Duplicates {
    */
   readonly #found = new Map<number, number>()
 
-  add(line: number, { args, key }: Request): void {
-    const { instrument, key: number = '' } = args as { readonly instrument: string; readonly key?: number }
+  readonly #isHistory: boolean
+
+  /** @param isHistory whether a subject may have several rows, so that only exact repeats are found */
+  constructor(isHistory = false) {
+    this.#isHistory = isHistory
+  }
+
+  add(line: number, request: AnyRequest): void {
+    const { args, key } = request
+    const { key: number = '' } = args as { readonly key?: number }
     if (this.#contents.of(JSON.stringify([args, key?.compressed]), line) !== line) {
       this.#found.set(line, 0)
       return
     }
-    this.#note(line, this.#subjects.of(`${instrument}\n${number}`, line), 1)
+    if (this.#isHistory) return
+    this.#note(line, this.#subjects.of(`${subjectOf(request)}\n${number}`, line), 1)
     if (key !== undefined) this.#note(line, this.#keys.of(`${key.curve}\n${key.compressed}`, line), -1)
   }
 
@@ -32,7 +41,7 @@ export class Duplicates {
    * instrument, because it may be the correct one.
    */
   addUnreadable(line: number, instrument: string): void {
-    this.#note(line, this.#subjects.of(`${instrument}\n`, line), 1)
+    if (!this.#isHistory) this.#note(line, this.#subjects.of(`${instrument}\n`, line), 1)
   }
 
   of(line: number): Refusal | 'repeated' | undefined {

@@ -4,7 +4,7 @@ import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/calls
 import { remedyOf } from '../../../contracts/remedies.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Row } from '../../common/table/records.js'
-import type { Action, Refusal, Request, Submitter } from './action.js'
+import { type AnyAction, type AnyRequest, type Located, type Refusal, type Submitter, subjectOf } from './action.js'
 import { DryRun } from './dry-run.js'
 import type { Registry } from './registry.js'
 import { type Outcome, type Tally, UNKNOWN } from './tally.js'
@@ -36,11 +36,11 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 export interface ReadRow {
   readonly row: Row
-  readonly read: Request | Refusal
+  readonly read: AnyRequest | Refusal
 }
 
 export interface RunModules {
-  readonly action: Action
+  readonly action: AnyAction
   readonly submitter: Submitter
   readonly registry: Registry
   readonly sender: Sender | DryRun
@@ -63,11 +63,13 @@ export async function runList(rows: AsyncIterable<ReadRow>, modules: RunModules)
   try {
     for await (const row of rows) {
       if (stop.signal.aborted) break
+      // A subject's rows stay in one group, which can then tell their joint result.
+      if (group.length >= GROUP_ROWS && !isSameSubject(row, group.at(-1) as ReadRow)) {
+        groups.push(runGroup(group, modules))
+        group = []
+        if (groups.length >= GROUPS_MAX) await finishOldest()
+      }
       group.push(row)
-      if (group.length < GROUP_ROWS) continue
-      groups.push(runGroup(group, modules))
-      group = []
-      if (groups.length >= GROUPS_MAX) await finishOldest()
     }
     groups.push(runGroup(group, modules))
   } catch (error) {
@@ -76,18 +78,35 @@ export async function runList(rows: AsyncIterable<ReadRow>, modules: RunModules)
   while (groups.length > 0) await finishOldest()
 }
 
+const isSameSubject = ({ read: a }: ReadRow, { read: b }: ReadRow): boolean =>
+  'args' in a && 'args' in b && subjectOf(a) === subjectOf(b)
+
+type AnyLocated = Located<object, AnyRequest['args']>
+
+async function locate(requests: readonly AnyRequest[], { action, registry }: RunModules) {
+  if (action.locate !== undefined) return await action.locate(requests)
+  const records = await registry.records(requests.map(subjectOf))
+  return requests.map((request, i): AnyLocated => ({ request, record: records[i] ?? null }))
+}
+
 async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise<(readonly [Row, Refusal])[]> {
-  const { action, submitter, registry, tally, stop } = modules
-  const ids = group.flatMap(({ read }) => ('args' in read ? [read.args.instrument] : []))
-  const records = registry.records(ids)
-  let position = 0
+  const { action, submitter, tally, stop } = modules
+  const requests = group.flatMap(({ read }) => ('args' in read ? [read] : []))
+  const located = locate(requests, modules)
+  const applied: AnyLocated[] = []
+  const changed = new Set<string>()
   const settle = async ({ read }: ReadRow): Promise<Outcome> => {
     if (!('args' in read)) return read
-    const at = position++
-    const record = (await records)[at] ?? null
-    const outcome = await runRow(read, record, modules)
-    const isApplied = outcome === 'done' || outcome === 'already'
-    if (isApplied && record !== null && action.staysSuspended?.(read, record, submitter)) tally.stillSuspended += 1
+    const found = (await located)[requests.indexOf(read)] as AnyLocated | Refusal
+    if ('code' in found) return found
+    const { request, record } = found
+    const outcome = await runRow(request, record, modules)
+    if (outcome !== 'done' && outcome !== 'already') return outcome
+    if (record !== null && action.staysSuspended?.(request, record, submitter)) tally.stillSuspended += 1
+    applied.push(found)
+    if (outcome === 'already') return outcome
+    changed.add(subjectOf(request))
+    action.onDone?.(found)
     return outcome
   }
   const refused = await Promise.all(
@@ -100,18 +119,41 @@ async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise
       return typeof outcome === 'string' ? [] : [[it.row, outcome] as const]
     }),
   )
+  await announce(applied, [...changed], modules).catch((error: unknown) => stop.abort(error))
   return refused.flat()
 }
 
-async function runRow(request: Request, record: InstrumentRecord | null, modules: RunModules): Promise<Outcome> {
+async function announce(rows: readonly AnyLocated[], changed: readonly string[], modules: RunModules): Promise<void> {
+  if (modules.action.onApplied === undefined) return
+  const records = new Map((await recordsNow(changed, modules)).map((it) => [it?.instrument, it]))
+  modules.action.onApplied(rows.map((it) => ({ ...it, record: records.get(subjectOf(it.request)) ?? it.record })))
+}
+
+/** Returns the records with the changes of this run, also if it is a dry run. */
+export async function recordsNow(
+  ids: readonly string[],
+  { registry, sender }: Pick<RunModules, 'registry' | 'sender'>,
+): Promise<readonly (InstrumentRecord | null)[]> {
+  const records = await registry.records(ids, registry.latestHeight)
+  return sender instanceof DryRun ? ids.map((id, i) => sender.record(id) ?? records[i] ?? null) : records
+}
+
+/** Applies one request, unless the record shows that it is applied or cannot be. */
+export async function runRow(
+  request: AnyRequest,
+  record: InstrumentRecord | null,
+  modules: RunModules,
+): Promise<Outcome> {
   const { action, submitter, registry, sender, stop } = modules
   const plan = action.plan(request, record, submitter)
   if (plan === 'already' || 'code' in plan) return plan
-  const missing = await registry.missing(plan.send)
+  // The approval of an instrument without keys is only text.
+  const missing = action.method === 'enter' ? undefined : await registry.missing(plan.send)
   if (missing !== undefined) return missing
-  await modules.beforeSend?.(record)
+  // A rejection vouches for nothing.
+  if (!('passed' in plan.send && plan.send.passed === false)) await modules.beforeSend?.(record)
   const delivery = await (sender instanceof DryRun
-    ? sender.deliver(plan.send, request.args.instrument, record)
+    ? sender.deliver(plan.send, subjectOf(request), record)
     : sender.deliver(plan.send, (it) => stopIfBarred(it, stop)))
   stopIfBarred(delivery, stop)
   if (delivery.kind === 'unsent') return 'unsent'
@@ -123,11 +165,13 @@ async function runRow(request: Request, record: InstrumentRecord | null, modules
     }
   }
   const { code, detail } = delivery
+  if (delivery.kind === 'final') registry.sawHeight(delivery.height)
   if (code === '') return 'done'
   if (OF_SUBMITTER.test(code)) return 'unsent'
   const refusal = { code, reason: `${CAUSES[code] ?? ''}${refusalText(detail)}` }
   if (delivery.kind !== 'final' || !OVERTAKEN.test(code)) return refusal
-  const [now] = await registry.records([request.args.instrument], delivery.height).catch(() => [])
+  if (code === 'pki/already-recorded' && action.history !== undefined) return 'already'
+  const [now] = await registry.records([subjectOf(request)], delivery.height).catch(() => [])
   const again = now === undefined ? refusal : action.plan(request, now, submitter)
   return again === 'already' || 'code' in again ? again : refusal
 }

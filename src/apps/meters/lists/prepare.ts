@@ -20,6 +20,6 @@ export async function* rowsWithRecords(
     const found = await Promise.all(groups.map((group) => registry.records(group.map(({ args }) => args.instrument))))
     for (const [i, record] of found.flat().entries()) if (record !== null) yield [requests[i] as Request, record]
   }
-  for await (const { read } of rows) if ('args' in read && window.push(read) === WINDOW_ROWS) yield* flush()
+  for await (const { read } of rows) if ('args' in read && window.push(read as Request) === WINDOW_ROWS) yield* flush()
   yield* flush()
 }

@@ -1,7 +1,12 @@
 import { EtalonError } from '../../../base/errors.js'
+import { DAY_MS } from '../../../base/units.js'
 import type { CoreClient } from '../../../client/index.js'
 import { isPassing, waitToRetry } from '../../../client/transport/busy-retry.js'
+import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
+import { licences } from '../../../contracts/pki/v2-4/licences.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { LicenceRecord } from '../../../metrology/rules/pki/licences.js'
+import type { RegisterRow } from '../../../metrology/rules/pki/register-row.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
 import { instrumentStateKey } from '../../records/index.js'
 import { approvalStateKey } from '../type-approval.js'
@@ -22,6 +27,11 @@ export class Registry {
   readonly #exists = new Map<string, Promise<boolean>>()
   /** Whether the network supports the query for several instruments at once, which pki 2.0.0 lacks. */
   #hasLookUp = true
+  #latestHeight: Height
+  readonly #licences = new Map<string, Promise<LicenceRecord | undefined>>()
+  #lastLicence: Promise<LicenceRecord | undefined> = Promise.resolve(undefined)
+  /** The number of reads that the network has answered. */
+  answers = 0
 
   /**
    * @param height minimum height of every read, so that a lagging replica's outdated state cannot make a row appear
@@ -32,13 +42,50 @@ export class Registry {
     this.#client = client
     this.#height = height
     this.#signal = signal
+    this.#latestHeight = height
+  }
+
+  /** The height at which the state has all calls of this run that are final. */
+  get latestHeight(): Height {
+    return this.#latestHeight
+  }
+
+  sawHeight(height: Height): void {
+    this.#latestHeight = Math.max(this.#latestHeight, height)
+  }
+
+  /** Yields instruments with their current status, as of `latestHeight`. It holds one page at a time. */
+  async *scan(selection: { readonly registrar?: string; readonly place?: string }): AsyncGenerator<RegisterRow> {
+    // Later than any removal so far, even if this machine's clock is behind the network's.
+    const timeMs = Date.now() + DAY_MS
+    for (let position = {}; ;) {
+      const args = { ...selection, timeMs, ...position }
+      const page = await this.#retrying(() =>
+        this.#client.query('pki', 'register', args, { minHeight: this.#latestHeight }),
+      )
+      yield* page.instruments
+      if (page.next === null) return
+      position = { after: page.next }
+    }
+  }
+
+  /** Returns a repairer's licence. Licences are read one after the other, and the first ones are remembered. */
+  licence(repairer: string): Promise<LicenceRecord | undefined> {
+    const known = this.#licences.get(repairer)
+    if (known !== undefined) return known
+    const read = this.#lastLicence.then(() => this.value(`pki/${licences.key(repairer)}`))
+    this.#lastLicence = read as Promise<LicenceRecord | undefined>
+    if (this.#licences.size < REMEMBERED_MAX) this.#licences.set(repairer, this.#lastLicence)
+    return this.#lastLicence
   }
 
   /** Returns the record of each instrument, or `null` for one that is not registered. */
   async records(ids: readonly string[], minHeight = this.#height): Promise<readonly (InstrumentRecord | null)[]> {
     const records: (InstrumentRecord | null)[] = []
     while (records.length < ids.length) {
-      records.push(...(await this.#retrying(() => this.#some(ids.slice(records.length), minHeight))))
+      records.push(
+        ...(await this.#retrying(() => this.#some(ids.slice(records.length, records.length + PAGE_MAX), minHeight))),
+      )
     }
     return records
   }
@@ -74,8 +121,8 @@ export class Registry {
   }
 
   /** Returns the proven value of a state key. */
-  async value(key: string): Promise<unknown> {
-    return (await this.#retrying(() => this.#client.state(key, { minHeight: this.#height }))).value
+  async value(key: string, minHeight = this.#height): Promise<unknown> {
+    return (await this.#retrying(() => this.#client.state(key, { minHeight }))).value
   }
 
   #has(key: string): Promise<boolean> | true {
@@ -98,7 +145,9 @@ export class Registry {
     for (;;) {
       this.#signal.throwIfAborted()
       try {
-        return await read()
+        const answer = await read()
+        this.answers += 1
+        return answer
       } catch (error) {
         if (!(error instanceof EtalonError && isPassing(error))) throw error
       }

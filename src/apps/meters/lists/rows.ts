@@ -5,17 +5,17 @@ import { changes } from '../../../contracts/pki/v2-4/contract.js'
 import type { Row } from '../../common/table/records.js'
 import { BadRow, type Cells } from '../readers/lists/cells.js'
 import type { ListFile } from '../readers/lists/list-file.js'
-import type { Action, Refusal, Request } from './action.js'
+import type { AnyAction, AnyRequest, Refusal } from './action.js'
 import { Duplicates } from './duplicates.js'
 import type { ReadRow } from './list-run.js'
 import type { Tally } from './tally.js'
 
 export const METHODS = { ...before.methods, ...changes.methods }
 
-type Reader = (row: Row) => Request | Refusal
+export type Reader = (row: Row) => AnyRequest | Refusal
 
-export function readerFor(action: Action, cellsOf: (row: Row) => Cells): Reader {
-  const schema = METHODS[action.method].args
+export function readerFor(action: AnyAction, cellsOf: (row: Row) => Cells): Reader {
+  const schema = action.schema ?? METHODS[action.method].args
   const validator = Compile(schema)
   return (row) => {
     try {
@@ -31,12 +31,15 @@ export function readerFor(action: Action, cellsOf: (row: Row) => Cells): Reader 
 }
 
 /** Counts the rows, and finds the duplicates. */
-export async function survey(list: ListFile, read: Reader, tally: Tally): Promise<Duplicates> {
-  const duplicates = new Duplicates()
+export async function survey(list: ListFile, read: Reader, tally: Tally, action?: AnyAction): Promise<Duplicates> {
+  const duplicates = new Duplicates(action?.history !== undefined)
   for await (const row of list.rows((dropped) => tally.drop(dropped))) {
     const request = read(row)
     if ('args' in request) duplicates.add(row.line, request)
-    else duplicates.addUnreadable(row.line, row.cells[list.columns.get('instrument') ?? 0] ?? '')
+    else {
+      const id = row.cells[list.columns.get('instrument') ?? 0] ?? ''
+      duplicates.addUnreadable(row.line, action?.fullId?.(id) ?? id)
+    }
     if (duplicates.of(row.line) === 'repeated') tally.drop({ line: row.line, reason: 'repeated row' })
     else tally.rows += 1
   }

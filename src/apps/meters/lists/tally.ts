@@ -38,7 +38,8 @@ export class Tally {
   }
 
   list(line: number, refusal: Refusal): void {
-    if (this.first.length < LISTED_MAX) this.first.push({ line, ...refusal })
+    this.first.push({ line, ...refusal })
+    this.first.sort((a, b) => a.line - b.line).splice(LISTED_MAX)
   }
 
   drop({ line, reason }: Dropped): void {

@@ -1,11 +1,13 @@
 import { readDate } from '../../../apps/common/table/dates.js'
 import { featuresOf, pumpOf } from '../../../apps/fuel/index.js'
+import { listRegister } from '../../../apps/meters/index.js'
+import { runsVersion } from '../../../apps/operations/index.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { MethodResult } from '../../../client/calls/typed.js'
 import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.js'
 import { type SubmitOptions, submitting } from '../../command.js'
-import { usage } from '../../output.js'
+import { say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { submitterOf } from '../../submit/submitter.js'
 
@@ -37,12 +39,32 @@ async function checkedPump(text: string, station: string, options: SubmitOptions
   )
 }
 
+/**
+ * Guards against a mistyped pump. An authority's register has all of a station's pumps, whereas surveys know only those
+ * that a fleet uses often.
+ */
+async function checkKnown(pump: string, station: string, options: SubmitOptions): Promise<void> {
+  const client = readerOf(options, submitterOf(options))
+  const timeMs = Date.now()
+  const { pumps = [] } = await client.query('fuel', 'stationVerdict', { station, timeMs })
+  if (pumps.some((it) => it.pump === pump)) return
+  const hasRegister = await runsVersion(client, 'pki', '2.4.0')
+  const rows = hasRegister ? (await listRegister(client, { timeMs, place: station })).instruments : []
+  const registered = rows.flatMap((it) => (it.status !== 'removed' && it.pump !== null ? it.pump : []))
+  if (registered.includes(pump)) return
+  const known = [...new Set([...registered, ...pumps.map((it) => it.pump)])].sort((a, b) => Number(a) - Number(b))
+  const message = `${station} has no known pump ${pump}, only ${known.join(', ')}`
+  if (registered.length > 0) throw usage(message, 'Check the number. If the register lacks this pump, add --new-pump.')
+  if (known.length > 0) say(`warning: ${message}`)
+}
+
 export const inspect = submitting('inspect')
   .description('record an inspection of a listed station, or of one of its pumps')
   .argument('<station>', 'REGION/ID of the station')
   .option('--passed', 'the station passed the inspection')
   .option('--failed', 'the station failed the inspection')
   .option('--pump <number>', 'the only pump that was inspected (default: all); requires fuel 1.3.0')
+  .option('--new-pump', "accept a pump that is not among the station's registered instruments")
   .option('--date <day>', 'inspection date, such as 2026-03-31 (default: now); requires fuel 1.2.0')
   .option('--note <text>', 'remark of up to 200 characters, visible to anyone who can read the ledger')
   .action(async (station, options) => {
@@ -51,6 +73,7 @@ export const inspect = submitting('inspect')
     if (passed === failed) throw usage('an inspection needs one outcome', 'Pass either --passed or --failed.')
     const dateMs = options.date === undefined ? undefined : dayMs(options.date)
     const pump = options.pump === undefined ? undefined : await checkedPump(options.pump, station, options)
+    if (pump !== undefined && options.newPump !== true) await checkKnown(pump, station, options)
     await submitCall(
       'fuel',
       'inspectStation',

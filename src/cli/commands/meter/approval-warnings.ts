@@ -10,7 +10,7 @@ import { readerOf, submitCall } from '../../submit/submit-call.js'
 /** Warns an authority that vouches for something whose type approval was withdrawn. */
 
 /** The methods of `pki` with which an authority vouches for an instrument. */
-const VOUCHING: readonly string[] = ['endorse', 'setVerification', 'renewSeal']
+const VOUCHING: readonly string[] = ['endorse', 'setVerification', 'renewSeal', 'inspect']
 
 export function warnOfWithdrawal(subject: string, it: ApprovalStatus | undefined): void {
   if (it?.status === 'withdrawn' || it?.status === 'not-checked')

@@ -15,13 +15,30 @@ import { explainingSurveillance } from './surveillance.js'
 
 const REGISTERING = ['type', 'operator', 'approval', 'usage', 'validUntil', 'format'] as const
 const ENDORSING = ['since', 'number'] as const
+const WITH_KEYS = [
+  ...([
+    'prepare',
+    'operator',
+    'usage',
+    'validUntil',
+    'curve',
+    'format',
+    'publishPersonalData',
+    'endorse',
+    'attest',
+  ] as const),
+  ...ENDORSING,
+]
+const WITHOUT_KEYS = ['region', 'holder', 'public', 'closeMissing', 'wholeRegister'] as const
+
+export const flagOf = (option: string): string => `--${option.replace(/[A-Z]/g, (it) => `-${it.toLowerCase()}`)}`
 
 const UNDATED =
   'without --since, records from before this endorsement are not valid; `etalon meter correct-endorsement` can backdate it'
 
 export const importList = withListOptions(
   submittingAs('import')
-    .description('register or endorse a list of instruments; run it again to resume')
+    .description("register or endorse a list of instruments, or enter an authority's register; run it again to resume")
     .argument(
       '<file>',
       'table with the columns instrument and public-key, and others named like the options of `propose`; or the log of an OCPP backend',
@@ -48,15 +65,37 @@ export const importList = withListOptions(
       'endorse and attest the keys: read off the `instrument`, or taken from a public `register`',
     )
     .option('--since <time>', 'for endorsements: when the instruments started using the keys')
-    .option('--number <n>', 'for endorsements: key number (default: the key in the row)'),
+    .option('--number <n>', 'for endorsements: key number (default: the key in the row)')
+    .option(
+      '--without-keys',
+      "enter instruments without keys in your authority's register, or update them; requires pki 2.4.0",
+    )
+    .option(
+      '--region <name>',
+      'without keys: the places are ids of the stations that `fuel import` listed in this region',
+    )
+    .option('--holder <reference>', 'without keys: reference to the owner, such as a customer number')
+    .option('--public', 'without keys: let members-only replicas show the instruments to anyone')
+    .option('--no-public', 'without keys: stop showing them (default: as before, and not public if new)')
+    .option(
+      '--close-missing',
+      'without keys: remove instruments that the file lacks, among the types and regions that it has',
+    )
+    .option('--whole-register', 'without keys: the file is your whole register, so all other instruments are missing'),
 ).action(async (path, options) => {
+  const isKeyless = options.withoutKeys === true
+  const misplaced = (isKeyless ? WITH_KEYS : WITHOUT_KEYS).find((name) => options[name] !== undefined)
+  if (misplaced !== undefined && isKeyless)
+    throw usage(`${flagOf(misplaced)} does not apply to instruments without keys`, 'Omit it.')
+  if (misplaced !== undefined) throw usage(`${flagOf(misplaced)} needs --without-keys`, 'Add it, or omit the option.')
+  if (isKeyless) return await (await import('./import-register.js')).importRegister(path, options)
   const { type, operator, approval, curve, format, attest } = options
   const { asList, prepareList } = await import('./import-log.js')
   if (options.prepare !== undefined) return prepareList(path, options.prepare, options.json)
   const isEndorsing = options.endorse === true || attest !== undefined
   const other = (isEndorsing ? REGISTERING : ENDORSING).find((name) => options[name] !== undefined)
   if (other !== undefined) {
-    const flag = `--${other.replace('U', '-u')}`
+    const flag = flagOf(other)
     if (isEndorsing) throw usage(`${flag} does not apply to an endorsement`, 'Omit it. The manufacturer states it.')
     throw usage(`${flag} applies only to an endorsement`, 'Add --endorse or --attest, or omit it.')
   }
@@ -118,19 +157,35 @@ export const oneOrList =
     actionOf?: ActionOf,
   ) =>
   async (instrument: string | undefined, options: Options): Promise<void> => {
-    const { list, out } = options
-    if (list !== undefined) {
-      if (instrument !== undefined)
-        throw usage(`--list cannot be used with the instrument ${instrument}`, 'Use one of them.')
-      if (out !== undefined)
-        throw usage('--list cannot be used with --out', 'A list has no single receipt. Use --report FILE.')
-      return await explainingSurveillance(method, options, () => submitEvents(method, list, options, actionOf))
-    }
-    if (instrument === undefined) throw usage('no instrument given', 'Name one, or use --list FILE.')
-    const [, [flags] = []] = Object.entries(LIST_OPTIONS).find(([name]) => name in options) ?? []
-    if (flags !== undefined) throw usage(`${flags.split(' ')[0]} needs --list`, 'Use --list FILE, or omit the option.')
-    await explainingSurveillance(method, options, () => one(instrument, options))
+    const target = targetOf(instrument, options)
+    await explainingSurveillance(method, options, () =>
+      'list' in target ? submitEvents(method, target.list, options, actionOf) : one(target.id, options),
+    )
   }
+
+/**
+ * Returns whether a command is given one id or a list.
+ * @param forBoth the options of lists that the command also takes for one id
+ * @throws EtalonError `cli/usage`
+ */
+export function targetOf(
+  id: string | undefined,
+  options: ListOptions & { readonly list?: string },
+  noun = 'instrument',
+  forBoth: readonly string[] = [],
+): { readonly list: string } | { readonly id: string } {
+  const { list, out } = options
+  if (list !== undefined) {
+    if (id !== undefined) throw usage(`--list cannot be used with the ${noun} ${id}`, 'Use one of them.')
+    if (out !== undefined)
+      throw usage('--list cannot be used with --out', 'A list has no single receipt. Use --report FILE.')
+    return { list }
+  }
+  if (id === undefined) throw usage(`no ${noun} given`, 'Name one, or use --list FILE.')
+  const name = Object.keys(LIST_OPTIONS).find((it) => it in options && !forBoth.includes(it))
+  if (name !== undefined) throw usage(`${flagOf(name)} needs --list`, 'Use --list FILE, or omit the option.')
+  return { id }
+}
 
 export const NEEDED = 'required, unless the list has it'
 

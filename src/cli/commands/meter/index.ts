@@ -2,6 +2,7 @@ import { group } from '../../command.js'
 import { anchorBatch, checkRecord, extract } from './batch.js'
 import { bills } from './bills.js'
 import { importList } from './import.js'
+import { inspect, license, repair } from './inspections.js'
 import { correctEndorsement, correctSerial, exchange, setVerification, transfer } from './legal-life.js'
 import {
   addKey,
@@ -40,6 +41,9 @@ export const meter = group('meter')
   .addCommand(breakSeal)
   .addCommand(renewSeal)
   .addCommand(setVerification)
+  .addCommand(inspect)
+  .addCommand(license)
+  .addCommand(repair)
   .addCommand(transfer)
   .addCommand(exchange)
   .addCommand(correctSerial)

@@ -4,8 +4,24 @@ import { errorDocument } from '../../output.js'
 import { card } from '../../table.js'
 
 const BAR_WIDTH = 20
+/** Number of ids that a row of the result names. The JSON result has all. */
+const NAMED_MAX = 3
 
 export const grouped = (count: number): string => count.toLocaleString('en-US')
+
+/** What a command adds to the result of its list. */
+export interface Findings {
+  readonly json: object
+  readonly rows: readonly (readonly [string, string])[]
+  /** Whether something that the command was asked to do is still undone. */
+  readonly isIncomplete?: boolean
+}
+
+/** Returns a row with the number of some ids and the first few, or no row if there are none. */
+export function idsRow(label: string, ids: readonly string[], more = ''): Findings['rows'] {
+  const named = `${ids.slice(0, NAMED_MAX).join(', ')}${ids.length > NAMED_MAX ? ', …' : ''}`
+  return ids.length === 0 ? [] : [[label, `${grouped(ids.length)} (${named})${more}`]]
+}
 
 /** A tally that can format its counts for display. */
 export class ShownTally extends Tally {
@@ -31,7 +47,12 @@ export class ShownTally extends Tally {
   }
 
   /** Returns the final result as JSON and as text. @param stopped why the run ended early */
-  result(path: string, report: string | undefined, stopped: unknown): { readonly json: object; readonly text: string } {
+  result(
+    path: string,
+    report: string | undefined,
+    stopped: unknown,
+    findings?: Findings,
+  ): { readonly json: object; readonly text: string } {
     const { rows, done, already, refused, unknown, stillSuspended } = this
     const unsent = rows - this.settled
     const dropped = [...this.dropped.values()]
@@ -44,6 +65,7 @@ export class ShownTally extends Tally {
       firstRefused: this.first,
       dropped,
       report: report ?? null,
+      ...findings?.json,
       ...(stopped === undefined ? {} : { error: errorDocument(stopped) }),
     }
     const codes = [...this.codes].map(([code, count]) => `${grouped(count)} ${code}`).join(', ')
@@ -61,6 +83,7 @@ export class ShownTally extends Tally {
         this.#isDry ? 'not checked' : 'not sent',
         this.#isDry ? '' : '; run the command again to continue',
       ),
+      ...(findings?.rows ?? []),
       ...droppedFields(dropped),
       ...this.first.map(({ line, code, reason }) => [`line ${line}`, `${code}: ${reason}`] as const),
       ...(report === undefined ? hint : [['report', report] as const]),

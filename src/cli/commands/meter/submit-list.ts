@@ -1,10 +1,11 @@
 import { inFile, quoted } from '../../../apps/common/table/records.js'
 import { titleList } from '../../../apps/common/table/table.js'
-import type { Action } from '../../../apps/meters/index.js'
+import type { Action, AnyAction, ListMethod, Reader, RunModules } from '../../../apps/meters/index.js'
 import {
   cellsReader,
   type Defaults,
   DryRun,
+  historyRows,
   type ListFile,
   METHODS,
   openList,
@@ -24,71 +25,114 @@ import { TIMER_MS_MAX } from '../../../base/units.js'
 import { Sender } from '../../../client/calls/sender.js'
 import { dialersOf } from '../../../client/transport/failover.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
+import type { SubmitOptions } from '../../command.js'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.js'
 import { readerOf, submittingClient } from '../../submit/submit-call.js'
 import { listWarner } from './approval-warnings.js'
 import type { ListOptions } from './list-options.js'
-import { grouped, ShownTally } from './shown-tally.js'
+import { type Findings, grouped, ShownTally } from './shown-tally.js'
 
 /** Interval between progress lines in milliseconds, on a terminal and elsewhere. */
 const PROGRESS_MS = { terminal: 200, plain: 10_000 } as const
 
-/**
- * Submits a list, and prints the result. The list is read twice: first to find duplicates, then to send the rows.
- * @throws CheckFailed unless every row succeeds. An error while the rows are being sent stops the run, and is printed
- * instead of thrown.
- */
+/** A submitter's connection for one run. */
+export type Session = Awaited<ReturnType<typeof openSession>>
+
+/** @throws EtalonError `identity/not-authorized` or `cli/usage` unless the submitter may call the method */
+export async function openSession(method: ListMethod, options: SubmitOptions, submitting = submittingClient(options)) {
+  const { organization } = submitting.submitter.identity
+  const stop = new AbortController()
+  const client = readerOf(options, submitting.submitter)
+  const height = await client.height()
+  const registry = new Registry(client, height, stop.signal)
+  const { roles, signed } = METHODS[method]
+  const submitter = { organization, roles: await registry.demandRole(organization, roles) }
+  if (signed === true && submitting.submitter.token !== undefined) {
+    throw usage(`${method} needs a member's signature`, 'Use --key FILE instead of the token.')
+  }
+  return { submitting, client, height, registry, submitter, stop }
+}
+
+/** Submits a list, and prints the result. @throws CheckFailed unless every row succeeds */
 export async function submitList(
   path: string,
   action: Action,
   defaults: Defaults,
   options: ListOptions,
 ): Promise<void> {
-  const timeoutMs = readDuration(options.timeout ?? '1m')
   const submitting = submittingClient(options)
-  const { organization } = submitting.submitter.identity
   refuseExisting(options.report)
   const list = await openList(path, action.fields, options.column, options).catch(inFile(path))
+  const read = checkedReader(list, action, defaults, options)
+  await submitRows(await openSession(action.method, options, submitting), { list, action, read }, options)
+}
+
+/** Checks that a list has what an action needs, says how it is read, and returns its reader. */
+export function checkedReader(list: ListFile, action: AnyAction, defaults: Defaults, options: ListOptions): Reader {
   requireFields(list, action, defaults)
   const read = readerFor(action, cellsReader(list, defaults, options))
   sayColumns(list)
-  const [stop, abandon] = [new AbortController(), new AbortController()]
-  const client = readerOf(options, submitting.submitter)
-  const height = await client.height()
-  const registry = new Registry(client, height, stop.signal)
-  const { roles, signed } = METHODS[action.method]
-  const submitter = { organization, roles: await registry.demandRole(organization, roles) }
-  if (signed === true && submitting.submitter.token !== undefined) {
-    throw usage(`${action.method} needs a member's signature`, 'Use --key FILE instead of the token.')
-  }
+  return read
+}
 
+export interface Submission {
+  readonly list: ListFile
+  readonly action: AnyAction
+  readonly read: Reader
+  /** Runs after the last row, unless the run has stopped. Its findings are added to the result. */
+  finish?(modules: RunModules): Promise<Findings>
+}
+
+/**
+ * Sends a list's rows, and prints the result. The list is read first to find duplicates, and then to send the rows.
+ * @throws CheckFailed unless every row succeeds. An error while the rows are being sent stops the run, and is printed
+ * instead of thrown.
+ */
+export async function submitRows(
+  { submitting, client, height, registry, submitter, stop }: Session,
+  { list, action, read, finish }: Submission,
+  options: ListOptions,
+): Promise<void> {
+  const { path } = list
+  const timeoutMs = readDuration(options.timeout ?? '1m')
+  const abandon = new AbortController()
   const isDry = options.dryRun === true
   const tally = new ShownTally(action.done, isDry)
   const hide = showing(() => `${grouped(tally.rows)} rows checked`)
-  const duplicates = await survey(list, read, tally).catch(inFile(path)).finally(hide)
+  const duplicates = await survey(list, read, tally, action).catch(inFile(path)).finally(hide)
   const prepared = await action.prepare?.(rowsWithRecords(rowsToRun(list, read, duplicates), registry), submitter)
   const sender = isDry
     ? await DryRun.of(submitting.client, submitting.genesis, action.method, registry)
     : senderOf(submitting, action, stop.signal, abandon.signal)
   const sending = sender instanceof Sender ? sender : undefined
   const report = options.report === undefined ? undefined : new Report(options.report, list)
-  const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sending?.obstacle })
-  await runList(rowsToRun(list, read, duplicates), {
+  let isFinishing = false
+  const progress = (): number => tally.settled + (isFinishing ? registry.answers : 0)
+  const unwatch = watch({ tally, stop, abandon, timeoutMs, progress, obstacle: () => sending?.obstacle })
+  const modules: RunModules = {
     ...{ action: prepared ?? action, submitter, registry, sender, tally, stop },
     beforeSend: listWarner(client, action.method, height),
     onRefused(rows) {
       for (const [{ line }, refusal] of rows) tally.list(line, refusal)
       report?.add(rows)
     },
-  })
+  }
+  const { history: rules } = action
+  await runList(
+    rules ? historyRows({ list, read, duplicates, rules }, tally.rows) : rowsToRun(list, read, duplicates),
+    modules,
+  )
+  isFinishing = true
+  const findings = stop.signal.aborted ? undefined : await finish?.(modules).catch((it) => void stop.abort(it))
   unwatch()
   sending?.close()
 
-  const { json, text } = tally.result(path, report?.close(), stop.signal.reason)
+  const { json, text } = tally.result(path, report?.close(), stop.signal.reason, findings)
   printResult(options.json, json, text)
   if (stop.signal.aborted) sayError(stop.signal.reason)
   if (tally.unknown > 0) throw new CheckFailed(EXIT.unknown)
-  if (tally.done + tally.already < tally.rows) throw new CheckFailed()
+  const isUnfinished = finish !== undefined && (findings === undefined || findings.isIncomplete === true)
+  if (tally.done + tally.already < tally.rows || isUnfinished) throw new CheckFailed()
 }
 
 /** Prints which columns are used and which are ignored, because most of a registration cannot be corrected later. */
@@ -103,7 +147,7 @@ function sayColumns({ columns, titles }: ListFile): void {
 
 function senderOf(
   { client, submitter, urls }: ReturnType<typeof submittingClient>,
-  { method }: Action,
+  { method }: AnyAction,
   stopping: AbortSignal,
   abandoned: AbortSignal,
 ): Sender {
@@ -133,11 +177,13 @@ interface Watched {
   readonly stop: AbortController
   readonly abandon: AbortController
   readonly timeoutMs: number
+  /** Returns a number that grows as long as the network answers. */
+  progress(): number
   obstacle(): string | undefined
 }
 
 /** Shows progress, and stops the run on a signal or if it stalls. Returns a function that stops watching. */
-function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => void {
+function watch({ tally, stop, abandon, timeoutMs, progress, obstacle }: Watched): () => void {
   const startMs = performance.now()
   const hide = showing((isTerminal) => {
     const line = tally.progress(performance.now() - startMs, isTerminal)
@@ -149,8 +195,8 @@ function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => vo
   const checks = Math.max(10, Math.ceil(timeoutMs / TIMER_MS_MAX))
   let [settled, idle] = [0, 0]
   const timer = setInterval(() => {
-    idle = tally.settled === settled ? idle + 1 : 0
-    settled = tally.settled
+    idle = progress() === settled ? idle + 1 : 0
+    settled = progress()
     if (idle < checks) return
     const cause = obstacle() === undefined ? '' : `; last error: ${obstacle()}`
     stop.abort(new EtalonError('list/stopped', `the network answered no row for ${timeoutMs / 1_000} s${cause}`))

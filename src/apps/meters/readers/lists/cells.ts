@@ -23,7 +23,26 @@ export class BadRow {
 }
 
 /** The fields in which `-` or `N/A` means that there is no value. In other fields, it could be a real name or text. */
-const MAY_BE_BLANK: readonly Field[] = ['serial', 'approval', 'seal', 'possession', 'record', 'valid-until']
+const MAY_BE_BLANK: readonly Field[] = [
+  'serial',
+  'approval',
+  'seal',
+  'possession',
+  'record',
+  'valid-until',
+  'make',
+  'model',
+  'place',
+  'pump',
+  'holder',
+  'last-valid-day',
+  'valid-for',
+  'deadline',
+  'error',
+  'certificate',
+  'member',
+  'verify-within',
+]
 /**
  * The fields whose values may be new to the network. They are checked for spreadsheet damage here, because the network
  * has nothing to compare them with and would accept a damaged value.
@@ -98,6 +117,10 @@ export class Cells {
     this.#options = options
   }
 
+  get zone(): Zone | undefined {
+    return this.#options.zone
+  }
+
   text(field: Field): string | undefined {
     const text = this.#cell(field)
     return text && this.#checked(field, text)
@@ -111,6 +134,14 @@ export class Cells {
     const id = this.required('instrument')
     this.#refuseConverted('instrument', id)
     return id
+  }
+
+  /** Returns a cell as free text, to which the field's usual rule for characters does not apply. */
+  freeText(field: Field): string | undefined {
+    const text = this.#cell(field)?.replace(/\s+/g, ' ')
+    const damage = text && hiddenDamage(text)
+    if (damage) throw bad(field, text, damage)
+    return text
   }
 
   #cell(field: Field): string | undefined {
@@ -209,7 +240,7 @@ export class Cells {
   }
 }
 
-const bad = (field: Field, cell: string, why: string): BadRow =>
+export const bad = (field: Field, cell: string, why: string): BadRow =>
   new BadRow(`${field} ${quoted(cell).replace(INVISIBLE, '?')} ${why}`)
 
 /** Accepted curve names, in lower case and without hyphens, including the OpenSSL and SEC 2 names. */

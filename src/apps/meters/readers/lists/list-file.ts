@@ -67,12 +67,42 @@ const TITLES = {
   tag: [],
   'start-value': [],
   'stop-value': [],
+  // The fields of an authority's register, whose titles are in `register-columns.ts`.
+  make: [],
+  model: [],
+  place: [],
+  pump: [],
+  holder: [],
+  public: [],
+  deleted: [],
+  date: [],
+  result: [],
+  order: [],
+  reinspection: [],
+  service: [],
+  'last-valid-day': [],
+  'valid-for': [],
+  deadline: [],
+  error: [],
+  certificate: [],
+  repairer: [],
+  kind: [],
+  member: [],
+  'verify-within': [],
 } as const satisfies Record<string, readonly string[]>
 
 export type Field = keyof typeof TITLES
 
 /** The fields that hold dates. Their columns are scanned for the order of day and month. */
-const TIME_FIELDS = ['valid-until', 'since', 'until', 'at'] as const satisfies readonly Field[]
+const TIME_FIELDS = [
+  'valid-until',
+  'since',
+  'until',
+  'at',
+  'date',
+  'last-valid-day',
+  'deadline',
+] as const satisfies readonly Field[]
 export type TimeField = (typeof TIME_FIELDS)[number]
 
 /**
@@ -125,6 +155,8 @@ export interface Fields {
   readonly keys?: readonly Field[]
   /** Title patterns, matched against `looseTitle`, for fields that still have no column. The first match wins. */
   readonly lastResort?: Readonly<Partial<Record<Field, RegExp>>>
+  /** Patterns for `looseTitle` that replace a field's usual titles, best first. */
+  readonly titles?: Readonly<Partial<Record<Field, readonly RegExp[]>>>
 }
 
 export interface ListFile {
@@ -268,7 +300,12 @@ function readMapping(mapping: string, { found, named = [] }: Fields): readonly [
 }
 
 /** Returns the indexes of the cells that match a field's titles. The field's own name wins over alternative titles. */
-function matches(cells: readonly string[], field: Field, title: string | undefined): readonly number[] {
+function matches(
+  cells: readonly string[],
+  field: Field,
+  title: string | undefined,
+  titles?: Fields['titles'],
+): readonly number[] {
   const plain = cells.map((cell) =>
     plainTitle(
       cell
@@ -280,19 +317,18 @@ function matches(cells: readonly string[], field: Field, title: string | undefin
   const among = (names: readonly string[]) => plain.flatMap((it, i) => (names.includes(it) ? [i] : []))
   if (title !== undefined) return among([plainTitle(title.replace(/^#|[:*]$/g, ''))])
   for (const [i, cell] of cells.entries()) if (isRowNumberTitle(cell)) plain[i] = ''
+  const own = titles?.[field]?.map((form) => among(plain.filter((it) => form.test(looseTitle(it)))))
+  if (own !== undefined) return own.find((it) => it.length > 0) ?? []
   const others = plain.filter((it) => OTHER_TITLES[field]?.test(looseTitle(it)))
   return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
 }
 
 /** Returns the row with the most field titles (the first in a tie), or `undefined` for a headerless column of ids. */
-function headerOf(
-  head: readonly Row[],
-  { found, keys = ['instrument'] }: Fields,
-  given: ReadonlyMap<Field, string>,
-): Row | undefined {
+function headerOf(head: readonly Row[], fields: Fields, given: ReadonlyMap<Field, string>): Row | undefined {
+  const { found, keys = ['instrument'] } = fields
   const [first] = head
   if (first === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
-  const has = (row: Row, field: Field) => matches(row.cells, field, given.get(field)).length > 0
+  const has = (row: Row, field: Field) => matches(row.cells, field, given.get(field), fields.titles).length > 0
   const scoreOf = (row: Row) => found.filter((field) => has(row, field)).length
   const [header] = head.filter((row) => keys.some((key) => has(row, key))).sort((a, b) => scoreOf(b) - scoreOf(a))
   if (header !== undefined) return header
@@ -310,7 +346,7 @@ function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap
   const columns = new Map<Field, number>()
   for (const field of new Set([...fields.found, ...given.keys()])) {
     const title = given.get(field)
-    const [index, ...others] = title === '' ? [] : matches(titles, field, title)
+    const [index, ...others] = title === '' ? [] : matches(titles, field, title, fields.titles)
     if (index !== undefined && others.length > 0) {
       const all = titleList([index, ...others].map((i) => titles[i] ?? ''))
       throw badTable(`several columns could be the ${field}: ${all}`, `Rename one, or use --column ${field}=TITLE.`)

@@ -39,7 +39,7 @@ export interface Span {
 const instant = (ms: number): Span => ({ firstMs: ms, lastMs: ms, isDay: false })
 
 /** Returns the first instant of a local day. Where the clocks skip midnight, that is the moment when they do. */
-const startOfDay = (localMs: number, zone: Zone): number =>
+export const startOfDay = (localMs: number, zone: Zone): number =>
   instantsOf(localMs, zone, false)[0] ?? localMs - zone(localMs - DAY_MS)
 
 /** Returns the time that a cell stands for, or a problem if the cell is invalid or ambiguous. */

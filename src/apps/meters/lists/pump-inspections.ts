@@ -1,0 +1,148 @@
+import { DAY_MS } from '../../../base/units.js'
+import {
+  listings,
+  regionOf,
+  type StationEvidence,
+  type StationInspection,
+  type StationListing,
+  stationEvidence,
+} from '../../../contracts/fuel/v1-1/records.js'
+import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
+import type { Registry } from './registry.js'
+
+/**
+ * Works out what `fuel` must record about a pump after its instruments were inspected. It compares the two contracts'
+ * states, so a second run records only what the first one left out.
+ */
+
+/**
+ * Maximum age of an instrument's inspection that is also recorded for its pump. A pump's inspection sets aside the
+ * evidence from all periods that began before it, which a row from the archives must not do.
+ * @limit days. Beyond the limit: Only the instrument's inspection is recorded.
+ */
+const PUMP_INSPECTION_DAYS_MAX = 30
+
+export interface Pump {
+  readonly station: string
+  readonly pump: string
+}
+
+/** What to record for a pump, or why there is nothing to record. */
+export type PumpPlan = Pump &
+  (
+    | { readonly passed: boolean; readonly dateMs: number; readonly note: string }
+    | { readonly skipped: 'already' | 'superseded' }
+    | { readonly skipped: 'waiting'; readonly waitsFor: readonly string[] }
+  )
+
+const isInspection = ({ event }: Fact): boolean => event === 'passed' || event === 'rejected'
+
+/** Returns the pump at which an inspection took place, if it is recent and the instrument has not moved since. */
+export function recentPumpOf({ registration, history }: InstrumentRecord, fact: Fact, nowMs: number): Pump | undefined {
+  const { place, pump } = registration ?? {}
+  const lastMs = fact.latestMs ?? fact.sinceMs
+  if (!place?.includes('/') || !pump || !isInspection(fact)) return undefined
+  if (lastMs < nowMs - PUMP_INSPECTION_DAYS_MAX * DAY_MS) return undefined
+  const placings = history.filter(({ event }) => event === 'entered' || event === 'amended')
+  const then = placings.findLast(({ sinceMs }) => sinceMs <= lastMs) ?? placings[0]
+  // Adding the region or the pump's number later is no move.
+  const wasHere = `/${place}`.endsWith(`/${then?.place ?? place}`) && (then?.pump ?? pump) === pump
+  return wasHere ? { station: place, pump } : undefined
+}
+
+/** Returns the inspection that counts last. A repair does not undo a rejection here. */
+function lastInspection({ history }: InstrumentRecord, nowMs: number): Fact | undefined {
+  const inspections = factsOf(history).filter(isInspection)
+  const event = conditionsOf(inspections)(nowMs).condition === 'rejected' ? 'rejected' : 'passed'
+  return inspections
+    .filter((it) => it.event === event)
+    .sort((a, b) => a.sinceMs - b.sinceMs)
+    .at(-1)
+}
+
+/** Returns the last inspection of a pump, or else of its whole station. */
+export const lastOfPump = (evidence: StationEvidence | undefined, pump: string): StationInspection | undefined =>
+  evidence?.pumpInspections?.find((it) => it.pump === pump) ?? evidence?.inspection ?? undefined
+
+/** @param records the pump's instruments that are not removed */
+function planPump(
+  pump: Pump,
+  records: readonly InstrumentRecord[],
+  evidence: StationEvidence | undefined,
+  nowMs: number,
+): PumpPlan {
+  const last = lastOfPump(evidence, pump.pump)
+  const judged = records.map((record) => {
+    const fact = lastInspection(record, nowMs)
+    const isRecent = fact !== undefined && recentPumpOf(record, fact, nowMs) !== undefined
+    // Once a pump has failed, its evidence is set aside anyway, so an older verification of its other instruments will do.
+    const hasPassed = legalStatusAt(record, nowMs).status === 'verified' && (isRecent || last?.passed === false)
+    return { record, recent: isRecent ? fact : undefined, hasPassed }
+  })
+  const recent = judged
+    .flatMap(({ record, recent }) => (recent === undefined ? [] : { ...recent, instrument: record.instrument }))
+    .sort((a, b) => a.sinceMs - b.sinceMs)
+  const deciding = recent.findLast(({ event }) => event === 'rejected') ?? recent.at(-1)
+  if (deciding === undefined) return { ...pump, skipped: 'superseded' }
+  const { event, sinceMs, latestMs, instrument } = deciding
+  const passed = event === 'passed'
+  const lastMs = last?.at.timeMs ?? -1
+  const isCovered = lastMs >= sinceMs
+  if (isCovered && last?.passed === passed) return { ...pump, skipped: 'already' }
+  const changes = records.flatMap(({ history }) =>
+    history.filter((it) => it.event !== 'amended').map((it) => it.height),
+  )
+  const isOverruled = isCovered && (last?.at.height ?? 0) > Math.max(...changes)
+  const isBeforeSale = sinceMs + DAY_MS <= (evidence?.soldMs ?? 0)
+  if (isOverruled || isBeforeSale || lastMs >= sinceMs + DAY_MS) return { ...pump, skipped: 'superseded' }
+  const waitsFor = judged.filter(({ hasPassed }) => !hasPassed).map(({ record }) => record.instrument)
+  if (passed && waitsFor.length > 0) return { ...pump, skipped: 'waiting', waitsFor }
+  // `fuel` shows dates in UTC, where a day's noon has the same date in nearly every time zone.
+  const dateMs = latestMs === undefined ? sinceMs : sinceMs + DAY_MS / 2
+  return { ...pump, passed, dateMs, note: passed ? 'all its instruments passed' : `${instrument} was rejected` }
+}
+
+export const evidenceOn = async (station: string, registry: Registry) =>
+  (await registry.value(`fuel/${stationEvidence.key(station)}`, registry.latestHeight)) as StationEvidence | undefined
+
+/**
+ * Yields the plans for the pumps of one listed station at a time. Other places are skipped.
+ * @param recordsOf returns instruments' records with the changes of this run
+ */
+export async function* planPumps(
+  pumps: readonly Pump[],
+  registry: Registry,
+  recordsOf: (ids: readonly string[]) => Promise<readonly (InstrumentRecord | null)[]>,
+): AsyncGenerator<readonly PumpPlan[]> {
+  for (const [region, ofRegion] of Map.groupBy(pumps, ({ station }) => regionOf(station))) {
+    const stations = Map.groupBy(ofRegion, ({ station }) => station)
+    let instruments: ReadonlyMap<string, readonly string[]> | undefined
+    for (const [station, ofStation] of stations) {
+      const listing = (await registry.value(`fuel/${listings.key(station)}`)) as StationListing | undefined
+      if (listing === undefined || listing.closed) continue
+      instruments ??= await instrumentsAt(region, ofRegion, registry)
+      const evidence = await evidenceOn(station, registry)
+      const plans: PumpPlan[] = []
+      for (const pump of ofStation) {
+        const records = (await recordsOf(instruments.get(keyOf(pump)) ?? [])).filter((it) => it !== null)
+        plans.push(planPump(pump, records, evidence, Math.max(Date.now(), ...records.map(nowFor))))
+      }
+      yield plans
+    }
+  }
+}
+
+export const keyOf = ({ station, pump }: Pump): string => `${station} ${pump}`
+
+/** Returns the current time, or that of the record's last entry if this machine's clock is behind the network's. */
+export const nowFor = ({ history }: InstrumentRecord): number => Math.max(Date.now(), history.at(-1)?.timeMs ?? 0)
+
+/** Finds the instruments of some pumps. Each query scans the whole register, so one serves a whole region. */
+async function instrumentsAt(region: string, pumps: readonly Pump[], registry: Registry) {
+  const found = new Map(pumps.map((it) => [keyOf(it), [] as string[]]))
+  for await (const { instrument, place, pump, status } of registry.scan({ place: region }))
+    if (status !== 'removed') found.get(keyOf({ station: place ?? '', pump: pump ?? '' }))?.push(instrument)
+  return found
+}

@@ -1,0 +1,42 @@
+import { LICENCE_FIELDS, licensing, NO_FILE, withPrefix } from '../../../apps/meters/index.js'
+import { defined } from '../../../base/defined.js'
+import { timeText } from '../../../base/time-text.js'
+import type { MethodResult } from '../../../client/calls/typed.js'
+import { submitCall } from '../../submit/submit-call.js'
+import type { LicenceFlags } from './inspection-options.js'
+import { checkTimes, openRegisterFile, optionTime, registerSession, requestFrom, type Target } from './register-run.js'
+import { checkedReader, submitRows } from './submit-list.js'
+
+/** Carries out `etalon meter license`. */
+
+export async function recordLicences(target: Target, options: LicenceFlags): Promise<void> {
+  const { since, member, reason } = options
+  const periods = { 'valid-for': options.validFor, 'verify-within': options.verifyWithin }
+  // The final semicolon keeps a comma within a type.
+  const kind = options.kind?.map((it) => `${it};`).join('')
+  const defaults = checkTimes(
+    { kind, since, member, reason, 'last-valid-day': options.lastValidDay, ...periods },
+    options,
+  )
+  const session = await registerSession('license', 'license', options)
+  const { registry, submitter } = session
+  if ('list' in target) {
+    const list = await openRegisterFile(target.list, LICENCE_FIELDS, defaults, options)
+    const action = licensing(list, registry, submitter.organization)
+    return await submitRows(session, { list, action, read: checkedReader(list, action, defaults, options) }, options)
+  }
+  if (options.revoke) {
+    const sinceMs = optionTime('since', defaults, options)
+    const args = { repairer: withPrefix(submitter.organization, target.id), reason, ...defined({ sinceMs }) }
+    return await submitCall('pki', 'revokeLicence', args, options, ({ result }) => {
+      const { repairer, sinceMs } = result as MethodResult<'pki', 'revokeLicence'>
+      return `the licence ${repairer} ends at ${timeText(sinceMs)}; recorded repairs still count`
+    })
+  }
+  const action = licensing(NO_FILE, registry, submitter.organization)
+  const { args } = requestFrom(action, { ...defaults, repairer: target.id }, options)
+  await submitCall('pki', 'license', args, options, ({ result }) => {
+    const { repairer, sinceMs, untilMs } = result as MethodResult<'pki', 'license'>
+    return `${repairer} is licensed for ${args.kinds.join(', ')} from ${timeText(sinceMs)} until ${timeText(untilMs)}`
+  })
+}

@@ -1,0 +1,103 @@
+import { evidenceOn, lastOfPump, type Pump, type PumpPlan, planPumps } from '../../../apps/meters/index.js'
+import { runsVersion } from '../../../apps/operations/index.js'
+import { EtalonError } from '../../../base/errors.js'
+import { refusalText } from '../../../base/time-text.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { type Findings, idsRow } from './shown-tally.js'
+import type { Session } from './submit-list.js'
+
+/** Records the inspections of dispensers in `fuel` too, for their pumps. */
+
+export interface PumpResult extends Pump {
+  readonly outcome: 'failed' | 'passed' | 'already' | 'waiting' | 'superseded' | 'unsupported' | 'unrecorded'
+  /** Why a pump is `waiting`, `unsupported` or `unrecorded`. */
+  readonly reason?: string
+}
+
+const nameOf = ({ station, pump }: Pump): string => `pump ${pump} of ${station}`
+
+async function obstacleOf({ client, submitter }: Session): Promise<string | undefined> {
+  if (!submitter.roles.some((it) => it === 'nmi' || it === 'surveillance'))
+    return 'only market surveillance or an NMI can record that, with `etalon fuel inspect`'
+  return (await runsVersion(client, 'fuel', '1.3.0')) ? undefined : 'that needs fuel 1.3.0'
+}
+
+/** @param recordsOf returns instruments' records with the changes of this run */
+export async function recordPumps(
+  pumps: readonly Pump[],
+  session: Session,
+  recordsOf: (ids: readonly string[]) => Promise<readonly (InstrumentRecord | null)[]>,
+  isDry = false,
+): Promise<readonly PumpResult[]> {
+  let obstacle: Promise<string | undefined> | undefined
+  const record = async (plan: PumpPlan): Promise<PumpResult> => {
+    const { station, pump } = plan
+    if ('waitsFor' in plan) return { station, pump, outcome: 'waiting', reason: plan.waitsFor.join(', ') }
+    if ('skipped' in plan) return { station, pump, outcome: plan.skipped }
+    obstacle ??= obstacleOf(session)
+    const reason = await obstacle
+    if (reason !== undefined) return { station, pump, outcome: 'unsupported', reason }
+    const receipt = isDry ? undefined : await session.submitting.client.submit('fuel', 'inspectStation', plan)
+    if (receipt?.status === 'refused')
+      return { station, pump, outcome: 'unrecorded', reason: `${receipt.code}: ${refusalText(receipt.detail)}` }
+    return { station, pump, outcome: plan.passed ? 'passed' : 'failed' }
+  }
+  const results: PumpResult[] = []
+  try {
+    for await (const plans of planPumps(pumps, session.registry, recordsOf))
+      results.push(...(await Promise.all(plans.map(record))))
+  } catch (error) {
+    // The instruments' inspections are recorded by now, so their result must still be shown.
+    if (!(error instanceof EtalonError)) throw error
+    const settled = new Set(results.map(nameOf))
+    for (const it of pumps)
+      if (!settled.has(nameOf(it))) results.push({ ...it, outcome: 'unrecorded', reason: error.message })
+  }
+  return results
+}
+
+const AGAIN = 'run the command again to complete it'
+
+export function pumpText({ outcome, reason, ...pump }: PumpResult): string {
+  const texts: Readonly<Record<PumpResult['outcome'], string>> = {
+    failed: 'is recorded as failed',
+    passed: 'is recorded as passed, because all its instruments have passed',
+    already: 'already has this result',
+    waiting: `has not passed yet; it waits for ${reason}`,
+    superseded: 'keeps its record, because of a later inspection or a new owner',
+    unsupported: `is not recorded, because ${reason}`,
+    unrecorded: `may NOT be recorded (${reason}); ${AGAIN}`,
+  }
+  return `${nameOf(pump)} ${texts[outcome]}`
+}
+
+export function pumpFindings(pumps: readonly PumpResult[]): Findings {
+  const row = (outcome: PumpResult['outcome'], label: string, more: (reason?: string) => string = () => '') => {
+    const some = pumps.filter((it) => it.outcome === outcome)
+    return idsRow(label, some.map(nameOf), more(some[0]?.reason))
+  }
+  return {
+    json: { pumps },
+    rows: [
+      ...row('failed', 'pumps failed'),
+      ...row('passed', 'pumps passed'),
+      ...row('waiting', 'pumps waiting', () => ', until all their instruments have passed'),
+      ...row('unsupported', 'pumps skipped', (reason) => `, because ${reason}`),
+      ...row('unrecorded', 'pumps not recorded', (reason) => `: ${reason}; ${AGAIN}`),
+    ],
+    isIncomplete: pumps.some(({ outcome }) => outcome === 'unrecorded'),
+  }
+}
+
+/** Says what `fuel` keeps after an inspection was withdrawn, if it has that inspection's result for the pump. */
+export async function keptForPump(
+  pump: Pump,
+  withdrawn: InstrumentRecord['history'][number],
+  { registry }: Session,
+): Promise<string | undefined> {
+  const last = lastOfPump(await evidenceOn(pump.station, registry), pump.pump)
+  if (last === undefined || last.at.height < withdrawn.height || last.passed !== (withdrawn.event === 'passed'))
+    return undefined
+  const command = `etalon fuel inspect ${pump.station} --pump ${pump.pump}`
+  return `${nameOf(pump)} stays recorded as ${last.passed ? 'passed' : 'failed'}, and its earlier evidence stays set aside, because \`fuel\` withdraws nothing; record the right result with \`${command}\``
+}

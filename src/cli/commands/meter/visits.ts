@@ -1,0 +1,168 @@
+import {
+  type Action,
+  type Defaults,
+  entryFor,
+  INSPECTION_FIELDS,
+  inspecting,
+  type Located,
+  locateInstruments,
+  NO_FILE,
+  nowFor,
+  outrankingRejection,
+  REPAIR_FIELDS,
+  type Refusal,
+  type RunModules,
+  recentPumpOf,
+  recordsNow,
+  repairing,
+  type Visit,
+  type VisitOptions,
+  VisitResults,
+} from '../../../apps/meters/index.js'
+import { timeText } from '../../../base/time-text.js'
+import type { MethodResult } from '../../../client/calls/typed.js'
+import { factsOf } from '../../../metrology/rules/pki/condition.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
+import { failUnless, printResult, readInteger } from '../../output.js'
+import { journallingSubmitter, printReceipt } from '../../submit/submit-call.js'
+import { listWarner } from './approval-warnings.js'
+import type { VisitFlags } from './inspection-options.js'
+import { keptForPump, pumpFindings, pumpText, recordPumps } from './pump-results.js'
+import {
+  checkTimes,
+  openRegisterFile,
+  optionalPeriod,
+  refusalError,
+  registerSession,
+  requestFrom,
+  type Target,
+} from './register-run.js'
+import { type Findings, grouped, idsRow } from './shown-tally.js'
+import { checkedReader, type Session, submitRows } from './submit-list.js'
+
+/** Carries out `etalon meter inspect` and `etalon meter repair`. */
+
+type Options = VisitFlags & Pick<VisitOptions, 'toYearEnd' | 'issuer'>
+
+const KINDS = {
+  inspect: { fields: INSPECTION_FIELDS, actionFor: inspecting },
+  repair: { fields: REPAIR_FIELDS, actionFor: repairing },
+} as const
+
+/** @param values the options that only this command has, as a list's default values */
+export async function recordVisits(
+  method: keyof typeof KINDS,
+  target: Target,
+  values: Defaults,
+  options: Options,
+): Promise<void> {
+  const { date, order, deadline, reason } = options
+  const defaults = checkTimes({ ...values, date, order, deadline, reason, seal: options.seal?.join(';') }, options)
+  const deadlineIn = optionalPeriod('--deadline-in', options.deadlineIn)
+  const session = await registerSession(method, method, options)
+  const { registry, submitter } = session
+  const own = { ...options, deadlineIn, organization: submitter.organization }
+  const { fields, actionFor } = KINDS[method]
+  if ('id' in target) {
+    if (options.withdraw !== undefined) return await withdraw(target.id, options.withdraw, session, options)
+    return await recordOne(actionFor(NO_FILE, registry, own), { ...defaults, instrument: target.id }, session, options)
+  }
+  const list = await openRegisterFile(target.list, fields, defaults, options)
+  const results = new VisitResults(submitter.organization)
+  const action: Action<Visit> = { ...actionFor(list, registry, own), onApplied: (rows) => results.add(rows) }
+  const finish = async (modules: RunModules): Promise<Findings> => {
+    const { statuses, outranked } = results
+    const recordsOf = (ids: readonly string[]) => recordsNow(ids, modules)
+    const pumps = pumpFindings(await recordPumps([...results.pumps.values()], session, recordsOf, options.dryRun))
+    const counts = LEGAL_STATUSES.filter((it) => statuses.has(it)).map(
+      (it) => `${grouped(statuses.get(it) ?? 0)} ${it}`,
+    )
+    const why = ', because a rejection outranks the other events of its day unless they have a higher order'
+    return {
+      ...pumps,
+      json: { statuses: Object.fromEntries(statuses), outranked, ...pumps.json },
+      rows: [
+        ...(counts.length === 0 ? [] : [['instruments', counts.join(', ')] as const]),
+        ...idsRow('still rejected', outranked, why),
+        ...pumps.rows,
+      ],
+    }
+  }
+  await submitRows(session, { list, action, read: checkedReader(list, action, defaults, options), finish }, options)
+}
+
+function found<Args>([located]: readonly (Located<Args> | Refusal)[] = []) {
+  if (located === undefined || 'code' in located) throw refusalError(located as Refusal)
+  return { ...located, record: located.record as InstrumentRecord }
+}
+
+async function recordAfter({ instrument }: InstrumentRecord, height: number, { registry }: Session) {
+  registry.sawHeight(height)
+  return (await registry.records([instrument], height))[0] as InstrumentRecord
+}
+
+function statusText(record: InstrumentRecord): string {
+  const { status, untilMs, dueMs } = legalStatusAt(record, nowFor(record))
+  const end = status === 'verified' || status === 'repaired' ? untilMs : null
+  const until = end === null ? '' : ` until ${timeText(end)}`
+  const deadline = status === 'rejected' && dueMs !== null ? `; its repair is due before ${timeText(dueMs)}` : ''
+  const isUsable = status === 'verified' || status === 'repaired' || status === 'unknown'
+  const word = status === 'repaired' ? 'repaired, and may be used without a verification' : status
+  return `${record.instrument} is ${word}${isUsable ? until : `, and must not be used${deadline}`}`
+}
+
+async function recordOne(action: Action<Visit>, values: Defaults, session: Session, options: Options): Promise<void> {
+  const { submitter, registry } = session
+  const { request, record: before } = found(await action.locate?.([requestFrom(action, values, options)]))
+  const plan = action.plan(request, before, submitter)
+  if (plan !== 'already' && 'code' in plan) throw refusalError(plan)
+  // Unlike a list, this command records a withdrawn entry again.
+  const known = entryFor(before, request.args, submitter.organization)
+  const { client, submit } = journallingSubmitter(options)
+  const receipt = known === undefined ? await submit('pki', action.method, request.args) : undefined
+  if (receipt?.status === 'refused') return printReceipt(client, receipt, options)
+  const record = receipt === undefined ? before : await recordAfter(before, receipt.height, session)
+  const entry = known?.position ?? (receipt?.result as MethodResult<'pki', 'inspect'> | undefined)?.entry
+  const nowMs = nowFor(record)
+  const fact = factsOf(record.history).find(({ position }) => position === entry)
+  const rejection = fact && outrankingRejection(record, fact, nowMs)
+  const pump = fact && recentPumpOf(record, fact, nowMs)
+  const pumps = await recordPumps(pump ? [pump] : [], session, (ids) => registry.records(ids, registry.latestHeight))
+  const lines = [statusText(record), ...pumps.map(pumpText)]
+  if (rejection !== undefined) {
+    const remedy = `if this happened later, record it again with --order ${(rejection.order ?? 0) + 1}`
+    lines.splice(1, 0, `the rejection of the same day outranks this entry; ${remedy}`)
+  }
+  const fields = { outranked: rejection !== undefined, pumps }
+  if (receipt !== undefined) printReceipt(client, receipt, { ...options, fields }, () => lines.join('\n'))
+  else {
+    const { status, untilMs } = legalStatusAt(record, nowMs)
+    const result = { instrument: record.instrument, entry, status, untilMs }
+    printResult(
+      options.json,
+      { already: true, result, ...fields },
+      [`already recorded as entry ${entry}`, ...lines].join('\n'),
+    )
+  }
+  if (request.args.passed) await listWarner(session.client, action.method, registry.latestHeight)(record)
+  failUnless(!pumpFindings(pumps).isIncomplete)
+}
+
+async function withdraw(id: string, number: string, session: Session, options: Options): Promise<void> {
+  const entry = readInteger('--withdraw', number, 0, 9_999)
+  const scope = { ...options, organization: session.submitter.organization, isGuessed: false }
+  const request = { args: { instrument: id }, key: undefined }
+  const { record } = found(await locateInstruments([request], scope, session.registry))
+  const { client, submit } = journallingSubmitter(options)
+  const receipt = await submit('pki', 'withdrawEntry', { instrument: record.instrument, entry, reason: options.reason })
+  const fact = factsOf(record.history).find(({ position }) => position === entry)
+  if (receipt.status === 'refused' || fact === undefined) return printReceipt(client, receipt, options)
+  const after = await recordAfter(record, receipt.height, session)
+  const pump = recentPumpOf(record, fact, fact.timeMs)
+  const kept = pump && (await keptForPump(pump, fact, session))
+  const lines = [`entry ${entry} (${fact.event}, ${timeText(fact.sinceMs)}) no longer counts`, statusText(after)]
+  printReceipt(client, receipt, { ...options, fields: { pumpNote: kept ?? null } }, () =>
+    [...lines, ...(kept ? [kept] : [])].join('\n'),
+  )
+}
