@@ -327,18 +327,25 @@ describe('a bulk meter command', () => {
     }
   })
 
-  it('refuses to backdate an existing suspension, or to resume a meter when only a key is suspended', async () => {
+  it('backdates an existing suspension, but refuses to resume a meter when only a key is suspended', async () => {
     const ids = await active('k')
     await net.json('nmi', 'suspend', '--list', file('id,key number,reason', 'k-0,,one', 'k-1,1,other'))
-    const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'r', '--since', '1')
-    expect(codesOf(earlier)).toEqual({ 1: 'pki/already-suspended', 2: 'pki/unknown-instrument' })
+    const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'one', '--since', '1')
+    expect(codesOf(earlier)).toEqual({ 2: 'pki/unknown-instrument' })
+    expect(earlier).toMatchObject({ done: 1 })
     expect(await net.json('nmi', 'resume', '--list', ids)).toMatchObject({ done: 1, codes: { 'pki/not-suspended': 1 } })
     expect([(await net.shown('k-0')).status, (await net.shown('k-1')).status]).toEqual(['active', 'suspended'])
   })
 
   it('does not revoke a replacement key when a revocation is run again', async () => {
     await active('l')
-    const args = ['revoke', '--list', file('instrument;since;reason', 'l-0;2020-01-01T00:00:00Z;leak')]
+    const args = [
+      'revoke',
+      '--list',
+      file('instrument;since;reason', 'l-0;2020-01-01T00:00:00Z;leak'),
+      '--column',
+      'since=since',
+    ]
     expect(await net.json('nmi', ...args)).toMatchObject({ done: 1 })
     await net.client.submit('pki', 'addKey', { instrument: 'l-0', publicKey: hexKey(), curve: 'p256' })
     expect(await net.json('nmi', ...args)).toMatchObject({ exit: 0, already: 1 })
@@ -351,7 +358,7 @@ describe('a bulk meter command', () => {
     ['suspend --reason r', 'no instrument given'],
     ['suspend m-1', 'required option --reason'],
     ['revoke m-1 --reason r', 'required option --since'],
-    ['revoke --list LIST --reason r', 'has no column since'],
+    ['revoke --list LIST --reason r', 'since is your own declaration'],
     ['retire --list LIST --out receipt.json', '--list cannot be used with --out'],
     ['retire --list LIST --column colour=x', 'invalid --column'],
     ['import LIST --type t', 'has no column public-key'],

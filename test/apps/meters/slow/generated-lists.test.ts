@@ -124,6 +124,8 @@ it('a generated meter list is parsed into the expected meters, and a damaged row
     const damage = seed % 2 === 0 ? DAMAGES[(seed / 2) % DAMAGES.length] : undefined
     const known = KEYS.slice(random.below(KEYS.length)).map((key) => meterOf(random, key))
     const victim = random.pick(known)
+    // Another row's date with slashes would show the order of day and month.
+    if (damage?.cause === 'the month first') for (const it of known) it.cells[6] = String(it.meter.validUntilMs)
     if (damage !== undefined) victim.cells[random.pick<number>(damage.columns)] = damage.cell
     const rows = await rowsIn(
       fileOf(
