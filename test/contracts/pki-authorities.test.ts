@@ -48,7 +48,17 @@ describe('market surveillance', () => {
   it('gains no other method', () => {
     const methods = new RecallChain().runtime.describe().contracts.find(({ name }) => name === 'pki')?.methods ?? []
     const open = methods.filter(({ roles }) => roles !== 'any' && roles.includes('surveillance'))
-    expect(open.map(({ name }) => name).sort()).toEqual(['renewSeal', 'resume', 'setVerification', 'suspend'])
+    expect(open.map(({ name }) => name).sort()).toEqual([
+      'enter',
+      'inspect',
+      'license',
+      'renewSeal',
+      'resume',
+      'revokeLicence',
+      'setVerification',
+      'suspend',
+      'withdrawEntry',
+    ])
   })
 })
 

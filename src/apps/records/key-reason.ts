@@ -1,6 +1,6 @@
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../metrology/rules/pki/legal-status.js'
+import { causeOfStatus } from '../../metrology/rules/pki/legal-status.js'
 
 /** The reasons for a verdict on a key. The Python client and the SQL in the how-to guide use the same wording. */
 export const KEY_REASONS = {
@@ -22,9 +22,8 @@ export const KEY_REASONS = {
 /** Marks a verdict whose key has the status `seal-broken` because the instrument had been rejected. */
 export function markingRejection(record: InstrumentRecord, legal: BatchLegalVerdict): BatchLegalVerdict {
   const { status, timeMs, knownAtHeight } = legal
-  if (status !== 'seal-broken' || timeMs === null) return legal
-  const { condition } = legalStatusAt(record, timeMs, knownAtHeight ?? undefined)
-  return condition === 'rejected' ? { ...legal, rejected: true } : legal
+  const isRejected = timeMs !== null && causeOfStatus(record, status, timeMs, knownAtHeight ?? undefined) === 'rejected'
+  return isRejected ? { ...legal, rejected: true } : legal
 }
 
 /** Returns the name of the reason for a verdict. */

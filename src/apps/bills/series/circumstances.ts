@@ -1,7 +1,7 @@
 import { HOUR_MS } from '../../../base/units.js'
 import { type InstrumentRecord, statusAt } from '../../../metrology/rules/pki/key-status.js'
 import { operatorsBetween } from '../../../metrology/rules/pki/legal-life.js'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
+import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.js'
 import type { Counted, Counters, Stream } from './counters.js'
 import { concernsOnlyTime, namesSerial, type Register } from './energy.js'
 import type { Period, SeriesFinding, SeriesFindingCode } from './findings.js'
@@ -43,12 +43,10 @@ export function legalStatusFindings(
   const changes = keys.history.map(({ sinceMs }) => sinceMs).filter((timeMs) => timeMs > firstMs && timeMs < toMs)
   const times = [firstMs, ...changes.sort((a, b) => a - b)]
   const numbers = [...new Set(counted.map(({ key }) => key))]
-  const causeAt = (number: number, timeMs: number): string => {
-    const status = statusAt(keys, number, timeMs)
-    return status === 'seal-broken' && legalStatusAt(keys, timeMs).condition === 'rejected' ? 'rejected' : status
-  }
   return (['rejected', 'seal-broken', 'suspended'] as const).flatMap((code) => {
-    const timeMs = times.find((it) => numbers.some((number) => causeAt(number, it) === code))
+    const timeMs = times.find((it) =>
+      numbers.some((number) => causeOfStatus(keys, statusAt(keys, number, it), it) === code),
+    )
     return timeMs === undefined ? [] : [{ code, timeMs }]
   })
 }

@@ -4,6 +4,7 @@ import { EtalonError } from '../../../base/errors.js'
 import type { LightClient } from '../../../client/light-client.js'
 import { blockTimeOf, readStateFile } from '../../../client/reads/state-file.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.js'
 import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
 import { type ApprovalNotice, approvalNotice, instrumentStateKey } from '../../records/index.js'
 import type { Period } from '../series/findings.js'
@@ -94,7 +95,7 @@ function attestationOf(
   const endorsements = record.history.filter((it) => it.event === 'endorsed' && it.key === key.number)
   return {
     entitled: against === undefined,
-    status: against?.status ?? 'active',
+    status: against === undefined ? 'active' : causeOfStatus(record, against.status, against.timeMs),
     network: toHex(light.networkId),
     instrument: record.instrument,
     type: record.type,

@@ -1,6 +1,6 @@
 import type { Height, TimeMs } from '../../../protocol/types/index.js'
 import { type Condition, type ConditionAt, conditionsOf, earlierOf } from './condition.js'
-import { type InstrumentRecord, isOver, isSuspended, NOW_KNOWN, statusAt } from './key-status.js'
+import { type InstrumentRecord, isOver, isSuspended, type KeyStatus, NOW_KNOWN, statusAt } from './key-status.js'
 
 /** An instrument's legal status at any time. It applies to instruments with and without keys, of every version. */
 
@@ -73,6 +73,17 @@ export const isBarred = (condition: Condition): boolean => condition === 'reject
  */
 export const legalStatusAt = (record: InstrumentRecord, timeMs: TimeMs, knownAtHeight?: Height): LegalStanding =>
   standingsOf(record, knownAtHeight)(timeMs)
+
+/** Returns a key's status at a time, or `rejected` if that is why it counts as `seal-broken`. */
+export const causeOfStatus = (
+  record: InstrumentRecord,
+  status: KeyStatus,
+  timeMs: TimeMs,
+  knownAtHeight?: Height,
+): KeyStatus | 'rejected' =>
+  status === 'seal-broken' && legalStatusAt(record, timeMs, knownAtHeight).condition === 'rejected'
+    ? 'rejected'
+    : status
 
 /** Returns whether an instrument needs a repair or a verification now, or will be expired at `byMs`. */
 export const isDue = ({ status, condition, untilMs }: LegalStanding, byMs: TimeMs): boolean =>

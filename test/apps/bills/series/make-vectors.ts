@@ -491,6 +491,18 @@ const bills = (): Row[] => [
     ],
   ),
   [
+    'rejected between two readings',
+    series(HONEST, {
+      meter: new Meter()
+        .event('rejected', at(0.25))
+        .event('seal-broken', at(0.25), { derived: true })
+        .event('passed', at(0.5))
+        .event('seal-renewed', at(0.5), { derived: true }),
+    }),
+    complete('rejected', finding('rejected', 0.25)),
+    [{ fromMs: at(1) }, complete('1.5')],
+  ],
+  [
     'readings five seconds after each boundary',
     series([F(4, -2 + late, 100), F(5, late, 1_000), F(6, 2 + late, 1_200)]),
     complete('0.2'),
