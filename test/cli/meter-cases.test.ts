@@ -80,6 +80,25 @@ describe('under pki 2.3.0', () => {
     expect(await open('c')).toEqual(['fraud/notified'])
   })
 
+  it.each([
+    ['Result', 'Pass', 'Fail', ''],
+    ['Befund', 'ok', 'nicht bestanden', 'durchgefallen'],
+    ['passed', 'yes', 'no', '0'],
+  ])('verifies only the rows that passed, by the column %s', async (title, ...results) => {
+    const list = file(`instrument,${title}`, ...results.map((it, i) => `${'abc'[i]},${it}`))
+    const outcome = await office(
+      'set-verification',
+      '--list',
+      list,
+      '--until',
+      '2099-01-01T00:00:00Z',
+      '--dry-run',
+      '--json',
+    )
+    expect(lastJson(outcome)).toMatchObject({ done: 1, refused: 2 })
+    expect(outcome.stdout).toContain('etalon meter inspect')
+  })
+
   it('says which options need the vote', async () => {
     for (const args of [
       ['suspend', 'd', '--reason', 'r', '--case', 'c'],

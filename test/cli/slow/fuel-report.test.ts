@@ -74,7 +74,7 @@ it('a report that needs per-file options can be reproduced after its files are r
   for (const [i, path] of paths.entries()) writeFileSync(path, contents[i])
   const sent = lastJson(await report('nmi', 'joined', paths[0], paths[2], '--telematics', paths[1], '--submit'))
   expect(sent.results.find((it) => it.station === `joined/${SHORT}`).deviationPpm).toBeLessThan(-90_000)
-  expect(readReportFile(at('joined-nmi.json'))).toMatchObject({ reading: 4, calculation: 5 })
+  expect(readReportFile(at('joined-nmi.json'))).toMatchObject({ reading: 5, calculation: 5 })
   expect(await repeat(at('joined-nmi.json'), ...contents.map(file).reverse())).toEqual([0, null])
 })
 

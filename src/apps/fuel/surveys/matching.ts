@@ -63,7 +63,10 @@ export function hasNewOwner(before: StationListing, now: Pick<StationListing, 'n
 
 /** Returns whether two addresses differ by more than their spelling, or than details that only one of them has. */
 export function isElsewhere(a: Address, b: Address): boolean {
-  const [first, second] = [a, b].map((it) => new Set(wordsOf(`${it.address} ${it.city}`))) as [Set<string>, Set<string>]
+  const [first, second] = [a, b].map((it) => new Set(wordsOf(`${it.address} ${it.city}`.replace(/\d+/g, ' $& ')))) as [
+    Set<string>,
+    Set<string>,
+  ]
   return !first.isSubsetOf(second) && !second.isSubsetOf(first)
 }
 

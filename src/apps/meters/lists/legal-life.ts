@@ -1,6 +1,9 @@
 import { hasPeriodSet } from '../../../metrology/rules/pki/condition.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.js'
+import { quoted } from '../../common/table/records.js'
+import { BadRow, type Cells } from '../readers/lists/cells.js'
+import { resultOf } from '../readers/lists/register-cells.js'
 import type { Refusal } from './action.js'
 import { event, KEY_FIELDS, refusal } from './events.js'
 
@@ -17,6 +20,25 @@ const ownProposal = (record: InstrumentRecord, organization: string): Refusal | 
     : undefined
 
 /**
+ * Refuses a row that reports a failed inspection, in a column of any title, or that leaves its result in doubt.
+ * @throws BadRow
+ */
+function demandPass(cells: Cells): void {
+  const isFailure = ([title, cell]: readonly [string, string]): boolean => {
+    if (/^(?:passed|bestanden|aprovado)\??$/i.test(title))
+      return !/^(?:1|t|true|y|yes|x|j|ja|s|sim)$/i.test(cell) && !resultOf(cell)
+    if (/result|outcome|ergebnis|pass.?fail/i.test(title) && !/date|datum|data|id$/i.test(title))
+      return resultOf(cell) !== true
+    return cell.length > 1 && resultOf(cell) === false
+  }
+  const [title, cell] = cells.unread().find(isFailure) ?? []
+  if (title === undefined) return
+  throw new BadRow(
+    `${quoted(title)} is ${quoted(cell ?? '')}, which is not a pass; \`etalon meter inspect\` records both results`,
+  )
+}
+
+/**
  * The verification period is the authority's own statement, so `since` and `until` are read from a column only if
  * `--column` maps it explicitly. This keeps a manufacturer's list from setting them through its column titles.
  */
@@ -27,11 +49,14 @@ const setVerification = event(
     fields: { found: FIELDS, named: ['since', 'until'] },
     needs: ['until'],
   },
-  (cells) => ({
-    sinceMs: cells.time('since'),
-    untilMs: cells.end('until') ?? cells.requiredTime('until'),
-    reason: cells.text('reason'),
-  }),
+  (cells) => {
+    demandPass(cells)
+    return {
+      sinceMs: cells.time('since'),
+      untilMs: cells.end('until') ?? cells.requiredTime('until'),
+      reason: cells.text('reason'),
+    }
+  },
   ({ args, record, organization }) => {
     const { sinceMs, untilMs = 0 } = args
     // Before pki 2.4.0, which marks it as `past`, a period that has ended overrides the others too.

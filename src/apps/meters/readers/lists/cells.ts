@@ -191,6 +191,12 @@ export class Cells {
       .map((it) => this.#checked(field, it))
   }
 
+  /** Returns the title and the text of each cell that no field reads. */
+  unread(): readonly (readonly [string, string])[] {
+    const read = new Set(this.#list.columns.values())
+    return this.#list.titles.flatMap((title, i) => (read.has(i) ? [] : [[title, this.#cells[i] ?? ''] as const]))
+  }
+
   keyNumber(): number | undefined {
     const text = this.text('key-number')
     if (text === undefined) return undefined
