@@ -62,7 +62,7 @@ function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
     labelled(t('certificateNumber'), it.certificate),
     labelled(t('repairer'), it.repairer),
     it.seals?.length && `${t('seals')} ${replaced}${it.seals.join(', ')}`,
-    labelled(t('place'), it.place),
+    labelled(t('instrumentPlace'), it.place),
     labelled(t('pump'), it.pump),
     labelled(t('holder'), it.holder),
     it.withdraws !== undefined && t('withdrawsEntry', { entry: it.withdraws }),

@@ -92,7 +92,7 @@ function fieldsOf(record: InstrumentRecord, approval: Proven['approval']): (read
     [t('serial'), record.serial],
     ...(approval ? approvalFields(approval) : [[t('approval'), registration?.approval] as const]),
     [t('registrar'), member(registration?.registrar)],
-    [t('place'), registration?.place],
+    [t('instrumentPlace'), registration?.place],
     [t('pump'), registration?.pump],
     [t('holder'), registration?.holder],
     [t('operator'), member(record.operator)],

@@ -90,7 +90,7 @@ export const REGISTER = {
     'Os nomes das organizações e os resultados de busca são informados pela réplica de {organization}.',
   ],
   registrar: ['Registered by', 'Eingetragen von', 'Registrado por'],
-  place: ['Place', 'Standort', 'Local'],
+  instrumentPlace: ['Place', 'Standort', 'Local'],
   holder: ['Holder', 'Verwender', 'Detentor'],
   openCases: ['Open cases', 'Offene Vorgänge', 'Processos abertos'],
   case: ['Case', 'Vorgang', 'Processo'],

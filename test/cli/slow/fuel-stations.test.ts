@@ -192,7 +192,7 @@ describe('single pumps', () => {
   it('lead to their instruments, starting with the suspect pump', async () => {
     await enterDispensers(network)
     expect(oneLine((await fuel('verdict', 'mg/mixed')).stdout)).toMatch(
-      /legal status 3 \(suspect\) nmi::b - rejected 1 nmi::a - verified, expires 2091-01-01\S+ $/,
+      /legal status 3 \(suspect\) nmi::b - REJECTED since \S+ 1 nmi::a - verified until 2091-01-01\S+ $/,
     )
     expect(lastJson(await fuel('verdict', 'mg/mixed', '--json')).instruments).toMatchObject([
       { instrument: 'nmi::a', pump: '1', status: 'verified' },

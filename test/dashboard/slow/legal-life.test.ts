@@ -110,6 +110,21 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await page.getByText('There is no type approval none').waitFor()
   })
 
+  test('shows a rejected meter as rejected, and never with a broken seal', async () => {
+    const instrument = 'h-3'
+    await submit(NOTIFIED, 'endorse', { instrument })
+    await submit(NMI, 'inspect', { instrument, passed: false })
+    for (const [address, shown] of [
+      ['instrument/h-3', /Must not be used: rejected.*h-3 may not sign readings: rejected.*Keys.*rejected/],
+      ['approval/DE-27%2F2', /h-3.*rejected/],
+      ['instruments', /h-3heat meter[^-]*rejected1rejected/],
+    ] as const) {
+      await page.goto(`${network.node(0).url}/#/${address}`)
+      await page.locator('main', { hasText: shown }).waitFor()
+      expect(await page.locator('main').textContent()).not.toMatch(/seal.broken/)
+    }
+  })
+
   test('lists the archives, and warns about an archive that has had no recent closing', async () => {
     await page.goto(`${network.node(0).url}/#/network`)
     await page.getByRole('cell', { name: 'current' }).waitFor()

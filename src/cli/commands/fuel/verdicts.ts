@@ -10,7 +10,6 @@ import {
 } from '../../../apps/fuel/index.js'
 import { listRegister } from '../../../apps/meters/index.js'
 import { EtalonError } from '../../../base/errors.js'
-import { timeText } from '../../../base/time-text.js'
 import { type DispenserRecord, FINDINGS_SIZE, findingGroups } from '../../../contracts/fuel/records.js'
 import { stationEvidence } from '../../../contracts/fuel/v1-1/records.js'
 import type { EtalonClient } from '../../../entries/client.js'
@@ -20,6 +19,7 @@ import { printResult, say } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { card, columns, indent } from '../../table.js'
 import { fuelText } from '../../text/fuel-text.js'
+import { standingText } from '../meter/instrument-text.js'
 
 export const verdict = reading('verdict')
   .description('show the verdict on a listed station or a dispenser, and its evidence')
@@ -53,13 +53,11 @@ async function printStation(client: EtalonClient, station: string, json: boolean
 
 function instrumentsText(instruments: readonly PumpInstrument[]): readonly string[] {
   if (instruments.length === 0) return []
-  const rows = instruments.map(({ pump, flagged, instrument, serial, status, untilMs }) => [
+  const rows = instruments.map(({ pump, flagged, instrument, serial, ...standing }) => [
     flagged ? `${pump} (${flagged.failedInspection ? 'failed' : flagged.verdict})` : (pump ?? '-'),
     instrument,
     serial ?? '-',
-    untilMs !== null && (status === 'verified' || status === 'repaired')
-      ? `${status}, expires ${timeText(untilMs)}`
-      : status,
+    standingText(standing),
   ])
   return [
     `Instruments at this station\n${indent(columns([['pump', 'instrument', 'serial', 'legal status'], ...rows]))}`,
