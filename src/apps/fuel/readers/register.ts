@@ -132,18 +132,15 @@ function registerOf(rows: readonly Row[], titles: Titles<Role>, named: readonly 
   return { entries: [...entries.values()], rows: kept, columns, leftOut }
 }
 
+const OTHER_ID =
+  /^(?:store|station|site|shop|facility|permit|licen[cs]e|business) ?(?:id|no|nr|number|code)$|^(?:id|code|codigo)$/
+
 /** @throws EtalonError `cli/bad-table` if the column `id` counts the rows, and another one may hold the real ids */
 function refuseRowNumbers(columns: Columns<Role>, body: readonly Row[]): void {
-  const { header, used } = columns
+  const { header } = columns
   const ids = body.filter((row) => whyNoData(row, header) === undefined).map((row) => columns.cell(row, 'id'))
   if (!isBareIdTitle(columns.title('id')) || !countsRows(ids)) return
-  const other = header.cells.find(
-    (it) =>
-      !Object.values(used).includes(it) &&
-      /^(?:store|station|site|shop|facility|permit|licen[cs]e|business) ?(?:id|no|nr|number|code)$|^(?:code|codigo)$/.test(
-        plainText(it),
-      ),
-  )
+  const other = header.cells.find((title, i) => i !== columns.indexOf('id') && OTHER_ID.test(plainText(title)))
   if (other === undefined) return
   throw badTable(
     `the column ${quoted(columns.title('id'))} counts the rows, so it is not taken as the id`,
