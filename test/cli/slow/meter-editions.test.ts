@@ -101,6 +101,11 @@ it('never sends names or addresses', async () => {
   expect(await enter(mixed)).toMatchObject({ done: 2, firstRefused: [{ line: 4 }] })
 })
 
+it('does not take a station called Total for a summary', async () => {
+  const path = file('brand,device id,type', 'Total,g1,gas meter', 'Total,1,')
+  expect(await enter(path)).toMatchObject({ done: 1, rows: 1 })
+})
+
 it('takes the serial number as the id of a list that has only row numbers', async () => {
   const rows = ['1;lombada;FSC 10/2', '2;lombada;FSC 11']
   const { changes } = await enter(file('_id;tipo_equipamento;numero_serie_fabricante', ...rows))

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { readerOf } from '../../../src/cli/submit/submit-call.js'
 import { testKey } from '../../contracts/pki-support.js'
 import { daysAgo, office } from '../office.js'
-import { lastJson } from '../support.js'
+import { inProcess, lastJson } from '../support.js'
 
 /** `etalon meter inspect`, `license` and `repair`. */
 
@@ -25,7 +25,7 @@ beforeAll(async () => {
 describe('a list of inspections', () => {
   const HEADER = 'ID;DeviceID;DataLaudo;Resultado;DataValidade;Reinspection;Erro (%)'
   const ROWS = [
-    '51;a;02/12/2024;Aprovado;01/12/2098;0;-0,25',
+    '51;a;02/12/2024;Aprovado;01/12/2098;0;-2,5E-01',
     '52;b;18/11/2024;Pass;17/11/2098;1;',
     '53;a;18/11/2022;Reprovado;;0;1.234',
     '54;b;18/11/2024;nicht bestanden;;0;',
@@ -53,6 +53,7 @@ describe('a list of inspections', () => {
   })
 
   it('does not bring back a withdrawn entry', async () => {
+    expect((await inProcess('meter', 'show', 'utility::c')).stdout).toMatch(/entry 1 .* rejected /)
     const { stdout } = await meter('inspect', 'c', '--withdraw', '1', '--reason', 'wrong row')
     expect(stdout).toContain('utility::c is verified')
     expect(await list()).toMatchObject({ done: 0, statuses: { verified: 3 } })

@@ -101,7 +101,7 @@ export class Edition implements Action<Entry> {
     const instrument = this.fullId(idIn(cells, this.#list, true))
     // The contract allows no quotation marks, which models have for inches.
     const text = (field: 'make' | 'model'): string | undefined => cells.freeText(field)?.replaceAll('"', '″')
-    const pump = cells.text('pump')
+    const pump = cells.text('pump')?.normalize('NFKC')
     if (pump !== undefined && pump !== '0' && pumpOf(pump) === undefined) this.withoutPump.add(instrument)
     const values = {
       type: cells.text('type'),

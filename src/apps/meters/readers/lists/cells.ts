@@ -146,7 +146,8 @@ export class Cells {
 
   #cell(field: Field): string | undefined {
     const cell = this.#cells[this.#list.columns.get(field) ?? -1] ?? ''
-    const lost = lostValue(cell)
+    // A spreadsheet writes a small error with an exponent, and loses nothing that way.
+    const lost = field === 'error' && /\dE[+-]\d+$/i.test(cell) ? undefined : lostValue(cell)
     if (lost !== undefined) throw bad(field, cell, lost)
     return cell === '' || (MAY_BE_BLANK.includes(field) && isBlank(cell)) ? this.#options.defaults[field] : cell
   }

@@ -217,7 +217,7 @@ export async function openList(
       let count = 0
       for await (const row of file.rows()) {
         if (row.line === header?.line) continue
-        const reason = whyNoRow(row, header, columns)
+        const reason = whyNoRow(row, header, columns, fields)
         if (reason !== undefined) {
           onDropped?.({ line: row.line, reason })
           continue
@@ -247,12 +247,14 @@ async function notationsOf(list: Omit<ListFile, 'dates'>, stated: DateNotation):
  * with an error such as `#YOK`, which looks like a comment. It also keeps the row of a meter whose operator is called
  * `total`, which looks like a summary row.
  */
-function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
+function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns'], fields: Fields): string | undefined {
   const reason = whyNoData(row, header)
   const isDamaged =
     isErrorCell(row.cells[0] ?? '') && (widthOf(row) > 1 || header === undefined || widthOf(header) === 1)
-  const hasId =
-    (columns.get('operator') === 0 || columns.get('to') === 0) && row.cells[columns.get('instrument') ?? 0] !== ''
+  // A register may begin with any name, such as that of a station, and a skipped row would look missing.
+  const isRegisterRow = fields.titles !== undefined && row.cells.filter((it) => it !== '').length > 2
+  const mayBeName = isRegisterRow || columns.get('operator') === 0 || columns.get('to') === 0
+  const hasId = mayBeName && row.cells[columns.get('instrument') ?? 0] !== ''
   const hasKey = /\S{32}/.test(row.cells[columns.get('public-key') ?? -1] ?? '')
   return (reason === 'comment' && isDamaged) || (reason === 'summary' && (hasId || hasKey)) ? undefined : reason
 }
