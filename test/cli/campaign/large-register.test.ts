@@ -21,7 +21,7 @@ it('a short list among 100,000 instruments takes at most 20 queries', { timeout:
   onTestFinished(() => query.mockRestore())
   const startMs = performance.now()
   const { instruments } = lastJson(await inProcess('meter', 'list', '--place', 'north/7', ...network))
-  console.log(`${query.mock.calls.length} queries in ${Math.round(performance.now() - startMs)} ms`)
+  process.stderr.write(`${query.mock.calls.length} queries in ${Math.round(performance.now() - startMs)} ms\n`)
   expect(instruments).toHaveLength(10)
   expect(query.mock.calls.length).toBeGreaterThanOrEqual(10)
   expect(query.mock.calls.length).toBeLessThanOrEqual(20)
