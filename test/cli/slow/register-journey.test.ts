@@ -67,7 +67,7 @@ async function load(name: string, ...args: string[]): Promise<Record<string, unk
   const startMs = performance.now()
   const { stdout, stderr } = await promisify(execFile)(process.execPath, command, { maxBuffer: 2 ** 28 })
   const [seconds, kib] = [(performance.now() - startMs) / 1_000, Number(stderr.trim().split('\n').at(-1))]
-  console.log(`${name}: ${seconds.toFixed(1)} s, ${Math.round(kib / 1_024)} MiB`)
+  process.stderr.write(`${name}: ${seconds.toFixed(1)} s, ${Math.round(kib / 1_024)} MiB\n`)
   return JSON.parse(stdout) as Record<string, unknown>
 }
 
@@ -132,5 +132,5 @@ it('follows a suspect pump through its rejection, repair, verification and sale'
   await expectState(false, /^Verified until/, passed)
   if (!isLong) return
   const peak = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${network().node(0).child?.pid}/status`, 'utf8'))?.[1]
-  console.log(`replica: ${Math.round(Number(peak) / 1_024)} MiB`)
+  process.stderr.write(`replica: ${Math.round(Number(peak) / 1_024)} MiB\n`)
 })
