@@ -1,30 +1,24 @@
-import { withoutFormula } from '../../src/metrology/formats/spreadsheet.js'
-
-/** Serializes rows as RFC 4180 CSV, escaping cells that a spreadsheet would run as a formula. */
-export const csvText = (rows: readonly (readonly string[])[]): string =>
-  rows.map((cells) => cells.map((cell) => `"${inert(cell).replaceAll('"', '""')}"`).join(',')).join('\r\n')
-
-/** A number or a percentage with a sign, in the notation of any language of the dashboard. */
-const SIGNED_NUMBER = /^[+-]\d[\d.,]*(?:e[+-]?\d+)?\s?%?$/i
-
-/** Escapes formulas with an apostrophe, which makes a spreadsheet treat them as text. Signed numbers are left alone. */
-const inert = (cell: string): string => (SIGNED_NUMBER.test(cell) ? cell : withoutFormula(cell))
+import type { CsvCell } from '../../src/metrology/formats/spreadsheet.js'
 
 /** Limits on the rows and characters in one download, because the browser holds it in memory. */
 export const CSV_ROWS_MAX = 100_000
 export const CSV_LENGTH_MAX = 100_000_000
 
 /** The CSV fields that one table column contributes to a row, by title. The titles may differ from row to row. */
-export type CsvFields = Readonly<Record<string, string | number | null | undefined>>
+export type CsvFields = Readonly<Record<string, CsvCell | null | undefined>>
+
+/** Marks an exact decimal as a number. Any other string is saved as text. */
+export const decimalField = (decimal: string | undefined): CsvCell | undefined =>
+  decimal === undefined ? undefined : { decimal }
 
 /** Returns the header and the rows of a file. The fields of one column stay next to each other. */
-export function csvRows(rows: readonly (readonly CsvFields[])[]): string[][] {
+export function csvRows(rows: readonly (readonly CsvFields[])[]): CsvCell[][] {
   const titles: Set<string>[] = []
   for (const row of rows) {
     for (const [at, fields] of row.entries()) titles[at] = new Set([...(titles[at] ?? []), ...Object.keys(fields)])
   }
-  const cellsOf = (row: readonly CsvFields[]): string[] =>
-    titles.flatMap((names, at) => Array.from(names, (name) => String(row[at]?.[name] ?? '')))
+  const cellsOf = (row: readonly CsvFields[]): CsvCell[] =>
+    titles.flatMap((names, at) => Array.from(names, (name) => row[at]?.[name] ?? ''))
   return [titles.flatMap((names) => [...names]), ...rows.map(cellsOf)]
 }
 
@@ -40,7 +34,7 @@ export async function collectRows(
   let length = 0
   try {
     for await (const row of source) {
-      length += row.flatMap((fields) => Object.values(fields)).join().length
+      length += JSON.stringify(row.flatMap((fields) => Object.values(fields))).length
       if (rows.length === CSV_ROWS_MAX || length > CSV_LENGTH_MAX) return { rows, shortfall: 'limit' }
       if (!onRow(rows.push(row))) break
     }

@@ -87,6 +87,22 @@ export const formatNumber = (value: number): string => numbers.format(value)
 /** Formats a measured value with all its digits. */
 export const formatValue = (value: number): string => values.format(value)
 
+const DECIMAL_SIGN = values.format(0.5).charAt(1)
+
+/**
+ * Formats an exact decimal with the language's decimal sign and all its digits. As the SI recommends, no point or comma
+ * groups them.
+ */
+export const formatDecimal = (decimal: string | number): string => String(decimal).replace('.', DECIMAL_SIGN)
+
+const DURATION_UNITS = { day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1_000, millisecond: 1 } as const
+
+/** Formats a duration exactly, in the largest unit that divides it, for example "90 days". */
+export function formatDuration(ms: number): string {
+  const [unit, size] = Object.entries(DURATION_UNITS).find(([, it]) => ms !== 0 && ms % it === 0) ?? ['millisecond', 1]
+  return new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long' }).format(ms / size)
+}
+
 /** For example "120 GB". */
 export const formatBytes = (bytes: number): string => gigabytes.format(bytes / 1e9)
 

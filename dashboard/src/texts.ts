@@ -51,6 +51,12 @@ export function chooseLanguageInAddress(language: Language): void {
 
 const column = LANGUAGES.indexOf(currentLanguage())
 
+/** Counts and fractions follow the language. Other integers may be ids, which people copy into commands. */
+const valueText = (name: string, value: unknown): string =>
+  typeof value === 'number' && (name === 'count' || !Number.isInteger(value))
+    ? value.toLocaleString(LANGUAGES[column], { maximumSignificantDigits: 15 })
+    : String(value ?? '')
+
 type Translate<Key> = (key: Key, values?: Readonly<Record<string, unknown>>) => string
 
 /** Returns a function that looks up these texts in the current language. `{count|one|many}` selects a plural form. */
@@ -60,7 +66,7 @@ export function translator<Key extends string>(texts: Readonly<Record<Key, Trans
       .replaceAll(/\{(\w+)\|(.*?)\|(.*?)\}/g, (_, name: string, one: string, many: string) =>
         values[name] === 1 ? one : many,
       )
-      .replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
+      .replaceAll(/\{(\w+)\}/g, (_, name: string) => valueText(name, values[name]))
 }
 
 /** Returns a text in the current language. */

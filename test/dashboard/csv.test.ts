@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { CSV_LENGTH_MAX, CSV_ROWS_MAX, collectRows, csvRows, csvText } from '../../dashboard/src/csv.js'
+import { CSV_LENGTH_MAX, CSV_ROWS_MAX, collectRows, csvRows } from '../../dashboard/src/csv.js'
 import { completed } from '../../dashboard/src/fuel/region.js'
 import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.js'
+import { csvLine, unmarked } from '../../src/metrology/formats/spreadsheet.js'
+
+const csvText = (rows) =>
+  rows
+    .map((it) => csvLine(it))
+    .join('')
+    .trimEnd()
 
 describe('a CSV download', () => {
   it('quotes its cells according to RFC 4180', () => {
@@ -24,12 +31,25 @@ describe('a CSV download', () => {
     expect(csvText([[`a${separator}=1+1`]])).toBe(`"a${separator}'=1+1"`)
   })
 
-  it.each(['-5', '-0.25', '-1.234,5', '-1e-7', '+0.12 %', 'meter-7', 'a=b', '2026-03-01'])(
-    'does not escape the harmless value %j',
+  it.each(['meter-7', 'a=b', '87654321', 'May', 'meter-1', '2026-03-01T00:00:00.000Z'])(
+    'does not escape the harmless text %j',
     (cell) => {
       expect(csvText([[cell]])).toBe(`"${cell}"`)
     },
   )
+
+  it.each(['00700123', '0042', '+4930123', '1E5', '3/4', '1.10', '12345678901234567890', 'MAR-12', '1.Dez', "'SEP1"])(
+    'marks the id %j as text, and reads it back',
+    (id) => {
+      expect(csvText([[id]])).toBe(`"'${id}"`)
+      expect(unmarked(`'${id}`)).toBe(id)
+    },
+  )
+
+  it('keeps numbers as numbers, with all their digits, but no formula that claims to be one', () => {
+    const cells = [-5, -1e-7, { decimal: '-0.250' }, { decimal: '=1+1' }]
+    expect(csvText([cells])).toBe(`"-5","-1e-7","-0.250","'=1+1"`)
+  })
 })
 
 describe('the rows of a download', () => {

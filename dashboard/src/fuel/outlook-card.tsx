@@ -9,7 +9,11 @@ import type { Series } from './readings.js'
 import type { RegionData } from './region.js'
 
 const COLUMNS: readonly Column<AfterRefuels>[] = [
-  { title: t('newRefuels'), cell: ({ refuels }) => formatNumber(refuels) },
+  {
+    title: t('newRefuels'),
+    cell: ({ refuels }) => formatNumber(refuels),
+    csv: ({ refuels }) => ({ [t('newRefuels')]: refuels }),
+  },
   { title: t('verdict'), cell: ({ finding }) => <Verdict verdict={verdictOf(finding)} finding={finding} /> },
   {
     title: t('error'),

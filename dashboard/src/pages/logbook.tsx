@@ -123,7 +123,7 @@ const listOf = (data: Data): readonly Quantity[] => (data.quantities as readonly
 const quantitiesOf = (data: Data): string =>
   listOf(data)
     .map((quantity) => `${quantity.name}: ${formatQuantity(quantity)}`)
-    .join(', ')
+    .join('; ')
 
 /** An entry may have several quantities, so their fields are numbered. */
 const numberedFields = (data: Data): CsvFields =>

@@ -13,13 +13,13 @@ import {
   measurementOf,
   remarksText,
 } from '../attestation.js'
-import { short } from '../format.js'
+import { formatDecimal, short } from '../format.js'
 import { useCurrent } from '../live.js'
 import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
-import { MeasuredValues } from '../parts/computed.js'
+import { MeasuredValues, measuredValueFields } from '../parts/computed.js'
 import { CurrentValues, UsedValues, valuesText } from '../parts/device-values.js'
 import { contains, TextFilter } from '../parts/filters.js'
 import { Moment } from '../parts/links.js'
@@ -183,9 +183,11 @@ interface LogData extends Attestable {
 
 const changesText = ({ changes = [], fromCounter = 0 }: LogData): string =>
   [
-    ...changes.map(({ name, from, to }) => `${name}:\u00a0${from ?? '–'}\u00a0→\u00a0${to}`),
+    ...changes.map(
+      ({ name, from, to }) => `${name}:\u00a0${formatDecimal(from ?? '–')}\u00a0→\u00a0${formatDecimal(to)}`,
+    ),
     ...(fromCounter === 0 ? [] : [t('fromCounter', { fromCounter })]),
-  ].join(', ')
+  ].join('; ')
 
 function DeviceValuesCell({ data }: { readonly data: LogData }) {
   if (data.calibration) return <UsedValues of={data.calibration} />
@@ -232,7 +234,7 @@ function Results({ system }: { readonly system: string }) {
               return finding === undefined ? '–' : <MeasuredValues of={finding} />
             },
           },
-          { title: t('result'), cell: ({ data }) => <Outcome data={data} /> },
+          { title: t('result'), heading: t('verdict'), cell: ({ data }) => <Outcome data={data} /> },
           transactionColumn(t('proof')),
           resultColumn(t('rawData'), ({ signed }) => originText(signed ?? null), latenessText),
           resultColumn(t('computation'), computationText, independenceText),
@@ -246,7 +248,8 @@ function Results({ system }: { readonly system: string }) {
           },
           {
             title: t('reevaluation'),
-            csv: () => ({}),
+            // The values come last, so that programs find the older fields in the same positions.
+            csv: ({ receipt }) => measuredValueFields(measurementOf(receipt)?.finding ?? { values: [], amounts: [] }),
             cell: ({ name, receipt }) =>
               name === 'measuring/measured' ? (
                 <a href={filtered({ result: receipt.transaction })}>{t('evaluateAgain')}</a>

@@ -3,6 +3,7 @@ import type { CohortRecord, PaillierKeyRecord } from '../../../src/contracts/pri
 import { privacyKeys } from '../../../src/contracts/privacy/records.js'
 import { unitSymbol } from '../../../src/metrology/formats/quantity-text.js'
 import { filtered, useAddress } from '../address.js'
+import { decimalField } from '../csv.js'
 import { formatNumber, short } from '../format.js'
 import { useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
@@ -77,7 +78,7 @@ const COHORTS: readonly Column<CohortRecord>[] = [
   {
     title: t('sum'),
     cell: (record) => <strong>{sumText(record)}</strong>,
-    csv: ({ opened, unit }) => ({ [t('sum')]: opened?.sum, [t('unit')]: unitSymbol(unit) }),
+    csv: ({ opened, unit }) => ({ [t('sum')]: decimalField(opened?.sum), [t('unit')]: unitSymbol(unit) }),
   },
   {
     title: t('keyOwner'),

@@ -1,6 +1,6 @@
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
 import { unitSymbol } from '../../../src/metrology/formats/quantity-text.js'
-import { type CsvFields, isoTime } from '../csv.js'
+import { type CsvFields, decimalField, isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { t } from '../texts.js'
 import { StateProof } from './links.js'
@@ -10,7 +10,11 @@ import type { Column } from './table.js'
 
 export const Time = ({ ms }: { readonly ms: number }) => <time dateTime={isoTime(ms)}>{formatTime(ms)}</time>
 
-export const Count = ({ of }: { readonly of: number }) => <data value={of}>{formatNumber(of)}</data>
+export const Count = ({ of }: { readonly of: number }) => (
+  <data class="number" value={of}>
+    {formatNumber(of)}
+  </data>
+)
 
 /** A column that links to a state entry's proof. The CSV file contains the entry's key instead. */
 export const stateColumn = <T,>(keyOf: (row: T) => string): Column<T> => ({
@@ -31,13 +35,13 @@ export const transactionColumn = <T extends { readonly receipt: { readonly trans
 /** Returns the value, the unit and the expanded uncertainty of a quantity. The value stays an exact decimal. */
 export function quantityFields(quantity: QuantityText | undefined, suffix = ''): CsvFields {
   return {
-    [t('value') + suffix]: quantity?.value,
+    [t('value') + suffix]: decimalField(quantity?.value),
     [t('unit') + suffix]: quantity && unitSymbol(quantity.unit),
-    [t('expandedUncertainty') + suffix]: quantity?.uncertainty,
+    [t('expandedUncertainty') + suffix]: decimalField(quantity?.uncertainty),
   }
 }
 
 /** Converts ppm to a CSV field in per cent, with the unit in its title. */
 export const percentField = (title: string, ppm: number | null | undefined): CsvFields => ({
-  [`${title} (%)`]: ppm === null || ppm === undefined ? undefined : (ppm / 10_000).toFixed(4),
+  [`${title} (%)`]: ppm === null || ppm === undefined ? undefined : decimalField((ppm / 10_000).toFixed(4)),
 })

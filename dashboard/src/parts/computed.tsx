@@ -1,6 +1,9 @@
 import type { Computed } from '../../../src/sealed/contracts/measuring/algorithms/algorithm.js'
+import { type CsvFields, decimalField } from '../csv.js'
+import { formatDecimal } from '../format.js'
 import { formatQuantity } from '../quantity.js'
 import { t } from '../texts.js'
+import { quantityFields } from './cells.js'
 import { Mark } from './mark.js'
 
 /** The number of values that a table cell shows before it folds the rest away. */
@@ -9,7 +12,7 @@ const FIRST_VALUES = 5
 const valueFields = ({ values }: Computed) => values.map((value) => [value.name, formatQuantity(value)] as const)
 
 const amountFields = ({ amounts }: Computed) =>
-  amounts.map(({ name, amount, currency }) => [name, `${amount} ${currency}`] as const)
+  amounts.map(({ name, amount, currency }) => [name, `${formatDecimal(amount)} ${currency}`] as const)
 
 /** Returns the values, checks and amounts of a result as rows for `Fields`. */
 export const computedFields = (of: Computed) => [
@@ -19,6 +22,14 @@ export const computedFields = (of: Computed) => [
   ),
   ...amountFields(of),
 ]
+
+/** Returns the CSV fields for the values and amounts of a result, titled by their names. */
+export const measuredValueFields = ({ values, amounts }: Pick<Computed, 'values' | 'amounts'>): CsvFields =>
+  Object.assign(
+    {},
+    ...values.map((it) => quantityFields(it, ` (${it.name})`)),
+    ...amounts.map(({ name, amount, currency }) => ({ [`${name} (${currency})`]: decimalField(amount) })),
+  )
 
 /** The values and amounts of a result, for a table cell. An algorithm may return only checks. */
 export function MeasuredValues({ of }: { readonly of: Computed }) {

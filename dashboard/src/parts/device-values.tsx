@@ -5,6 +5,7 @@ import {
   type DeviceValues,
   deviceValuesKey,
 } from '../../../src/contracts/measuring/v1-3/records.js'
+import { formatDecimal } from '../format.js'
 import { useCurrent } from '../live.js'
 import { verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
@@ -15,8 +16,8 @@ import { Organization } from './organization.js'
 
 export const valuesText = (values: DeviceValues): string =>
   Object.entries(values)
-    .map(([name, value]) => `${name}\u00a0=\u00a0${value}`)
-    .join(', ')
+    .map(([name, value]) => `${name}\u00a0=\u00a0${formatDecimal(value)}`)
+    .join('; ')
 
 /** The device values behind a result, with a link to the calibration that set them. */
 export const UsedValues = ({ of: { values, revision, entry, fromCounter = 0 } }: { readonly of: Calibration }) => (

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { CSV_LENGTH_MAX, CSV_ROWS_MAX, type CsvFields, collectRows, csvRows, csvText, type Shortfall } from '../csv.js'
+import { csvLine } from '../../../src/metrology/formats/spreadsheet.js'
+import { CSV_LENGTH_MAX, CSV_ROWS_MAX, type CsvFields, collectRows, csvRows, type Shortfall } from '../csv.js'
 import { formatNumber } from '../format.js'
 import { t } from '../texts.js'
 
@@ -75,7 +76,7 @@ function save(name: string, { rows }: Collected): void {
   const link = document.createElement('a')
   link.download = `${name}.csv`
   // Without the byte order mark, Excel does not read the file as UTF-8.
-  link.href = URL.createObjectURL(new Blob(['\ufeff', csvText(csvRows(rows)), '\r\n'], { type: 'text/csv' }))
+  link.href = URL.createObjectURL(new Blob(['\ufeff', ...csvRows(rows).map((it) => csvLine(it))], { type: 'text/csv' }))
   link.click()
   setTimeout(() => URL.revokeObjectURL(link.href), FILE_MS)
 }

@@ -1,5 +1,6 @@
 import { type ComponentChildren, render } from 'preact'
 import { useState } from 'preact/hooks'
+import type { CsvCell } from '../../../src/metrology/formats/spreadsheet.js'
 import type { CsvFields } from '../csv.js'
 import { t } from '../texts.js'
 import { Download } from './download.js'
@@ -32,6 +33,8 @@ const MORE_ROWS = 10
 export function Table<T>(
   properties: Content<T> & {
     readonly label: string
+    /** The CSV file's name, if the label does not say what it holds. */
+    readonly fileName?: string
     /** Whether a search selected the rows, so that others may exist. */
     readonly isFiltered?: boolean
     /** The text to show if there are no rows and no search is active. */
@@ -42,7 +45,15 @@ export function Table<T>(
     readonly all?: () => AsyncIterable<T>
   },
 ) {
-  const { label, isFiltered = false, empty = t('nothing'), first = Infinity, all, ...content } = properties
+  const {
+    label,
+    fileName = label,
+    isFiltered = false,
+    empty = t('nothing'),
+    first = Infinity,
+    all,
+    ...content
+  } = properties
   const [added, setAdded] = useState(0)
   const shown = content.rows.slice(0, first + added)
   const hidden = content.rows.length - shown.length
@@ -54,7 +65,7 @@ export function Table<T>(
   }
   return (
     <Scroll label={label}>
-      <Download name={label} source={source} />
+      <Download name={fileName} source={source} />
       <PlainTable {...content} rows={shown} />
       {hidden === 0 ? null : (
         <button type="button" class="more" onClick={() => setAdded(added + MORE_ROWS)}>
@@ -92,10 +103,13 @@ export const PlainTable = <T,>({ rows, keyOf, columns }: Content<T>) => (
 )
 
 /** Returns the value that a cell shows: a time in ISO 8601, a plain number, a whole hash, or its text. */
-function textOf(content: ComponentChildren): string {
+function textOf(content: ComponentChildren): CsvCell {
+  if (typeof content === 'number') return content
   if (typeof content !== 'object') return content === '–' ? '' : String(content ?? '')
   const cell = document.createElement('td')
   render(content, cell)
+  const number = cell.querySelector<HTMLDataElement>('data.number')
+  if (number !== null) return Number(number.value)
   const exact = cell.querySelector('time')?.dateTime || cell.querySelector('data')?.value
   return textOf(exact || cell.querySelector('code')?.title || cell.textContent)
 }

@@ -3,6 +3,7 @@ import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../entries/client.js'
+import { cellContent } from '../../../metrology/formats/spreadsheet.js'
 import { printResult, say } from '../../output.js'
 import { listByStatus } from './list-register.js'
 import { grouped } from './shown-tally.js'
@@ -42,7 +43,7 @@ export async function listApproval(
   const typeApproval = approvalStatus(record)
   // No cell needs quoting: ids start with a letter or a digit, and contain neither commas nor quotes.
   const rows = instruments.map(({ instrument, operator, status, verifiedUntilMs: untilMs }) =>
-    [instrument, operator, status, untilMs === null ? '' : timeText(untilMs)].join(),
+    [instrument, operator, status, untilMs === null ? '' : timeText(untilMs)].map(cellContent).join(),
   )
   const result = { typeApproval, count: all.length, withoutApproval, instruments }
   printResult(json, result, ['instrument,operator,status,verified-until', ...rows].join('\n'))
