@@ -100,7 +100,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
       counters: () => allCounters(counters, transport),
       authenticate: (token) => live.authenticate(token),
       quotaOf: (client) => live.quotaOf(client),
-      askVoters: (path, signal) => forwarder.ask(path, signal),
+      askVoters: (path, timeoutMs) => forwarder.ask(path, timeoutMs),
       replies,
       whereabouts,
       linkCertificates: () => certificates.list(),

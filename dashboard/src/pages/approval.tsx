@@ -122,7 +122,7 @@ function Instruments({ record, height }: Proven) {
           <Card title={t('instruments')} note={t('recallNote')}>
             <Table
               label={t('instruments')}
-              fileName={`${t('instruments')} ${id}`}
+              fileName={`${t('instruments')} ${record.approval}`}
               rows={instruments}
               first={FIRST_INSTRUMENTS}
               keyOf={({ instrument }) => instrument}

@@ -45,14 +45,8 @@ export type { IntervalOptions } from './readers/intervals/options.js'
 export { isoTime } from './readers/intervals/timeline.js'
 export { openBills } from './readers/lists/bills.js'
 export { BadRow, cellsReader } from './readers/lists/cells.js'
-export {
-  type Defaults,
-  type Fields,
-  type ListFile,
-  openList,
-  requireFields,
-  type TimeField,
-} from './readers/lists/list-file.js'
+export type { TimeField } from './readers/lists/fields.js'
+export { type Defaults, type Fields, type ListFile, openList, requireFields } from './readers/lists/list-file.js'
 export { NO_PERIOD, periodOf } from './readers/lists/register-cells.js'
 export {
   checkColumns,

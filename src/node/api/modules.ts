@@ -17,7 +17,7 @@ import type { TlsFiles } from './tls-certificate.js'
 /** The parts of a node that the API exposes. */
 export interface ApiModules {
   /** Sends an observer's read to the voters, without credentials, and discards their answers. */
-  readonly askVoters?: (path: string, signal: AbortSignal) => void
+  readonly askVoters?: (path: string, timeoutMs: number) => void
   readonly replica: Pick<
     Replica,
     | 'submitAll'

@@ -23,7 +23,7 @@ export function recentBlocks({ askVoters, ledger, replica }: RouteModules): (key
   async function renew(key: string): Promise<void> {
     const signal = AbortSignal.timeout(RECENT_WAIT_MS_MAX)
     // An observer cannot order anything, so it repeats the read at the voters.
-    if (replica.isObserver()) askVoters?.(`/v1/state/${encodeURIComponent(key)}?recent=true`, signal)
+    if (replica.isObserver()) askVoters?.(`/v1/state/${encodeURIComponent(key)}?recent=true`, RECENT_WAIT_MS_MAX)
     else replica.requestBlock()
     while (replica.isRunning() && !isRecent() && !signal.aborted) {
       replica.flush()

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events'
+import { withDeadline } from '../../base/deadline.js'
 import { LightClient } from '../../client/light-client.js'
 import { confirmedRefusal, type FailedAttempt } from '../../client/transport/attempts.js'
 import { busyMs, waitToRetry } from '../../client/transport/busy-retry.js'
@@ -161,10 +162,13 @@ export class VoterForwarder implements Forwarder {
   }
 
   /** Sends a read to all voters without credentials, and discards their answers. */
-  ask(path: string, signal: AbortSignal): void {
-    const question = { as: 'nobody', signal: AbortSignal.any([signal, this.#closing.signal]) } as const
-    for (const url of this.#requests.urls)
-      this.#requests.askOne(url, path, question, () => undefined).catch(() => undefined)
+  ask(path: string, timeoutMs: number): void {
+    for (const url of this.#requests.urls) {
+      const send = (signal: AbortSignal) => this.#requests.askOne(url, path, { as: 'nobody', signal }, () => undefined)
+      withDeadline((abort) => this.#modules.clock.after(timeoutMs, abort), this.#closing.signal, send).catch(
+        () => undefined,
+      )
+    }
   }
 
   /** Replaces the voters' addresses. Connections to those that remain stay open. */

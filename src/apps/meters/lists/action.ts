@@ -3,7 +3,8 @@ import type { CurveKey } from '../../../metrology/formats/frozen/public-key.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Role } from '../../../protocol/types/index.js'
 import type { Cells } from '../readers/lists/cells.js'
-import type { Field, Fields } from '../readers/lists/list-file.js'
+import type { Field } from '../readers/lists/fields.js'
+import type { Fields } from '../readers/lists/list-file.js'
 
 /** Types for the action that a command applies to each row of a list. */
 

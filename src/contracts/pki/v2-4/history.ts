@@ -24,7 +24,8 @@ import { listSerial } from '../v2-2/serials.js'
  */
 export const HISTORY_LOAD_MAX = 39_000
 
-const LOAD_MAX = {
+/** The load up to which each kind of entry is accepted. */
+const ROOMS = {
   repairer: HISTORY_LOAD_MAX,
   authority: HISTORY_LOAD_MAX,
   revocation: 44_800,
@@ -34,7 +35,7 @@ const LOAD_MAX = {
   suspension: Number.POSITIVE_INFINITY,
 } as const
 
-export type Room = keyof typeof LOAD_MAX
+export type Room = keyof typeof ROOMS
 
 /** Maximum number of derived entries per call, which keeps its events within the limit of a receipt. */
 const DERIVED_MAX = 48
@@ -67,7 +68,7 @@ function storeWithin(ctx: Storing, record: InstrumentRecord, room: Room): Instru
   if (excess > 0 || length > HISTORY_LOAD_MAX) {
     const open = allOpenEntries(record)
     const others = [...history.entries()].filter(([, entry]) => !open.includes(entry))
-    if (lengthOf(others.map(([, entry]) => withoutDetails(entry))) > LOAD_MAX[room]) refuse()
+    if (lengthOf(others.map(([, entry]) => withoutDetails(entry))) > ROOMS[room]) refuse()
     // In a short history only the new entry is too long. In a long one, the oldest details matter least.
     for (const [position, entry] of history.length > HISTORY_MAX ? others : others.toReversed()) {
       if (excess <= 0) break

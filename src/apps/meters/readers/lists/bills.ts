@@ -10,7 +10,8 @@ import { type Amount, amountBetween, amountOf, atPlaces, placesInNote, unitIn, w
 import { openBillList } from './bill-columns.js'
 import { type ConnectedMeter, type MeterAt, readConnectors } from './connectors.js'
 import { lostValue } from './damage.js'
-import type { Field, ListFile } from './list-file.js'
+import type { Field } from './fields.js'
+import type { ListFile } from './list-file.js'
 import { expandedDate, readListTime } from './times.js'
 
 /** Reads an operator's table of bills. Each bill has a meter, a period and the billed energy. */

@@ -4,7 +4,8 @@ import { possibleNumbers } from '../../../common/table/numbers.js'
 import { plainTitle } from '../../../common/table/table.js'
 import { BadRow, bad, type Cells } from './cells.js'
 import { conversionOf } from './damage.js'
-import type { Field, ListFile, TimeField } from './list-file.js'
+import type { Field, TimeField } from './fields.js'
+import type { ListFile } from './list-file.js'
 import { type Span, startOfDay } from './times.js'
 
 /** Reads the values in an authority's lists. The functions that take `Cells` throw `BadRow`. */

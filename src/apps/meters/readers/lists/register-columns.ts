@@ -3,7 +3,8 @@ import { isBlank } from '../../../common/table/numbers.js'
 import { quoted } from '../../../common/table/records.js'
 import { isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.js'
 import { titleList } from '../../../common/table/table.js'
-import type { Defaults, Field, Fields, ListFile } from './list-file.js'
+import type { Field } from './fields.js'
+import type { Defaults, Fields, ListFile } from './list-file.js'
 import { isReference, resultOf } from './register-cells.js'
 
 /** Finds the columns of an authority's lists of instruments, inspections, repairs and licences. */
