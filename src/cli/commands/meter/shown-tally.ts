@@ -19,7 +19,7 @@ export interface Findings {
 
 /** Returns a row with the number of some ids and the first few, or no row if there are none. */
 export function idsRow(label: string, ids: readonly string[], more = ''): Findings['rows'] {
-  const named = `${ids.slice(0, NAMED_MAX).join(', ')}${ids.length > NAMED_MAX ? ', …' : ''}`
+  const named = `${ids.slice(0, NAMED_MAX).join(', ')}${ids.length > NAMED_MAX ? ` and ${grouped(ids.length - NAMED_MAX)} more` : ''}`
   return ids.length === 0 ? [] : [[label, `${grouped(ids.length)} (${named})${more}`]]
 }
 

@@ -49,7 +49,12 @@ export function openCases(history: readonly HistoryEntry[], key: number | null):
   })
 }
 
-/** Returns the open cases of an instrument, and of those of its keys that are not revoked or retired. */
+/**
+ * Returns the open cases of an instrument, and of those of its keys that are not revoked or retired.
+ * @example
+ * const { value } = await client.state(instrumentStateKey('meter-7'))
+ * for (const { name, by } of casesOf(value as InstrumentRecord)) console.log(name, by)
+ */
 export function casesOf(record: InstrumentRecord): readonly SuspensionCase[] {
   const keys = record.keys.map(({ number }) => number).filter((number) => !isOver(standingOf(record, number)))
   return [null, ...keys].flatMap((key) => openCases(record.history, key))
