@@ -9,6 +9,7 @@ import type { HistoryEntry, PkiEvent } from './key-status.js'
 /** What is known about an instrument's accuracy, apart from suspensions and its removal. */
 export type Condition = 'verified' | 'repaired' | 'rejected' | 'seal-broken' | 'expired' | 'unknown'
 
+/** An instrument's condition at one time. */
 export type ConditionAt = {
   readonly condition: Condition
   /** When the condition began, or `null` if it is `unknown`. */
