@@ -9,12 +9,21 @@ export interface Address {
 
 export type Filters = Readonly<Record<string, string>>
 
+/** Decodes a part of an address. One that was typed or cut off, such as `100%`, stays as it is. */
+export function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return text
+  }
+}
+
 function parse(hash: string): Address {
   const mark = hash.indexOf('?')
   const path = mark < 0 ? hash : hash.slice(0, mark)
   const [, page = '', ...rest] = path.split('/')
   const filters = mark < 0 ? {} : Object.fromEntries(new URLSearchParams(hash.slice(mark + 1)))
-  return { page, argument: decodeURIComponent(rest.join('/')), filters }
+  return { page, argument: decoded(rest.join('/')), filters }
 }
 
 export function useAddress(): Address {

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact'
+import { useEffect, useErrorBoundary } from 'preact/hooks'
 import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
 import type { NodeStatus } from '../../src/node/api/responses.js'
 import { useAddress } from './address.js'
@@ -20,6 +21,8 @@ import { MeasuringPage } from './pages/measuring.js'
 import { NetworkPage } from './pages/network.js'
 import { OrganizationsPage } from './pages/organizations.js'
 import { PrivacyPage } from './pages/privacy.js'
+import { ProposalPage } from './pages/proposal.js'
+import { SearchPage } from './pages/search.js'
 import { SignInPage } from './pages/sign-in.js'
 import { StatePage } from './pages/state.js'
 import { TransactionPage } from './pages/transaction.js'
@@ -28,11 +31,14 @@ import { Verdict } from './parts/verdict.js'
 import { entries } from './replica.js'
 import { t } from './texts.js'
 
+const isHeight = (text: string): boolean => /^\d{1,15}$/.test(text)
+
 const PAGES: Readonly<Record<string, (live: Live, argument: string, status: NodeStatus) => JSX.Element>> = {
   home: (live, _, status) => <HomePage live={live} status={status} />,
   network: (live) => <NetworkPage live={live} />,
-  blocks: (live, below) => (below === '' ? <BlocksPage live={live} /> : <OlderBlocksPage below={Number(below)} />),
-  block: (_, height) => <BlockPage height={height} />,
+  blocks: (live, below) => (isHeight(below) ? <OlderBlocksPage below={Number(below)} /> : <BlocksPage live={live} />),
+  block: (_, height) =>
+    isHeight(height) ? <BlockPage height={height} /> : <Verdict text={t('noHeight', { height })} />,
   transaction: (_, id) => <TransactionPage id={id} />,
   instruments: () => <InstrumentsPage />,
   instrument: (live, id) => <InstrumentPage id={id} live={live} />,
@@ -41,7 +47,8 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string, status: Node
   measuring: () => <MeasuringPage />,
   logbook: () => <LogbookPage />,
   privacy: () => <PrivacyPage />,
-  governance: (live) => <GovernancePage live={live} />,
+  governance: (live, id) => (id === '' ? <GovernancePage live={live} /> : <ProposalPage id={id} live={live} />),
+  search: (_, text) => <SearchPage text={text.trim()} />,
   state: (_, key) => <StatePage stateKey={key} />,
   organizations: () => <OrganizationsPage />,
   contracts: (_, name) => <ContractsPage contract={name} />,
@@ -96,6 +103,14 @@ function Page(properties: {
 }) {
   const { live, page, argument, hasNames } = properties
   const { status, isReachable, answeredMs } = live
+  const [error, retry] = useErrorBoundary()
+  // Other filters may work.
+  useEffect(() => {
+    if (error === undefined) return undefined
+    addEventListener('hashchange', retry)
+    return () => removeEventListener('hashchange', retry)
+  }, [error])
+  if (error !== undefined) return <Verdict isGood={false} text={t('pageFailed')} note={t('pageFailedNote')} />
   if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
   const isSignedOut = needsSignIn(status)
   if (isSignedOut && page !== 'instrument') return <SignInPage />

@@ -4,6 +4,7 @@ import type { Finding } from '../../src/contracts/measuring/evaluation.js'
 import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'
 import type { Calibration } from '../../src/contracts/measuring/v1-3/records.js'
+import { nameWithId } from './names.js'
 import { findingSentence } from './parts/findings.js'
 import { t } from './texts.js'
 
@@ -17,7 +18,8 @@ export interface Attestable extends Partial<Origin> {
 
 type Measurement = Attestable & { readonly finding: Finding }
 
-const attestersText = ({ attesters }: Attestation): string => attesters.map((it) => t('attester', it)).join(', ')
+const attestersText = ({ attesters }: Attestation): string =>
+  attesters.map((it) => t('attester', { ...it, organization: nameWithId(it.organization) })).join(', ')
 
 export const computationText = ({ attestation }: Attestable): string =>
   attestation ? t('attestedBy', { attesters: attestersText(attestation) }) : t('computedByAll')

@@ -1,6 +1,6 @@
 import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
 
-/** The names of organizations, as the replica reports them. Pages that verify all their content show ids instead. */
+/** The names of organizations, as the replica reports them. What the browser has verified also shows their ids. */
 
 let names: ReadonlyMap<string, string> = new Map()
 
@@ -19,3 +19,13 @@ export function setNames(organizations: readonly Pick<OrganizationRecord, 'id' |
 
 /** Returns an organization's name, or its id if the name is unknown. */
 export const nameOf = (id: string): string => names.get(id) ?? id
+
+/** Returns an organization's name followed by its id, for a statement in which only the id is proven. */
+export function nameWithId(id: string): string {
+  const name = nameOf(id)
+  return name === id || name.endsWith(`(${id})`) ? name : `${name} (${id})`
+}
+
+/** Whether the built-in contracts keep organizations' ids in a field of this name. */
+export const namesOrganization = (field: string): boolean =>
+  /^(organizations?|operator|owner|manufacturer|registrar|repairer|by|approvals|rejections)$/.test(field)

@@ -2,7 +2,7 @@ import { LightClient } from '../../src/client/light-client.js'
 import type { NodeStatus } from '../../src/node/api/responses.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
-import { BASE, READER, type Reader } from './session.js'
+import { BASE, dropSecret, READER, type Reader } from './session.js'
 
 /** How long a read's signature and the measured clock offset stay valid, in ms. */
 const VALIDITY_MS = 45_000
@@ -47,18 +47,46 @@ async function send(path: string, init: RequestInit = {}): Promise<Response> {
   const response = await fetch(`${BASE}${path}`, init)
   if (response.ok) return response
   // A proxy does not answer with a problem document.
-  const { detail = `HTTP ${response.status}`, remedy } = await response.json().catch(() => ({}))
+  const { detail = `HTTP ${response.status}`, remedy, code } = await response.json().catch(() => ({}))
   // Omit the remedy for a 401, because it is written for SDK and CLI users.
-  throw new Error(remedy === undefined || response.status === 401 ? detail : `${detail}. ${remedy}`)
+  const message = remedy === undefined || response.status === 401 ? detail : `${detail}. ${remedy}`
+  throw Object.assign(new Error(message), { code })
 }
 
-/**
- * Sends a request on behalf of the signed-in user.
- * @throws Error with the problem that the replica reports
- */
-export async function request(path: string, init: RequestInit = {}, reader = READER): Promise<Response> {
-  if (reader === undefined || path === '/v1/status') return send(path, init)
+async function sendAs(reader: Reader, path: string, init: RequestInit = {}): Promise<Response> {
   const headers = new Headers(init.headers)
   headers.set('authorization', await authorization(reader, path))
   return send(path, { ...init, headers })
+}
+
+const isUnauthorized = (error: unknown): boolean => (error as { readonly code?: unknown }).code === 'api/unauthorized'
+
+/**
+ * Returns why the replica does not let this reader read, or `undefined` if it does. It measures the clocks anew, so that
+ * a signature that expired while the computer slept is not taken for a retired key.
+ */
+export async function refusalOf(reader: Reader): Promise<string | undefined> {
+  known = undefined
+  try {
+    await sendAs(reader, '/v1/entries?prefix=identity/&limit=1')
+    return undefined
+  } catch (error) {
+    if (!isUnauthorized(error)) throw error
+    return (error as Error).message
+  }
+}
+
+/**
+ * Sends a request on behalf of the signed-in user. If the replica no longer accepts the user, the tab signs out.
+ * @throws Error with the problem that the replica reports, and its `code`
+ */
+export async function request(path: string, init: RequestInit = {}): Promise<Response> {
+  if (READER === undefined || path === '/v1/status') return send(path, init)
+  try {
+    return await sendAs(READER, path, init)
+  } catch (error) {
+    const refusal = isUnauthorized(error) ? await refusalOf(READER) : undefined
+    if (refusal !== undefined) dropSecret(refusal)
+    throw error
+  }
 }

@@ -1,18 +1,12 @@
 import { type MemberKey, readMemberKey } from '../../src/client/keys.js'
+import { BASE, currentSession, joinSession, restart, SECRET } from './sign-out.js'
 
-/**
- * Address of the replica without a final slash. It includes the prefix under which a proxy serves the page. Empty
- * outside a browser.
- */
-export const BASE = typeof location === 'undefined' ? '' : new URL('.', location.href).href.slice(0, -1)
+export { BASE }
 
 /** What a reader signs in with: a bearer token, or the text of a member's key file. */
 export type Secret = { readonly token: string } | { readonly keyFile: string }
 
 export type Reader = { readonly token: string } | { readonly identity: MemberKey }
-
-/** Several replicas may share one origin, and a token is meant for one of them. */
-const STORED = `etalon-reader ${BASE}`
 
 /** Returns `undefined` if the secret is neither a token nor a key. */
 export function readerOf(secret: Secret): Reader | undefined {
@@ -21,26 +15,39 @@ export function readerOf(secret: Secret): Reader | undefined {
   return identity && { identity }
 }
 
-function storedReader(): Reader | undefined {
+/** What a tab remembers: its secret, or why the replica stopped accepting it. */
+interface Remembered {
+  readonly secret?: Secret
+  readonly session?: string
+  readonly refusal?: string
+}
+
+/** A secret counts only during the session in which it was entered. */
+function recall(): { readonly reader?: Reader | undefined; readonly refusal?: string | undefined } {
   try {
-    const text = sessionStorage.getItem(STORED)
-    return text === null ? undefined : readerOf(JSON.parse(text) as Secret)
+    const { secret, session, refusal } = JSON.parse(sessionStorage.getItem(SECRET) ?? '{}') as Remembered
+    if (secret !== undefined && session === currentSession()) return { reader: readerOf(secret) }
+    sessionStorage.removeItem(SECRET)
+    return { refusal }
   } catch {
-    return undefined
+    return {}
   }
 }
 
+const recalled = recall()
+
 /** The reader who has signed in, in this tab only. */
-export const READER = storedReader()
+export const READER = recalled.reader
+/** Why the replica has just ended this tab's sign-in, in English. */
+export const REFUSAL = recalled.refusal
 
-/** Stores the secret until the tab closes, and reloads the page. */
-export function signIn(secret: Secret): void {
-  sessionStorage.setItem(STORED, JSON.stringify(secret))
-  location.reload()
+function restartWith(remembered: Remembered): void {
+  sessionStorage.setItem(SECRET, JSON.stringify(remembered))
+  restart()
 }
 
-/** Forgets the secret. Loading the page again also discards all data and ends the event stream. */
-export function signOut(): void {
-  sessionStorage.removeItem(STORED)
-  location.reload()
-}
+/** Stores the secret until the tab closes or the user signs out, and reloads the page. */
+export const signIn = (secret: Secret): void => restartWith({ secret, session: joinSession() })
+
+/** Forgets a secret that the replica no longer accepts. Other tabs may have another one. */
+export const dropSecret = (refusal: string): void => restartWith({ refusal })

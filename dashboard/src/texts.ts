@@ -9,6 +9,7 @@ import { INSTRUMENTS } from './texts/instruments.js'
 import { NETWORK } from './texts/network.js'
 import { PROGRAMS } from './texts/programs.js'
 import { REGISTER } from './texts/register.js'
+import { SEARCH } from './texts/search.js'
 import { STATIONS } from './texts/stations.js'
 
 /** A text's translations, in the order of `LANGUAGES`. `{name}` is a placeholder for a value. */
@@ -25,6 +26,7 @@ export const TEXTS = {
   ...NETWORK,
   ...PROGRAMS,
   ...REGISTER,
+  ...SEARCH,
   ...STATIONS,
 } as const satisfies Record<string, Translations>
 

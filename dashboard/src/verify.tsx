@@ -22,6 +22,7 @@ import { KeyConfirmation } from './parts/key-confirmation.js'
 import { type Sentence, Verdict } from './parts/verdict.js'
 import { VerifyHeader } from './parts/verify-header.js'
 import { type Scanned, scanPicture } from './scan.js'
+import { followSignOut } from './sign-out.js'
 import './plain-text.js'
 import './style.css'
 import { currentLanguage } from './texts.js'
@@ -274,6 +275,7 @@ document.title = `etalon: ${t('checkBill')}`
 const initial = [...embedded('genesis', 'genesis'), ...embedded('proof', 'evidence'), ...embedded('state', 'state')]
 /** Whether the page embeds only a genesis document. Whoever publishes such a page vouches for that network. */
 const isPublished = initial.length === 1
+followSignOut()
 render(
   <>
     <VerifyHeader />

@@ -15,10 +15,17 @@ if (!isInstalled) process.stderr.write(`no ${CHROMIUM}: tests in a browser are s
 /** Chromium writes to the folder of settings, which for tests lies in the checkout. */
 const env = { ...process.env, XDG_CONFIG_HOME: join(tmpdir(), 'etalon-chromium') }
 
-const launch = (executablePath: string, args: readonly string[] = []): Promise<Browser> =>
-  chromium.launch({ executablePath, args: ['--no-sandbox', ...args], timeout: 200_000, env })
+const launch = (
+  executablePath: string,
+  args: readonly string[] = [],
+  ignoreDefaultArgs: string[] = [],
+): Promise<Browser> =>
+  chromium.launch({ executablePath, args: ['--no-sandbox', ...args], ignoreDefaultArgs, timeout: 200_000, env })
 
 export const launchBrowser = (): Promise<Browser> => launch(existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : CHROMIUM)
+
+/** Playwright turns the back/forward cache off, and the headless shell has none. */
+export const launchCachingBrowser = (): Promise<Browser> => launch(CHROMIUM, [], ['--disable-back-forward-cache'])
 
 /** The camera tests do not work in the headless shell. */
 export const launchFullBrowser = (...args: readonly string[]): Promise<Browser> => launch(CHROMIUM, args)

@@ -10,7 +10,7 @@ import type { Dispenser } from './region.js'
 const COLUMNS: readonly Column<Dispenser>[] = [
   { title: t('station'), cell: ({ station }) => station },
   { title: t('dispenser'), cell: ({ dispenser }) => dispenser },
-  { title: t('owner'), cell: ({ owner }) => owner },
+  { title: t('owner'), cell: ({ owner }) => <Organization id={owner} /> },
   { title: t('status'), cell: ({ status }) => <Mark isGood={status === 'in-service'}>{t(status)}</Mark> },
   { title: t('lastInspection'), cell: ({ inspection }) => (inspection === null ? '–' : <Moment at={inspection.at} />) },
   { title: t('by'), cell: ({ inspection }) => (inspection ? <Organization id={inspection.organization} /> : '–') },

@@ -13,6 +13,7 @@ import { TextFilter } from '../parts/filters.js'
 import { Loaded } from '../parts/loaded.js'
 import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
 import { query } from '../replica.js'
+import { StationMatches } from '../search/matches.js'
 import { t } from '../texts.js'
 import { deviationText, oddsText, periodText } from './findings.js'
 import { StationInstruments } from './instruments.js'
@@ -57,7 +58,15 @@ export function Stations({ registers }: { readonly registers: readonly StationRe
           </label>
           <TextFilter name="place" label={t('cityOrArea')} />
         </div>
-        <Loaded of={ranking}>{({ value }) => <Ranked {...value} isFiltered={place !== undefined} />}</Loaded>
+        <Loaded of={ranking}>
+          {({ value }) =>
+            place !== undefined && value.stations.length === 0 ? (
+              <StationMatches region={value.register.region} text={place} />
+            ) : (
+              <Ranked {...value} isFiltered={place !== undefined} />
+            )
+          }
+        </Loaded>
       </Card>
       {station === undefined ? null : <Chosen station={station} isAsked={filters.station !== undefined} />}
     </>

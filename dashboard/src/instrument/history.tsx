@@ -3,6 +3,7 @@ import { caseNameOf, casesOf, type SuspensionCase } from '../../../src/metrology
 import type { HistoryEntry, InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { isoTime } from '../csv.js'
 import { formatDayFrom, formatLastDay, formatPpm, formatTime } from '../format.js'
+import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
 import { Organization } from '../parts/organization.js'
@@ -66,7 +67,7 @@ function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
     labelled(t('pump'), it.pump),
     labelled(t('holder'), it.holder),
     it.withdraws !== undefined && t('withdrawsEntry', { entry: it.withdraws }),
-    it.to !== undefined && `${it.from || '–'} → ${it.to}`,
+    it.to !== undefined && `${nameOf(it.from || '–')} → ${nameOf(it.to)}`,
     it.serial !== undefined && `${t('serial')} ${it.previousSerial ?? '–'} → ${it.serial}`,
     it.previousSinceMs !== undefined && t('endorsedBefore', { time: formatTime(it.previousSinceMs) }),
   ]

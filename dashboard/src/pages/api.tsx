@@ -1,10 +1,11 @@
+import { urlArgument } from '../command.js'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
 import { Scroll } from '../parts/scroll.js'
 import { Table } from '../parts/table.js'
 import { request } from '../request.js'
-import { BASE, READER } from '../session.js'
+import { READER } from '../session.js'
 import { t } from '../texts.js'
 
 /** The parts of an OpenAPI 3.1 document that the page shows. */
@@ -56,7 +57,7 @@ export function ApiPage() {
     <Loaded of={description}>
       {(loaded) => (
         <>
-          <Card title={t('api')} note={t('apiNote')}>
+          <Card title={t('api')} note={`${t('apiNote')} ${t('placeholders')}`}>
             <a href="openapi.json">openapi.json</a>
           </Card>
           {loaded.tags.map((tag) => (
@@ -140,14 +141,24 @@ function Answer(properties: { readonly isProblem: boolean; readonly of: Operatio
   )
 }
 
-/** Returns a curl command that calls the route. Upper-case words are placeholders. */
+const placeholder = (name: string): string => name.replaceAll(/(?<=[a-z])(?=[A-Z])|-/g, '_').toUpperCase()
+
+/** Values that work on every network. */
+const EXAMPLES: Readonly<Record<string, string>> = { prefix: 'identity/organizations/' }
+
+/** Returns a curl command that calls the route with all required parameters. Upper-case words are placeholders. */
 function curlOf({ method, path, operation }: Route): string {
-  const url = `${BASE}${path.replace(/\{(.+?)\}/g, (_, name: string) => name.toUpperCase())}`
+  const required = (place: Parameter['in']): readonly string[] =>
+    (operation.parameters ?? []).filter((it) => it.required && it.in === place).map(({ name }) => name)
+  const search = required('query').map((name) => `${name}=${EXAMPLES[name] ?? placeholder(name)}`)
+  const route = path.replace(/\{(.+?)\}/g, (_, name: string) => placeholder(name))
+  const url = urlArgument(search.length === 0 ? route : `${route}?${search.join('&')}`)
   const [type] = Object.keys(operation.requestBody?.content ?? {})
   const data = operation.requestBody?.required ? '--data-binary @FILE' : `-d '{}'`
   const isOpen = operation.security?.some((scheme) => Object.keys(scheme).length === 0) ?? true
   return [
-    `curl ${method === 'GET' ? '' : `-X ${method} `}'${url}'`,
+    `curl ${method === 'GET' ? '' : `-X ${method} `}${url}`,
+    ...required('header').map((name) => `-H '${name}: ${placeholder(name)}'`),
     ...(isOpen && method === 'GET' && READER === undefined ? [] : [`-H 'authorization: Bearer TOKEN'`]),
     ...(type === undefined ? [] : [`-H 'content-type: ${type}' ${data}`]),
   ].join(' \\\n  ')

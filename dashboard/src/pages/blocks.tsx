@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
 import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import { type Filters, useAddress } from '../address.js'
 import { short } from '../format.js'
@@ -24,11 +25,19 @@ const isSearch = ({ event, instrument, submitter }: Filters): boolean =>
   (event ?? instrument ?? submitter) !== undefined
 
 /** The newest blocks, as they become final. */
-export const BlocksPage = ({ live }: { readonly live: Live }) => (
-  <Explorer>
-    <Blocks blocks={live.blocks} />
-  </Explorer>
-)
+export function BlocksPage({ live }: { readonly live: Live }) {
+  const [paused, setPaused] = useState<readonly BlockEvent[]>()
+  return (
+    <Explorer>
+      <p>
+        <button type="button" onClick={() => setPaused(paused ? undefined : live.blocks)}>
+          {t(paused ? 'resume' : 'pause')}
+        </button>
+      </p>
+      <Blocks blocks={paused ?? live.blocks} />
+    </Explorer>
+  )
+}
 
 /** The blocks below a height. */
 export function OlderBlocksPage({ below }: { readonly below: number }) {

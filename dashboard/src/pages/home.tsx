@@ -1,6 +1,7 @@
 import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { awaitedVotes, recentFindings, suspects, suspendedInstruments, withdrawnTypes } from '../home/attention.js'
+import { recentFindings, suspects, suspendedInstruments, withdrawnTypes } from '../home/attention.js'
 import { Topic } from '../home/topic.js'
+import { awaitedVotes } from '../home/votes.js'
 import { REGISTER_MS } from '../instrument/register.js'
 import { type Live, useCurrent } from '../live.js'
 import { nameOf } from '../names.js'

@@ -5,6 +5,7 @@ import type { QuantityText } from '../../../src/metrology/formats/frozen/quantit
 import { filtered, useAddress } from '../address.js'
 import type { CsvFields } from '../csv.js'
 import { short } from '../format.js'
+import { nameOf as organizationName } from '../names.js'
 import { Card } from '../parts/card.js'
 import { Count, quantityFields, stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
@@ -146,7 +147,15 @@ function Entries({ by, name }: { readonly by: By; readonly name: string }) {
         source={(client) => listLog(client, { by, name })}
         filter={filters.text}
         isShown={({ data }) =>
-          contains(filters.text, data.category, data.subject, data.organization, quantitiesOf(data))
+          contains(
+            filters.text,
+            data.category,
+            data.subject,
+            data.organization,
+            organizationName(String(data.organization)),
+            data.member,
+            quantitiesOf(data),
+          )
         }
         columns={[
           { title: t('number'), cell: ({ counter }) => counter },
@@ -155,7 +164,11 @@ function Entries({ by, name }: { readonly by: By; readonly name: string }) {
             title: t(other),
             cell: ({ data }) => <a href={filtered({ by: other, name: String(data[other]) })}>{String(data[other])}</a>,
           },
-          { title: t('by'), cell: ({ data }) => `${data.organization}/${data.member}` },
+          {
+            title: t('by'),
+            cell: ({ data }) => `${organizationName(String(data.organization))}, ${data.member}`,
+            csv: ({ data }) => ({ [t('by')]: `${data.organization}/${data.member}` }),
+          },
           {
             title: t('quantities'),
             cell: ({ data }) => quantitiesOf(data) || '–',

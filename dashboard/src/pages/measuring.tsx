@@ -191,7 +191,7 @@ const changesText = ({ changes = [], fromCounter = 0 }: LogData): string =>
 
 function DeviceValuesCell({ data }: { readonly data: LogData }) {
   if (data.calibration) return <UsedValues of={data.calibration} />
-  return <>{data.changes ? `${changesText(data)} (${data.organization})` : '–'}</>
+  return <>{data.changes ? `${changesText(data)} (${nameOf(data.organization ?? '')})` : '–'}</>
 }
 
 /** A column that is filled only for results. In a CSV file, the remarks get a separate column. */

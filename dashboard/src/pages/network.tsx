@@ -1,6 +1,6 @@
 import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import type { AbstainingMember, PeerSummary } from '../../../src/replica/common/status-types.js'
+import type { AbstainingMember } from '../../../src/replica/common/status-types.js'
 import type { ObserverSummary } from '../../../src/replica/ordering/observer-status.js'
 import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
@@ -12,7 +12,7 @@ import { Count } from '../parts/cells.js'
 import { Chart } from '../parts/chart.js'
 import { Fields } from '../parts/fields.js'
 import { Figures } from '../parts/figures.js'
-import { healthOf, membersOf } from '../parts/health.js'
+import { healthOf, isAway, membersOf } from '../parts/health.js'
 import { WholeHistory } from '../parts/history.js'
 import { LeaderChanges } from '../parts/leader-changes.js'
 import { Mark } from '../parts/mark.js'
@@ -70,12 +70,12 @@ export function NetworkPage({ live }: { readonly live: Live }) {
 
 /** One sentence on whether the network works, and what to do if it does not. */
 function Headline({ live, status }: { readonly live: Live; readonly status: NodeStatus }) {
-  const { advice, observer } = status
-  const { isGood, text } = healthOf(live, status)
+  const { observer } = status
+  const { isGood, isAtRisk, text } = healthOf(live, status)
   const halted = status.services?.find(({ state }) => state === 'halted')
   const trouble = isGood && halted !== undefined ? t('serviceHasHalted', { log: halted.log }) : undefined
   return (
-    <div class={`headline ${isGood && trouble === undefined ? 'good' : 'bad'}`} role="status">
+    <div class={`headline ${isGood && trouble === undefined ? (isAtRisk ? 'warning' : 'good') : 'bad'}`} role="status">
       <h1>{trouble ?? text}</h1>
       {observer === undefined ? null : (
         <p>{t('isObserver', { ...status, organization: nameOf(status.organization) })}</p>
@@ -95,8 +95,31 @@ function Headline({ live, status }: { readonly live: Live; readonly status: Node
         </p>
       ))}
       {status.blockTimeAheadMs === undefined ? null : <p>{t('blockTimeAhead', { time: isoTime(status.timeMs) })}</p>}
-      {advice === undefined ? null : <p>{advice}</p>}
+      <Advice {...status} />
     </div>
+  )
+}
+
+/** The replica words its advice in English. The page translates that for a missing quorum, whose members it has named. */
+function Advice({ advice, quorum, silentMembers }: NodeStatus) {
+  if (advice === undefined) return null
+  const hasOtherCause =
+    quorum === 'present' || silentMembers.some(({ why }) => why === 'other-network' || why === 'twin')
+  const reported = <span lang="en">{advice}</span>
+  if (hasOtherCause)
+    return (
+      <p>
+        {t('replicaAdvises')} {reported}
+      </p>
+    )
+  return (
+    <>
+      <p>{t(`advice-${quorum}`)}</p>
+      <details class="plain">
+        <summary>{t('replicaAdvises')}</summary>
+        {reported}
+      </details>
+    </>
   )
 }
 
@@ -145,6 +168,8 @@ function Replicas(properties: {
 }) {
   const { status, members, isKnown } = properties
   const peerOf = ({ replica }: OperatedReplica) => status.peers.find((peer) => peer.replica === replica)
+  const msOf = (member: OperatedReplica) =>
+    isKnown && !isAway(status, member.replica) ? peerOf(member)?.roundTripMs : undefined
   const columns: readonly Column<OperatedReplica>[] = [
     {
       title: t('organization'),
@@ -162,8 +187,8 @@ function Replicas(properties: {
     { title: t('height'), cell: (member) => <Count of={(peerOf(member) ?? status).finalized ?? 0} /> },
     {
       title: t('roundTrip'),
-      cell: (member) => roundTripText(peerOf(member)),
-      csv: (member) => ({ [`${t('roundTrip')} (ms)`]: peerOf(member)?.roundTripMs }),
+      cell: (member) => (peerOf(member) === undefined ? t('thisReplica') : roundTripText(msOf(member))),
+      csv: (member) => ({ [`${t('roundTrip')} (ms)`]: msOf(member) }),
     },
     { title: t('release'), cell: (member) => (peerOf(member) ?? status).release ?? '–' },
   ]
@@ -214,10 +239,7 @@ function savedState(status: NodeStatus, member: OperatedReplica): string {
   return silent === undefined ? votingText(status, member) : silenceText(status, silent, isoTime)
 }
 
-function roundTripText(peer: PeerSummary | undefined): string {
-  if (peer === undefined) return t('thisReplica')
-  return peer.roundTripMs === undefined ? '–' : `${formatNumber(peer.roundTripMs)} ms`
-}
+const roundTripText = (ms: number | undefined): string => (ms === undefined ? '–' : `${formatNumber(ms)} ms`)
 
 function Build({ status: { build, release } }: { readonly status: NodeStatus }) {
   const code = (text?: string) => (text === undefined ? t('unknown') : <code>{text}</code>)

@@ -1,3 +1,4 @@
+import { decoded } from '../address.js'
 import { store, stored } from '../stored.js'
 import { t } from '../texts.js'
 
@@ -28,7 +29,7 @@ function choose(choice: string): void {
   }
   const address = location.hash || '#/home'
   const others = bookmarks().filter((it) => it.address !== address)
-  const name = choice === 'save' ? prompt(t('bookmarkName'), decodeURIComponent(address.slice(2)))?.trim() : undefined
+  const name = choice === 'save' ? prompt(t('bookmarkName'), decoded(address.slice(2)))?.trim() : undefined
   if (choice === 'save' && !name) return
   const kept = name === undefined ? others : [...others, { name, address }]
   store(STORED, JSON.stringify(kept.slice(-BOOKMARKS_MAX)))

@@ -1,11 +1,12 @@
 import type { ComponentChildren } from 'preact'
+import { nameWithId } from '../names.js'
 import type { Origin } from '../origin.js'
 import { t } from '../texts.js'
 import { Fields } from './fields.js'
 
 /** Returns the sentence below each verdict, which names the network and the signers. */
 export const originText = ({ network, networkId, signers }: Origin): string =>
-  t('origin', { network, id: networkId.slice(0, 16), signers: signers.join(', ') })
+  t('origin', { network, id: networkId.slice(0, 16), signers: signers.map(nameWithId).join(', ') })
 
 /** The network and the signers of a file, followed by further fields. */
 export function OriginFields(properties: {
@@ -17,7 +18,7 @@ export function OriginFields(properties: {
     <>
       <Fields
         of={[
-          [t('signedBy'), of.signers.join(', ')],
+          [t('signedBy'), of.signers.map(nameWithId).join(', ')],
           ...more,
           [t('network'), of.network],
           [t('networkId'), <code key="id">{of.networkId}</code>],

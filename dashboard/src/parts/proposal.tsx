@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { LANGUAGES } from '../../../src/apps/bills/index.js'
 import {
@@ -13,7 +14,7 @@ import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../
 import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatTime } from '../format.js'
 import { useCurrent, useData } from '../live.js'
-import { nameOf } from '../names.js'
+import { nameOf, nameWithId } from '../names.js'
 import { verifyingClient } from '../proofs.js'
 import { TRANSLATED_PHRASES } from '../proposal-phrases.js'
 import { entries } from '../replica.js'
@@ -22,6 +23,7 @@ import { Card } from './card.js'
 import { ContractCode } from './contract-code.js'
 import { Loaded } from './loaded.js'
 import { Mark } from './mark.js'
+import { VoteCommands } from './vote-commands.js'
 
 interface Described {
   readonly record: ProposalRecord
@@ -29,7 +31,19 @@ interface Described {
 }
 
 const column = LANGUAGES.indexOf(currentLanguage()) - 1
-const text = (phrase: Phrase): string => phraseText(phrase, (key) => TRANSLATED_PHRASES[key][column] ?? PHRASES[key])
+
+/** Names the organizations of a phrase. An applicant has no name on the ledger yet, and its phrase gives its own. */
+function named({ key, values }: Phrase): Phrase {
+  const names = ['organization', 'proposer'].flatMap((it) =>
+    typeof values[it] === 'string' && key !== 'admit' ? [[it, nameWithId(values[it])]] : [],
+  )
+  return { key, values: { ...values, ...Object.fromEntries(names) } }
+}
+
+const text = (phrase: Phrase): string =>
+  phraseText(named(phrase), (key) => TRANSLATED_PHRASES[key][column] ?? PHRASES[key])
+
+export const proposalAddress = (id: number): string => `#/governance/${id}`
 
 const proposals = async (): Promise<ProvenProposals> => ProvenProposals.open(await verifyingClient())
 
@@ -38,19 +52,46 @@ async function described(proven: ProvenProposals, record: ProposalRecord, nowMs:
   return { record, description: describeProposal(record, isOpen ? await proven.facts(record.changes) : undefined) }
 }
 
+async function loadProposal(id: number): Promise<Described> {
+  const proven = await proposals()
+  const record = await proven.proposal(id)
+  if (record === undefined) throw new Error(t('unknownProposal', { id }))
+  return described(proven, record, Date.now())
+}
+
 /** Shows what one proposal does, from proofs that the browser checks. */
 export function ProvenProposal({ id }: { readonly id: number }) {
-  const loaded = useData(async () => {
-    const proven = await proposals()
-    const record = await proven.proposal(id)
-    if (record === undefined) throw new Error(t('unknownProposal', { id }))
-    return described(proven, record, Date.now())
-  }, id)
-  return <Loaded of={loaded}>{(it) => <Description {...it} />}</Loaded>
+  return <Loaded of={useData(() => loadProposal(id), id)}>{(it) => <Description {...it} />}</Loaded>
+}
+
+/** How often a summary checks its proofs again. Its warnings depend on the state. */
+const SUMMARY_MS = 60_000
+
+/** Says in one sentence what a proposal changes, and adds its warnings. */
+export function ProposalSummary({ id }: { readonly id: number }) {
+  return (
+    <Loaded of={useCurrent(() => loadProposal(id), id, SUMMARY_MS)}>
+      {({ record, description: { changes, warnings } }) => (
+        <>
+          <strong>
+            {t('proposes', {
+              organization: nameOf(record.organization),
+              changes: changes.map(({ summary }) => text(summary)).join('; '),
+            })}
+          </strong>
+          {warnings.map((warning) => ` ${t('proposalWarning', { warning: text(warning) })}`)}
+        </>
+      )}
+    </Loaded>
+  )
 }
 
 /** Shows what each open proposal does, or nothing if there is none. */
-export function OpenProposals({ status }: { readonly status: NodeStatus | undefined }) {
+export function OpenProposals(properties: {
+  readonly status: NodeStatus | undefined
+  readonly tally: (id: number) => ComponentChildren
+}) {
+  const { status, tally } = properties
   const nowMs = Math.max(Date.now(), status?.timeMs ?? 0)
   // The unproven register only says when to check the proofs again.
   const register = useCurrent(() => entries<RegisterRecord>(governanceKeys.register, 1), '').data?.[0]?.value
@@ -71,18 +112,37 @@ export function OpenProposals({ status }: { readonly status: NodeStatus | undefi
         {(all) =>
           all.map(({ record, description }) => (
             <article key={record.id} class="proposal">
-              <h3>{t('proposalBy', { ...record, time: formatTime(record.expiresMs) })}</h3>
-              {status?.awaitingVote?.some(({ proposal }) => proposal === record.id) ? (
-                <p>
-                  <Mark>{t('proposalAwaits', { organization: nameOf(status.organization) })}</Mark>
-                </p>
-              ) : null}
+              <h3>
+                <a href={proposalAddress(record.id)}>
+                  {t('proposalBy', {
+                    id: record.id,
+                    organization: nameOf(record.organization),
+                    time: formatTime(record.expiresMs),
+                  })}
+                </a>
+              </h3>
               <Description record={record} description={description} />
+              {tally(record.id)}
+              <YourVote id={record.id} status={status} />
             </article>
           ))
         }
       </Loaded>
     </Card>
+  )
+}
+
+/** Says that this replica's organization has yet to vote, and how. Another organization's admin may be reading too. */
+export function YourVote({ id, status }: { readonly id: number; readonly status: NodeStatus | undefined }) {
+  return (
+    <>
+      {status?.awaitingVote?.some(({ proposal }) => proposal === id) ? (
+        <p class="wraps">
+          <Mark>{t('proposalAwaits', { organization: nameOf(status.organization) })}</Mark>
+        </p>
+      ) : null}
+      <VoteCommands proposal={id} />
+    </>
   )
 }
 

@@ -1,4 +1,5 @@
 import { computationSentence, findingsText, measurementOf, remarksText } from '../attestation.js'
+import { nameWithId } from '../names.js'
 import { t } from '../texts.js'
 import { statusText } from './key-verdict.js'
 import { originText } from './origin.js'
@@ -11,7 +12,7 @@ export function receiptSentence(checked: CheckedReceipt): Sentence {
   const note = [
     t('verified'),
     originText(origin),
-    ...(soleSigner === undefined ? [] : [t('soleSigner', { organization: soleSigner })]),
+    ...(soleSigner === undefined ? [] : [t('soleSigner', { organization: nameWithId(soleSigner) })]),
     ...(soleLinkSigner === undefined ? [] : [t('soleLinkSigner', soleLinkSigner)]),
   ].join(' ')
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }

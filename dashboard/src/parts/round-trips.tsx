@@ -3,6 +3,7 @@ import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatAgo, formatNumber } from '../format.js'
 import { nameOf } from '../names.js'
 import { t } from '../texts.js'
+import { isAway } from './health.js'
 import { Scroll } from './scroll.js'
 
 /**
@@ -62,12 +63,16 @@ function Cell({ isOwn, ms }: { readonly isOwn: boolean; readonly ms: number | un
 /** Logarithmic: 0 for 1 ms, 1 for 1 s and more. */
 const shareOf = (ms: number): number => Math.min(1, Math.log10(Math.max(1, ms)) / 3)
 
-function rowOf({ replica: self, peers }: NodeStatus, replica: number): ReadonlyMap<number, number> {
+function rowOf(status: NodeStatus, replica: number): ReadonlyMap<number, number> {
+  const { replica: self, peers } = status
+  if (isAway(status, replica)) return new Map()
   const row =
     replica === self
       ? peers.map((peer) => ({ replica: peer.replica, ms: peer.roundTripMs }))
       : (peers.find((peer) => peer.replica === replica)?.roundTrips ?? [])
-  return new Map(row.flatMap((one) => (one.ms === undefined ? [] : [[one.replica, one.ms]])))
+  return new Map(
+    row.flatMap((one) => (one.ms === undefined || isAway(status, one.replica) ? [] : [[one.replica, one.ms]])),
+  )
 }
 
 function ageText({ replica: self, peers }: NodeStatus, replica: number): string {

@@ -1,6 +1,7 @@
 import { isTooDeep, SHOWN_DEPTH_MAX } from '../../../src/base/json-limits.js'
 import { fieldWords, isBinary, numberText, stringText, unitOf } from '../field-values.js'
 import { short } from '../format.js'
+import { namesOrganization, nameWithId } from '../names.js'
 import { typesetUnit } from '../units.js'
 import { Scroll } from './scroll.js'
 import { PlainTable } from './table.js'
@@ -18,6 +19,7 @@ export function Value({ value, name = '', unit: outer }: Named & { readonly valu
   if (typeof value === 'number') return <>{numberText(value, name, unit)}</>
   if (typeof value === 'string') {
     if (name === 'unit') return <span title={value}>{typesetUnit(value) || 1}</span>
+    if (namesOrganization(name)) return <>{nameWithId(value)}</>
     if (isBinary(value)) return <code title={value}>{short(value)}</code>
     return <>{stringText(value, name)}</>
   }

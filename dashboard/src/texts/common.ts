@@ -7,9 +7,9 @@ export const COMMON = {
   api: ['API', 'API', 'API'],
   menu: ['Menu', 'Menü', 'Menu'],
   searchLabel: [
-    'Search by transaction, height or instrument',
-    'Suche: Transaktion, Höhe oder Messgerät',
-    'Buscar: transação, altura ou instrumento',
+    'Search by id, serial number or name',
+    'Suche: Kennung, Seriennummer oder Name',
+    'Buscar: identificador, série ou nome',
   ],
   unproven: [
     'As reported by the replica of {organization}. Click “Proof” to verify an entry in your browser.',

@@ -168,9 +168,9 @@ export const CONTRACTS = {
   ],
   openProposals: ['Open proposals', 'Offene Vorschläge', 'Propostas abertas'],
   openProposalsNote: [
-    'Your browser checked the proofs of these changes. Vote with etalon org vote.',
-    'Ihr Browser hat die Beweise dieser Änderungen geprüft. Stimmen Sie mit etalon org vote ab.',
-    'O seu navegador verificou as provas destas alterações. Vote com etalon org vote.',
+    'Your browser checked the proofs of these changes.',
+    'Ihr Browser hat die Beweise dieser Änderungen geprüft.',
+    'O seu navegador verificou as provas destas alterações.',
   ],
   proposalBy: [
     'Proposal {id} by {organization}, open until {time}',
@@ -271,5 +271,41 @@ export const CONTRACTS = {
     'A key’s owner could decrypt individual readings, so it should be a party with no interest in them.',
     'Der Eigentümer eines Schlüssels könnte einzelne Messwerte entschlüsseln und sollte daher kein Interesse daran haben.',
     'O dono de uma chave poderia decifrar leituras, por isso não deve ter interesse nelas.',
+  ],
+  proposalLapsed: ['expired', 'abgelaufen', 'expirada'],
+  allProposals: ['All proposals', 'Alle Vorschläge', 'Todas as propostas'],
+  closedProposalBy: [
+    'Proposal {id} by {organization}',
+    'Vorschlag {id} von {organization}',
+    'Proposta {id} de {organization}',
+  ],
+  proposes: [
+    '{organization} proposes: {changes}.',
+    '{organization} schlägt vor: {changes}.',
+    '{organization} propõe: {changes}.',
+  ],
+  toApprove: ['To approve:', 'Zum Zustimmen:', 'Para aprovar:'],
+  toReject: ['To reject:', 'Zum Ablehnen:', 'Para rejeitar:'],
+  voteFiles: [
+    'Run it in the folder with the genesis file and your admin’s key file, or change their paths.',
+    'Führen Sie den Befehl im Ordner mit der Genesis-Datei und der Schlüsseldatei Ihres Administrators aus, oder ändern Sie die Pfade.',
+    'Execute-o na pasta com o arquivo de gênese e o arquivo de chave do seu administrador, ou altere os caminhos.',
+  ],
+  unknownContract: ['There is no contract {name}.', 'Es gibt keinen Vertrag {name}.', 'Não existe o contrato {name}.'],
+  noArguments: ['It takes no arguments.', 'Sie hat keine Argumente.', 'Não tem argumentos.'],
+  needsNumber: [
+    '{name} must be a number, such as 20.',
+    '{name} muss eine Zahl sein, etwa 20.',
+    '{name} deve ser um número, como 20.',
+  ],
+  needsBoolean: [
+    '{name} must be true or false.',
+    '{name} muss true oder false sein.',
+    '{name} deve ser true ou false.',
+  ],
+  needsJson: [
+    '{name} must be JSON of the form {type}.',
+    '{name} muss JSON der Form {type} sein.',
+    '{name} deve ser JSON na forma {type}.',
   ],
 } as const

@@ -217,11 +217,6 @@ export const INSTRUMENTS = {
     'Messgeräte mit dieser Seriennummer',
     'Instrumentos com este número de série',
   ],
-  serialPartial: [
-    'Instruments registered before pki 2.2.0 may not appear until an authority sets their verification period.',
-    'Messgeräte, die vor pki 2.2.0 registriert wurden, können fehlen, bis eine Behörde ihre Eichfrist einträgt.',
-    'Os instrumentos registrados antes do pki 2.2.0 podem faltar até uma autoridade definir o seu prazo de verificação.',
-  ],
   verifiedUntil: ['Verified until', 'Geeicht bis', 'Verificado até'],
   verificationOver: [
     'Its verification period ended on {time}.',

@@ -24,16 +24,16 @@ export const NETWORK = {
     'Ou o arquivo de chave de um membro',
   ],
   secretNote: [
-    'Your key never leaves the browser and is only used to sign requests. This tab remembers the token or key until you sign out.',
-    'Der Schlüssel verlässt Ihren Browser nie: Er signiert nur Anfragen. Dieser Tab behält Token oder Schlüssel, bis Sie sich abmelden.',
-    'A chave nunca sai do navegador: apenas assina pedidos. Esta aba guarda o token ou a chave até você sair.',
+    'Your key never leaves the browser and is only used to sign requests. This tab remembers the token or key until you sign out, which ends all tabs.',
+    'Der Schlüssel verlässt Ihren Browser nie: Er signiert nur Anfragen. Dieser Tab behält Token oder Schlüssel, bis Sie sich abmelden. Das beendet alle Tabs.',
+    'A chave nunca sai do navegador: apenas assina pedidos. Esta aba guarda o token ou a chave até você sair, o que encerra todas as abas.',
   ],
   notSignedIn: ['Not signed in: {problem}', 'Nicht angemeldet: {problem}', 'Não foi possível entrar: {problem}'],
   noToken: ['this is not a token.', 'Das ist kein Token.', 'isto não é um token.'],
   noKeyFile: [
-    'this is not an unencrypted member key file.',
-    'Das ist nicht die unverschlüsselte Schlüsseldatei eines Mitglieds.',
-    'este não é o arquivo de chave não cifrado de um membro.',
+    'this is not a member key file.',
+    'Das ist nicht die Schlüsseldatei eines Mitglieds.',
+    'este não é o arquivo de chave de um membro.',
   ],
   verifyWithoutSignIn: [
     'Verify a receipt without signing in',
@@ -291,4 +291,55 @@ export const NETWORK = {
     '{name} {version} ist beschlossen, fehlt aber bei {members}. Ohne diese Version hält eine Replik bei Höhe {from} an.',
     '{name} {version} foi aprovada, mas falta em {members}. Sem ela, uma réplica para na altura {from}.',
   ],
+  passphrase: ['Passphrase', 'Passphrase', 'Frase secreta'],
+  unlock: ['Unlock', 'Entsperren', 'Desbloquear'],
+  unlocking: ['Unlocking …', 'Wird entsperrt …', 'Desbloqueando …'],
+  wrongPassphrase: [
+    'wrong passphrase for this key file.',
+    'Die Passphrase passt nicht zu dieser Schlüsseldatei.',
+    'frase secreta errada para este arquivo de chave.',
+  ],
+  notAccepted: [
+    'this replica does not accept the key or token. It may be unknown or retired.',
+    'Diese Replik nimmt den Schlüssel oder das Token nicht an. Es kann unbekannt oder stillgelegt sein.',
+    'esta réplica não aceita a chave ou o token. Pode ser desconhecido ou ter sido desativado.',
+  ],
+  pageFailed: [
+    'This page cannot be shown.',
+    'Diese Seite lässt sich nicht anzeigen.',
+    'Não é possível mostrar esta página.',
+  ],
+  pageFailedNote: [
+    'Check the address, or choose a page from the menu.',
+    'Prüfen Sie die Adresse, oder wählen Sie eine Seite im Menü.',
+    'Verifique o endereço ou escolha uma página no menu.',
+  ],
+  noHeight: [
+    '“{height}” is not a block height.',
+    '„{height}“ ist keine Blockhöhe.',
+    '“{height}” não é uma altura de bloco.',
+  ],
+  pause: ['Pause', 'Anhalten', 'Pausar'],
+  resume: ['Show new blocks', 'Neue Blöcke zeigen', 'Mostrar novos blocos'],
+  placeholders: [
+    'In the examples, replace the upper-case words.',
+    'Ersetzen Sie in den Beispielen die großgeschriebenen Wörter.',
+    'Nos exemplos, substitua as palavras em maiúsculas.',
+  ],
+  atRisk: [
+    'One more failure stalls the network: {voting} of {members} replicas are voting ({needed} needed).',
+    'Ein weiterer Ausfall hält das Netz an: {voting} von {members} Repliken stimmen ab; nötig sind {needed}.',
+    'Mais uma falha para a rede: votam {voting} de {members} réplicas; são necessárias {needed}.',
+  ],
+  'advice-forming': [
+    'Start the missing replicas and check that they can reach each other.',
+    'Starten Sie die fehlenden Repliken, und prüfen Sie, ob sie einander erreichen.',
+    'Inicie as réplicas que faltam e verifique se elas conseguem se comunicar.',
+  ],
+  'advice-lost': [
+    'This will not resolve itself. Bring back a surviving data folder, or have the organizations start a new view with etalon recovery.',
+    'Das behebt sich nicht von selbst. Bringen Sie einen erhaltenen Datenordner zurück, oder lassen Sie die Organisationen mit etalon recovery eine neue Sicht beginnen.',
+    'Isto não se resolve sozinho. Recupere uma pasta de dados intacta, ou peça às organizações que iniciem uma nova vista com etalon recovery.',
+  ],
+  replicaAdvises: ['The replica reports:', 'Die Replik meldet (auf Englisch):', 'A réplica informa (em inglês):'],
 } as const

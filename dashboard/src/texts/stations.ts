@@ -21,7 +21,7 @@ export const STATIONS = {
     'Um desvio negativo significa menos combustível do que o faturado.',
   ],
   register: ['Station list', 'Verzeichnis', 'Cadastro'],
-  cityOrArea: ['City or area', 'Stadt oder Gebiet', 'Cidade ou área'],
+  cityOrArea: ['Name, city or area', 'Name, Stadt oder Gebiet', 'Nome, cidade ou área'],
   surveyedStations: [
     'Surveyed or inspected: {surveyed} of {stations} stations.',
     'Erhoben oder geprüft: {surveyed} von {stations} Tankstellen.',

@@ -2,19 +2,18 @@ import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:
 import Type, { type Static } from 'typebox'
 import { Compile } from 'typebox/compile'
 import { toHex } from '../../base/bytes.js'
+import { ENCRYPTED_KEY_FORMAT, KEY_FILE_SCRYPT } from '../../base/crypto/key-file-encryption.js'
 import { EtalonError } from '../../base/errors.js'
 
 /** Key files encrypted with a passphrase: scrypt (RFC 7914) and AES-256-GCM. */
 
-/** scrypt parameters. Each passphrase guess takes 128 MiB and about half a second. */
-const SCRYPT = { N: 2 ** 17, r: 8, p: 1 } as const
 /** Memory that scrypt may use to derive a key from a passphrase. */
 const MEMORY_BYTES_MAX = 256 * 1024 * 1024
 const TAG_BYTES = 16
 
 const Hex = Type.String({ pattern: '^([0-9a-f]{2})+$' })
 const Encrypted = Type.Object(
-  { format: Type.Literal('etalon-encrypted-1'), salt: Hex, nonce: Hex, data: Hex },
+  { format: Type.Literal(ENCRYPTED_KEY_FORMAT), salt: Hex, nonce: Hex, data: Hex },
   { additionalProperties: false },
 )
 const check = Compile(Encrypted)
@@ -31,7 +30,8 @@ const derived = new Map<string, Buffer>()
 function keyOf(passphrase: string, salt: Buffer): Buffer {
   const id = `${salt.toString('hex')} ${passphrase}`
   const key =
-    derived.get(id) ?? scryptSync(passphrase.normalize('NFC'), salt, 32, { ...SCRYPT, maxmem: MEMORY_BYTES_MAX })
+    derived.get(id) ??
+    scryptSync(passphrase.normalize('NFC'), salt, 32, { ...KEY_FILE_SCRYPT, maxmem: MEMORY_BYTES_MAX })
   derived.set(id, key)
   return key
 }
@@ -44,7 +44,7 @@ export function encryptSecret(text: string, passphrase: string, salt = toHex(ran
   const nonce = randomBytes(12)
   const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, Buffer.from(salt, 'hex')), nonce)
   const data = Buffer.concat([cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()])
-  return { format: 'etalon-encrypted-1', salt, nonce: toHex(nonce), data: toHex(data) }
+  return { format: ENCRYPTED_KEY_FORMAT, salt, nonce: toHex(nonce), data: toHex(data) }
 }
 
 /** @throws EtalonError `keys/wrong-passphrase` */

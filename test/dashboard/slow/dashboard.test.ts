@@ -121,8 +121,10 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
     .click()
   await page.getByText('may sign readings').waitFor()
   await page.getByRole('region', { name: 'Readings' }).getByRole('link', { name: proof, exact: true }).first().click()
-  await page.getByText(/Your browser checked this receipt\. Network: .* Signed by: nmi\./).waitFor()
-  await page.getByText('Warning: only nmi certified this receipt').waitFor()
+  await page
+    .getByText(/Your browser checked this receipt\. Network: .* Signed by: National Metrology Institute \(nmi\)\./)
+    .waitFor()
+  await page.getByText('Warning: only National Metrology Institute (nmi) certified this receipt').waitFor()
 
   const [fuel = '', verdict = '', pumpVerdict = ''] = survey
   await link(fuel).click()
@@ -410,13 +412,13 @@ test.skipIf(!isInstalled)(
     ])
     const row = page.getByRole('row').filter({ has: page.locator(`a[href$="transaction/${wasi.transaction}"]`) })
     expect(await row.locator('[data-label=Computation]').textContent()).toBe(
-      'attested by replica 0 of nmiAn independent voter signed.',
+      'attested by replica 0 of National Metrology Institute (nmi)An independent voter signed.',
     )
 
     const attested =
       'The result was attested by replica 0 of nmi; the other replicas checked only their signatures. An independent voter signed.'
     await row.getByRole('link', { name: 'Proof' }).click()
-    await page.getByText(attested).waitFor()
+    await page.getByText(attested.replace('nmi', 'National Metrology Institute (nmi)')).waitFor()
     await page.goto(`${processes.node(0).url}/verify.html`)
     await page.getByLabel('Choose files').setInputFiles([genesis, wasi.receipt])
     await page.getByText(attested).waitFor()

@@ -50,7 +50,11 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await page.getByRole('link', { name: 'old', exact: true }).waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'new', exact: true }).click()
     await page.getByText('Its verification period ended on').waitFor()
-    for (const text of ['Serial number 42 → S/<b>7', 'utility → nmi', 'previously endorsed since']) {
+    for (const text of [
+      'Serial number 42 → S/<b>7',
+      'Utility and Market Surveillance → National Metrology Institute',
+      'previously endorsed since',
+    ]) {
       await page.getByRole('cell', { name: text }).waitFor()
     }
     expect(await violations(page)).toEqual([])

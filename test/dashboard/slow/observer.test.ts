@@ -26,7 +26,7 @@ test.skipIf(!isInstalled)(
 
     await page.goto(`${observer.url}/#/governance`)
     await page.locator('details.plain summary').click()
-    await page.getByText('add an observer of nmi', { exact: true }).first().waitFor()
+    await page.getByText('add an observer of National Metrology Institute (nmi)', { exact: true }).first().waitFor()
     await page.getByText('it receives the whole ledger').waitFor()
 
     await page.goto(`${observer.network.node(1).url}/#/network`)

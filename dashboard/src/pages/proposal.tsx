@@ -1,0 +1,35 @@
+import { formatTime } from '../format.js'
+import { type Live, useCurrent } from '../live.js'
+import { nameOf } from '../names.js'
+import { Card } from '../parts/card.js'
+import { Loaded } from '../parts/loaded.js'
+import { ProvenProposal, YourVote } from '../parts/proposal.js'
+import { loadProposals, statusOf, Tally } from '../parts/tally.js'
+import { t } from '../texts.js'
+
+/** One proposal: what it changes, who has voted, and how to vote. */
+export function ProposalPage({ id, live: { status } }: { readonly id: string; readonly live: Live }) {
+  return (
+    <>
+      <p>
+        <a href="#/governance">{t('allProposals')}</a>
+      </p>
+      <Loaded of={useCurrent(loadProposals, '')}>
+        {(all) => {
+          const voted = all.find(({ proposal }) => String(proposal.id) === id)
+          if (voted === undefined) return <p class="problem">{t('unknownProposal', { id })}</p>
+          const { proposal } = voted
+          const isOpen = statusOf(proposal, status?.timeMs) === 'open'
+          const values = { id, organization: nameOf(proposal.organization), time: formatTime(proposal.expiresMs) }
+          return (
+            <Card title={t(isOpen ? 'proposalBy' : 'closedProposalBy', values)}>
+              <ProvenProposal key={isOpen} id={proposal.id} />
+              <Tally {...voted} networkMs={status?.timeMs} />
+              {isOpen && <YourVote id={proposal.id} status={status} />}
+            </Card>
+          )
+        }}
+      </Loaded>
+    </>
+  )
+}
