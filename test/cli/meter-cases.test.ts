@@ -216,6 +216,8 @@ describe('under pki 2.4.0', () => {
         { already: 2 },
       ])
     expect(await listed('--status', 'removed', '--place', 'north')).toEqual(['utility::1', 'utility::3'])
+    await call('inspect', { instrument: 'h', passed: false })
+    expect((await inProcess('meter', 'list')).stdout).toMatch(/^h .* rejected$/m)
   })
 
   it('gives the same status without keys in show, status, check and verify', async () => {

@@ -145,6 +145,7 @@ export const REGISTER_CASES: Readonly<Record<string, () => string | Promise<stri
     chain.fill()
     chain.must('suspend')
   }),
+  refused('setVerification', 'rejected', {}, 'watch', (chain) => chain.must('inspect', { passed: false })),
   refused('renewSeal', 'later-event', past, 'watch', (chain) => chain.must('breakSeal')),
   refused('renewSeal', 'invalid-since-in-future', { sinceMs: day(101) }),
   refused('exchange', 'unknown-key', { instrument: PUMP, successor: 'station', ...past }, 'maker'),

@@ -43,12 +43,12 @@ def test_the_status_after_unsorted_calls_is_that_of_the_contract(network):
         ("inspect", {"sinceMs": day(10.2), "passed": False}),
         ("repair", {"sinceMs": day(10.3), "order": 1, "repairer": repairer}),
         ("inspect", on(10, passed=True, order=2, untilMs=day(60))),
-        ("setVerification", {"sinceMs": day(12), "untilMs": day(14)}),
-        ("setVerification", {"sinceMs": day(15), "untilMs": day(50)}),
         ("suspend", {"sinceMs": day(22), "reason": "fraud"}),
     ]
     random.Random(1).shuffle(calls)
     calls += [
+        ("setVerification", {"sinceMs": day(12), "untilMs": day(14)}),
+        ("setVerification", {"sinceMs": day(15), "untilMs": day(50)}),
         ("breakSeal", {"sinceMs": day(16), "reason": "opened"}),
         ("renewSeal", {"sinceMs": day(18), "seals": ["S"]}),
     ]

@@ -1,6 +1,5 @@
 import { Registry } from '../../../apps/meters/index.js'
 import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import { authorityOf } from '../../../metrology/rules/pki/register.js'
 import { collect, reading } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
@@ -61,12 +60,13 @@ export const list = reading('list')
     const found = await (serial === undefined
       ? client.query('pki', 'instruments', page)
       : client.query('pki', 'bySerial', { serial, ...page }))
-    // These queries give the status of a key, so an instrument without keys gets its legal status instead.
-    const keyless = found.flatMap(({ instrument }) => (authorityOf(instrument) === undefined ? [] : instrument))
-    const records = await new Registry(client, 0, new AbortController().signal).records(keyless)
+    // These queries give the status of a key. That is `seal-broken` after a rejection too, and no use without keys.
+    const unclear = found.flatMap((it) => (it.keys === 0 || it.status === 'seal-broken' ? it.instrument : []))
+    const records = await new Registry(client, 0, new AbortController().signal).records(unclear)
     const instruments = found.map((it) => {
-      const record = records[keyless.indexOf(it.instrument)]
-      return record?.registration === undefined ? it : { ...it, status: legalStatusAt(record, Date.now()).status }
+      const record = records[unclear.indexOf(it.instrument)]
+      const status = record ? legalStatusAt(record, Date.now()).status : undefined
+      return status === 'rejected' || (status !== undefined && it.keys === 0) ? { ...it, status } : it
     })
     if (serial !== undefined && instruments.length === 0) say(UNLISTED)
     const rows = instruments.map(({ instrument, type, operator, status }) => [instrument, type, operator, status])

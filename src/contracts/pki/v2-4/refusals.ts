@@ -26,6 +26,10 @@ export const refusals = {
     title: 'A period or deadline does not fit its start or its event',
     remedy: 'Choose a later end. For a past period, also give its start.',
   },
+  'pki/rejected': {
+    title: 'The instrument was rejected when the period begins',
+    remedy: 'Record the verification with `etalon meter inspect`, which also ends the rejection.',
+  },
   'pki/not-registrar': {
     title: "The id belongs to another authority's register",
     remedy: 'Have the registrar or an NMI submit the call, or choose another id.',

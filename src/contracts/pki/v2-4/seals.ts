@@ -1,4 +1,4 @@
-import { breaksOf, factsOf, hasPeriodSet } from '../../../metrology/rules/pki/condition.js'
+import { breaksOf, conditionsOf, factsOf, hasPeriodSet } from '../../../metrology/rules/pki/condition.js'
 import type { HistoryEntry } from '../../../metrology/rules/pki/key-status.js'
 import { Time } from '../../engine/argument-types.js'
 import { defineMethod } from '../../engine/contract.js'
@@ -67,7 +67,7 @@ export const setVerification = defineMethod({
   roles: authority.setVerification.roles,
   signed: true,
   events: APPEND_EVENTS,
-  refusals: [...REFUSALS, 'pki/own-proposal', 'pki/bad-period', 'pki/already-recorded'],
+  refusals: [...REFUSALS, 'pki/own-proposal', 'pki/bad-period', 'pki/already-recorded', 'pki/rejected'],
   handler(ctx, { instrument, untilMs, reason = '', ...given }) {
     const record = authority.loadOthers(ctx, instrument)
     const sinceMs = pastTime(ctx, given.sinceMs)
@@ -76,6 +76,9 @@ export const setVerification = defineMethod({
     const entry: HistoryEntry = untilMs <= ctx.timeMs ? { ...period, past: true } : period
     if (hasPeriodSet(record.history, given.sinceMs, untilMs, ctx.timeMs))
       return ctx.refuse('pki/already-recorded', `the period of ${instrument} ends at ${untilMs}`)
+    // A period would not end the rejection, although the caller would take the instrument to be verified.
+    const { condition, sinceMs: rejectedMs } = conditionsOf(record.history)(sinceMs)
+    if (condition === 'rejected') return ctx.refuse('pki/rejected', `${instrument} was rejected at ${rejectedMs}`)
     ctx.emit('pki/verified', { ...causeOf(ctx, instrument, reason), sinceMs, untilMs })
     appendCondition(ctx, record, entry, 'authority')
     return { instrument, sinceMs, untilMs }

@@ -336,6 +336,7 @@ REMEDIES: dict[str, str] = {
     "pki/own-instrument": "Have another authority submit the call.",
     "pki/own-licence": "Have another authority license it.",
     "pki/own-proposal": "Have another organization submit the call.",
+    "pki/rejected": "Record the verification with `etalon meter inspect`, which also ends the rejection.",
     "pki/retired": "Use the key that replaced it.",
     "pki/revoked": "Add a new key, or have an NMI replace it.",
     "pki/seal-already-broken": "No action is needed. The broken seal is already recorded.",
