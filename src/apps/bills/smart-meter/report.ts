@@ -62,11 +62,14 @@ export function smartMeterReport(
   if (attestation !== null) notProven.push(own('notLater'), ...uncheckedApproval(attestation, wording))
   if (bill !== null) notProven.push(wording.text('notPrice'))
   const advice = bill?.verdict === 'differs' ? (['askCorrection', 'askAuthority'] as const) : []
+  const tone = toneOf(verdict)
+  // A good verdict could be taken to cover the whole file.
+  const limit = tone === 'good' && checked.length < verdict.entries ? ` ${own('onlyChecked')}` : ''
   return {
-    tone: toneOf(verdict),
+    tone,
     sentence:
       problem === null || (key !== null && bill?.verdict === 'differs')
-        ? sentenceOf(verdict, wording)
+        ? sentenceOf(verdict, wording) + limit
         : own(reasonOf(verdict, problem)),
     note: key === null ? undefined : own(key.source),
     summary,

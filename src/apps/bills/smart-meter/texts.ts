@@ -75,6 +75,11 @@ export const TEXTS = {
     'Das Netz bestätigt den Schlüssel: Er gehört zu {instrument} ({type}), bestätigt von {endorsers}.',
     'A rede atesta a chave: ela pertence a {instrument} ({type}), com o endosso de {endorsers}.',
   ],
+  onlyChecked: [
+    'Only {count} of the {entries} entries {count|was|were} checked.',
+    'Geprüft {count|wurde|wurden} nur {count} der {entries} Einträge.',
+    'Só {count} das {entries} entradas {count|foi verificada|foram verificadas}.',
+  ],
   checked: ['Checked', 'Geprüft', 'Verificada'],
   good: ['signature good', 'Signatur gültig', 'assinatura válida'],
   bad: ['NO VALID SIGNATURE', 'KEINE GÜLTIGE SIGNATUR', 'SEM ASSINATURA VÁLIDA'],
