@@ -2,7 +2,6 @@ import { fuelEvidenceOf } from '../../src/apps/fuel/browser.js'
 import { judgeResult } from '../../src/apps/measuring/browser.js'
 import {
   approvalNotice,
-  instrumentStateKey,
   judgeAnchored,
   readBatchRecord,
   readFleetRecord,
@@ -10,196 +9,211 @@ import {
 } from '../../src/apps/records/index.js'
 import { toHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { EtalonError } from '../../src/base/errors.js'
 import { verifiedReceipt } from '../../src/client/calls/verified-receipt.js'
 import { LightClient } from '../../src/client/light-client.js'
 import { readStateFile } from '../../src/client/reads/state-file.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../src/protocol/chain/index.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
+import { type ChosenFile, formatOf } from './chosen-files.js'
+import { failure } from './file-cause.js'
 import { ProvenFuel } from './fuel/proven.js'
-import { type JudgedSeries, type SeriesJudge, seriesJudge } from './judge-series.js'
+import { InstrumentProofs, type Network, type Proof } from './instrument-proofs.js'
+import { recordsJudge } from './judge-records.js'
+import { type JudgedSeries, type SeriesJudge, seriesJudge, sumJudge } from './judge-series.js'
+import { smartMeterJudge } from './judge-smart-meter.js'
 import { originOf } from './origin.js'
 import { BatchRecord, recordSentence } from './parts/batch-record.js'
+import type { BillKind } from './parts/bill-form.js'
 import { Card } from './parts/card.js'
+import { nameOfFile } from './parts/file-list.js'
 import { OriginFields, originText } from './parts/origin.js'
 import { type CheckedReceipt, Receipt } from './parts/receipt.js'
 import { receiptSentence } from './parts/receipt-verdict.js'
 import { Value } from './parts/value.js'
-import { problemText } from './texts.js'
+import type { Sentence } from './parts/verdict.js'
 import { t } from './verify-texts.js'
 
-/** Computes the verdict for each file on the verification page. */
-
-export interface NamedFile {
-  readonly name: string
-  readonly text: string
-}
-
-export interface Files {
-  readonly genesis: readonly NamedFile[]
-  /** Receipts, batch record files and series. */
-  readonly evidence: readonly NamedFile[]
-  readonly state: readonly NamedFile[]
-  /** Plain files of signed records. */
-  readonly records: readonly NamedFile[]
-}
+/** Computes the verdicts on the verification page. They depend on nothing but the list of files. */
 
 export interface Judged extends JudgedSeries {
   readonly name: string
-  /** Present for a series, whose verdict takes longer. */
-  readonly series?: SeriesJudge
+  /** Present if the verdict depends on what the bill says. `sentence` is then only a placeholder. */
+  readonly bill?: { readonly kind: BillKind; readonly judge: SeriesJudge }
 }
 
-interface Network {
-  readonly light: LightClient
-  readonly genesis: string
+export interface Verdicts {
+  readonly each: readonly Judged[]
+  /** The verdict on the total, if the files to check are several series. */
+  readonly sum?: Judged | undefined
+  /** The files that play no part in a verdict, with the reason. */
+  readonly unused: ReadonlyMap<ChosenFile, string>
+  readonly lacksGenesis: boolean
 }
 
-/** Returns the format that a file names, without its number. */
-export const formatOf = (text: string): string | undefined => /"format"\s*:\s*"(etalon-[a-z-]+)-[0-9]+"/.exec(text)?.[1]
+type Verdict = Omit<Judged, 'name'>
 
-const failure = (key: 'notVerified' | 'proofNotUsed' | 'recordNotProven' | 'genesisNotUsed', error: unknown) => ({
-  sentence: { isGood: false, text: t(key, { problem: problemText(error) }) },
+const ofBill = (kind: BillKind, judge: SeriesJudge): Verdict => ({
+  sentence: { text: t('readingFiles') },
+  bill: { kind, judge },
 })
 
-/**
- * Returns a verdict for each file. A usable genesis gets none, and neither does a single state file that accompanies a
- * single evidence file.
- */
-export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged[] {
-  const networks: Network[] = []
-  const unusable: Judged[] = []
-  for (const { name, text } of genesis) {
-    try {
-      networks.push({ light: new LightClient(parseGenesis(text)), genesis: text })
-    } catch (error) {
-      unusable.push({ name, ...failure('genesisNotUsed', error) })
-    }
-  }
-  const [first] = networks
-  if (first === undefined) return unusable
+const problemOf = (file: ChosenFile): string =>
+  file.problem === undefined ? '' : t(file.problem[0], { name: nameOfFile(file), ...file.problem[1] })
+
+export function judgeFiles(files: readonly ChosenFile[]): Verdicts {
+  const of = (...kinds: readonly ChosenFile['kind'][]) => files.filter(({ kind }) => kinds.includes(kind))
+  const { networks, unusable } = readNetworks(of('genesis'))
   // This only selects a genesis. The verification compares the ids.
-  const networkOf = (text: string) => networks.find(({ light }) => text.includes(toHex(light.networkId))) ?? first
-  const [onlyState] = state.length === 1 && evidence.length === 1 ? state : []
-  const judgeAll = (): readonly Judged[] => {
-    const states = state.map(({ name, text }) => ({ name, text, ...judgeState(networkOf(text), text) }))
-    const judged = evidence.map(({ name, text }) => {
-      const network = networkOf(text)
-      const newest = (instrument: string | undefined) =>
-        states
-          .filter(
-            (it) => it.network === network && instrument !== undefined && it.key === instrumentStateKey(instrument),
-          )
-          .sort((a, b) => b.height - a.height)[0]
-      // A user who provides one state file for one evidence file expects it to be used, so a mismatch is an error.
-      const stateOf = (instrument: string | undefined) => (onlyState ?? newest(instrument))?.text
-      const format = formatOf(text)
-      if (format === 'etalon-series') {
-        const series = seriesJudge(network.light, [text], stateOf(/"instrument"\s*:\s*"([^"]+)"/.exec(text)?.[1]))
-        return { name, sentence: { text: t('readingFiles') }, series }
-      }
-      return { name, ...(format?.endsWith('-record') ? judgeRecord : judgeReceipt)(network, text, stateOf) }
+  const networkOf = (text: string) => networks.find(({ light }) => text.includes(toHex(light.networkId))) ?? networks[0]
+  const noGenesis: Verdict = { sentence: unusable[0]?.sentence ?? { text: t('noGenesis'), note: t('noGenesisNote') } }
+  const signed = of('receipt', 'record', 'series', 'state')
+  const exports = of('export')
+  const isEmpty = of('records', 'unreadable').length + signed.length + exports.length === 0
+  const strays = of('other', 'attachment')
+  // Without anything else to check, these files are what the user asks about.
+  const refused = isEmpty ? (of('other').length > 0 ? of('other') : strays) : of('unreadable')
+  const alone = isEmpty && refused.length === 0 ? of('proof') : []
+
+  const judgeSigned = (proofs: InstrumentProofs) =>
+    [...signed, ...alone].map((file): Judged => {
+      const network = networkOf(file.text)
+      const verdict = network ? judgeFile(file, network, proofs, alone.length === 1) : noGenesis
+      return { name: nameOfFile(file), ...verdict }
     })
-    if (evidence.length > 0) return onlyState === undefined ? [...judged, ...states] : judged
-    return states.length === 1 ? states.map((it) => ({ ...it, sentence: it.alone })) : states
-  }
   // One file may contain the recovery that abandoned another file's block, so a first pass collects all view links.
-  if (evidence.length + state.length > 1) judgeAll()
-  return [...unusable, ...judgeAll()]
+  if (signed.length + of('proof').length > 1) judgeSigned(new InstrumentProofs(of('proof'), networkOf))
+  const proofs = new InstrumentProofs(of('proof'), networkOf)
+  const judged = judgeSigned(proofs)
+  const lacksGenesis = networks.length === 0 && judged.length + Math.min(exports.length, of('proof').length) > 0
+  const each = [
+    ...(lacksGenesis && exports.length + of('records').length + refused.length === 0 ? judged.slice(0, 1) : judged),
+  ]
+  // A gateway may not export a whole billing period at once, so all exports share one verdict.
+  if (exports.length > 0) {
+    const verdict = networks.length === 0 && of('proof').length > 0 ? noGenesis : judgeExports(exports, proofs)
+    each.push({ name: exports.map(nameOfFile).join(', '), ...verdict })
+  }
+  for (const file of of('records')) each.push({ name: file.name, ...ofBill('records', recordsJudge(file.text)) })
+  for (const file of refused) each.push({ name: file.name, sentence: { isGood: false, text: problemOf(file) } })
+
+  const unused = new Map([
+    ...strays.filter((file) => !refused.includes(file)).map((file) => [file, problemOf(file)] as const),
+    ...(lacksGenesis ? [] : unusable.map(({ file, sentence }) => [file, sentence.text] as const)),
+    ...(lacksGenesis || alone.length > 0 ? [] : proofs.unused()),
+  ])
+  if (each.length === 0 && networks.length === 0 && unusable.length > 0)
+    return { each: [{ name: '', ...noGenesis }], unused: new Map(), lacksGenesis: true }
+  const [first] = signed
+  const light = first && networkOf(first.text)?.light
+  const isSum = light !== undefined && each.length > 1 && each.every(({ bill }) => bill?.kind === 'series')
+  const parts = each.flatMap(({ bill }) => bill?.judge ?? [])
+  const texts = signed.map(({ text }) => text)
+  const sum = isSum ? { name: '', ...ofBill('sum', sumJudge(light, texts, parts)) } : undefined
+  return { each, sum, unused, lacksGenesis }
 }
 
-/**
- * Returns a judge for the total if the files are several series and one genesis. It does not accept extra state files.
- */
-export function sumOfFiles({ genesis, evidence, state, records }: Files): Judged | undefined {
-  const [only, other] = genesis
-  const areSeries = evidence.length > 1 && evidence.every(({ text }) => formatOf(text) === 'etalon-series')
-  if (!areSeries || only === undefined || other !== undefined || state.length + records.length > 0) return undefined
-  const texts = evidence.map(({ text }) => text)
-  return {
-    name: '',
-    sentence: { text: t('readingFiles') },
-    series: seriesJudge(new LightClient(parseGenesis(only.text)), texts),
-  }
-}
-
-/** Returns the state file by which to judge a record of an instrument. */
-type StateOf = (instrument: string | undefined) => string | undefined
-
-function judgeReceipt({ light, genesis }: Network, text: string, stateOf: StateOf): Omit<Judged, 'name'> {
-  let checked: CheckedReceipt
-  try {
-    const read = light.readReceipt(text)
-    if ('problem' in read) throw new Error(read.problem)
-    const receipt = verifiedReceipt(light.networkId, read.proven)
-    checked = {
-      receipt,
-      origin: originOf(light, text),
-      ...soleSigners(light.genesis, read.proven),
-      signer: judgeResult(receipt),
-      genesis,
-      isAlone: true,
-    }
-  } catch (error) {
-    return failure('notVerified', error)
-  }
-  const event = checked.receipt.events.find(({ name }) => name === 'pki/anchored' || name === 'pki/batch-anchored')
-  const named = (event?.data as { readonly instrument: string } | undefined) ?? resultSigner(checked.receipt)
-  const state = stateOf(named?.instrument)
-  if (state !== undefined) {
+function readNetworks(files: readonly ChosenFile[]) {
+  const networks: Network[] = []
+  const unusable: { readonly file: ChosenFile; readonly sentence: Sentence }[] = []
+  for (const file of files) {
     try {
-      const proven = readStateFile(light, nobleSuite.sha256, state)
-      const current = { legal: judgeAnchored(proven, checked.receipt), knownAtHeight: proven.height }
-      const notice = approvalNotice(proven.value as InstrumentRecord | undefined)
-      checked = { ...checked, ...notice, current, signer: judgeResult(checked.receipt, proven), state }
+      networks.push({ light: new LightClient(parseGenesis(file.text)), genesis: file.text })
     } catch (error) {
-      return failure('proofNotUsed', error)
+      unusable.push({ file, sentence: failure('genesisNotUsed', error, file) })
+    }
+  }
+  return { networks, unusable }
+}
+
+/** Returns the proof by which to judge the readings of an instrument. */
+type ProofOf = (instrument: string | undefined) => Proof | undefined
+
+function judgeFile(file: ChosenFile, network: Network, proofs: InstrumentProofs, isAlone: boolean): Verdict {
+  const { kind, text } = file
+  const proofOf: ProofOf = (instrument) => proofs.ofInstrument(network, instrument)
+  if (kind === 'receipt') return judgeReceipt(network, text, proofOf)
+  if (kind === 'record') return judgeRecord(network, text, proofOf)
+  if (kind !== 'series') return judgeState(network, file, isAlone)
+  const proof = proofOf(/"instrument"\s*:\s*"([A-Za-z0-9][^"]*)"/.exec(text)?.[1])
+  if (proof?.failure !== undefined) return { sentence: proof.failure }
+  return ofBill('series', seriesJudge(network.light, text, proof?.file.text))
+}
+
+function judgeExports(exports: readonly ChosenFile[], proofs: InstrumentProofs): Verdict {
+  const texts = exports.map(({ text }) => text)
+  const own = proofs.ofExports(texts)
+  const [first] = own
+  if (first?.failure !== undefined) return { sentence: first.failure }
+  const attesting = first && { light: first.network.light, texts: own.map(({ file }) => file.text) }
+  const others = first === undefined ? [...proofs.unused().keys()].map(nameOfFile) : []
+  return ofBill('smart-meter', smartMeterJudge(texts, attesting, others))
+}
+
+function judgeReceipt({ light, genesis }: Network, text: string, proofOf: ProofOf): Verdict {
+  const read = light.readReceipt(text)
+  if ('problem' in read) return { sentence: failure('notVerified', undefined, { text, light }) }
+  const receipt = verifiedReceipt(light.networkId, read.proven)
+  let checked: CheckedReceipt = {
+    receipt,
+    origin: originOf(light, text),
+    ...soleSigners(light.genesis, read.proven),
+    signer: judgeResult(receipt),
+    genesis,
+    isAlone: true,
+  }
+  const event = receipt.events.find(({ name }) => name === 'pki/anchored' || name === 'pki/batch-anchored')
+  const named = (event?.data as { readonly instrument: string } | undefined) ?? resultSigner(receipt)
+  const proof = proofOf(named?.instrument)
+  if (proof?.failure !== undefined) return { sentence: proof.failure }
+  if (proof !== undefined) {
+    const { state: proven, file } = proof
+    try {
+      const current = { legal: judgeAnchored(proven, receipt), knownAtHeight: proven.height }
+      const notice = approvalNotice(proven.value as InstrumentRecord | undefined)
+      checked = { ...checked, ...notice, current, signer: judgeResult(receipt, proven), state: file.text }
+    } catch (error) {
+      return { sentence: failure('proofNotUsed', error, { name: nameOfFile(file), text: file.text }) }
     }
   }
   return { sentence: receiptSentence(checked), details: <Receipt {...checked} /> }
 }
 
-function judgeRecord({ light }: Network, text: string, stateOf: StateOf): Omit<Judged, 'name'> {
+function judgeRecord({ light }: Network, text: string, proofOf: ProofOf): Verdict {
   const read = formatOf(text) === 'etalon-fleet-record' ? readFleetRecord : readBatchRecord
   try {
     const own = read(light, nobleSuite, text)
-    const state = stateOf(own.instrument)
-    const verdict = state === undefined ? own : read(light, nobleSuite, text, state)
+    const proof = proofOf(own.instrument)
+    if (proof?.failure !== undefined) return { sentence: proof.failure }
+    const verdict = proof === undefined ? own : read(light, nobleSuite, text, proof.file.text)
     const origin = originOf(light, text)
     return { sentence: recordSentence(verdict, origin), details: <BatchRecord verdict={verdict} origin={origin} /> }
   } catch (error) {
-    const advice = (error as EtalonError).code === 'proof/not-proven' ? { note: t('recordNotProvenNote') } : {}
-    return { sentence: { ...failure('recordNotProven', error).sentence, ...advice } }
+    return { sentence: failure('recordNotProven', error, { text, light }) }
   }
 }
 
-/**
- * Verifies a state file.
- * @returns its verdict, a separate sentence for when it is the only file, and its key and height if it is proven
- */
-function judgeState(network: Network, text: string) {
+/** @param isAlone whether it is an instrument's proof, and the only file */
+function judgeState({ light }: Network, file: ChosenFile, isAlone: boolean): Verdict {
+  const { text, kind } = file
   try {
-    const state = readStateFile(network.light, nobleSuite.sha256, text)
+    const state = readStateFile(light, nobleSuite.sha256, text)
     const { key, height, value } = state
-    const fuel = fuelEvidenceOf(nobleSuite.sha256, state, text)
-    const origin = originOf(network.light, text)
-    const note = originText(origin)
+    const origin = originOf(light, text)
     const details = (
       <>
-        <ProvenFuel of={fuel} />
+        <ProvenFuel of={fuelEvidenceOf(nobleSuite.sha256, state, text)} />
         <Card title={key}>
           <Value value={value} />
           <OriginFields of={origin} />
         </Card>
       </>
     )
-    const sentence = { isGood: true, text: t('validState', { key, height }), note }
-    // Use a neutral colour, because green would look like an endorsement of a suspect station.
-    const alone = { text: t(fuel === undefined ? 'proofAlone' : 'validState', { key, height }), note }
-    return { network, key, height, sentence, alone, details }
+    // Use a neutral colour, because green would look like an endorsement of a suspect station or a revoked key.
+    const sentence = { text: t(isAlone ? 'proofAlone' : 'validState', { key, height }), note: originText(origin) }
+    return { sentence, details, isValid: true }
   } catch (error) {
-    const { sentence } = failure('proofNotUsed', error)
-    return { network, key: undefined, height: 0, sentence, alone: sentence }
+    const subject = kind === 'proof' ? 'proofNotUsed' : 'entryNotProven'
+    return { sentence: failure(subject, error, { name: nameOfFile(file), text, light }) }
   }
 }

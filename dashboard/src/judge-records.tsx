@@ -20,7 +20,7 @@ import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { ChargeDetail } from '../../src/metrology/formats/containers/charge-detail.js'
 import { isProblem } from '../../src/metrology/formats/frozen/problem.js'
 import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'
-import { type BillQuestion, choicesOf, selects } from './parts/bill-form.js'
+import { type BillQuestion, choicesOf } from './parts/bill-form.js'
 import { Card } from './parts/card.js'
 import { Fields } from './parts/fields.js'
 import { Sentences } from './parts/series.js'
@@ -30,8 +30,6 @@ import { typedKeys } from './typed-keys.js'
 import { t } from './verify-texts.js'
 
 /** Gives the verdict on a plain file of signed records, as `etalon verify --billed` does. It needs no network. */
-
-export const hasRecords = (text: string): boolean => checkAll(nobleSuite, text, undefined).some(({ record }) => record)
 
 export function recordsJudge(text: string): SeriesJudge {
   const wording = new Wording(currentLanguage(), ownZone())
@@ -120,6 +118,6 @@ function judgeEnergy(
   return {
     sentence: isDecided ? { ...IS_GOOD[tone], text: sentence, note } : undecided,
     details,
-    ...(!selects(question) && { sessions }),
+    sessions,
   }
 }

@@ -15,19 +15,22 @@ import type { EtalonError } from '../../src/base/errors.js'
 import { withoutMark } from '../../src/base/file-text.js'
 import type { LightClient } from '../../src/client/light-client.js'
 import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.js'
+import { failure } from './file-cause.js'
 import { type Origin, originOf } from './origin.js'
-import { type BillQuestion, choicesOf, type SessionChoice, selects } from './parts/bill-form.js'
+import { type BillQuestion, choicesOf, type SessionChoice } from './parts/bill-form.js'
 import { originText } from './parts/origin.js'
 import { Series } from './parts/series.js'
 import type { Sentence } from './parts/verdict.js'
-import { currentLanguage, problemText } from './texts.js'
+import { currentLanguage } from './texts.js'
 import { t } from './verify-texts.js'
 import { checkSignatures } from './web-signatures.js'
 
 export interface JudgedSeries {
   readonly sentence: Sentence
+  /** Set if the file is valid although its sentence is neutral. */
+  readonly isValid?: boolean
   readonly details?: ComponentChildren
-  /** The charging sessions of the period, if the verdict is on the whole period. */
+  /** The charging sessions that the verdict covers. */
   readonly sessions?: readonly SessionChoice[]
   /** The keys that come from nowhere but the file, whether or not the user has confirmed them. */
   readonly fileKeys?: readonly string[]
@@ -41,37 +44,23 @@ export type SeriesJudge = (
 
 export const IS_GOOD = { good: { isGood: true }, bad: { isGood: false }, open: {} } as const
 
-/**
- * Returns a judge that verifies the signatures on its first call, and reuses those results afterwards.
- * @param texts one series, or several that add up to one bill
- * @param proof a newer state file for the instrument, if there is a single series
- */
-export function seriesJudge(light: LightClient, texts: readonly string[], proof?: string): SeriesJudge {
+/** Returns the origin of a series that has been verified. */
+const originOfSeries = (light: LightClient, text: string): Origin =>
+  originOf(light, (JSON.parse(withoutMark(text)) as SeriesFile).states.closing)
+
+const sentenceOf = ({ tone, sentence, note = '' }: BillReport, origin: Origin): Sentence => ({
+  ...IS_GOOD[tone],
+  text: sentence,
+  note: `${note} ${originText(origin)}`.trim(),
+})
+
+/** Returns a judge that verifies the signatures on its first call, and reuses those results afterwards. */
+function checkingOnce(
+  judge: (options: SeriesOptions, wording: Wording) => Promise<JudgedSeries>,
+  onFailure: (error: unknown) => Sentence,
+): SeriesJudge {
   const signaturesByFile: (readonly CryptographicVerdict[])[] = []
   const wording = new Wording(currentLanguage(), ownZone(), true)
-  const [text = ''] = texts
-  const origin = (): Origin => originOf(light, (JSON.parse(withoutMark(text)) as SeriesFile).states.closing)
-  const sentenceOf = ({ tone, sentence, note = '' }: BillReport): Sentence => ({
-    ...IS_GOOD[tone],
-    text: sentence,
-    note: `${note} ${originText(origin())}`.trim(),
-  })
-
-  const judgeSum = async (options: SeriesOptions): Promise<JudgedSeries> => {
-    const sum = await sumSeries(light, nobleSuite, texts, options)
-    const report = sumReport(sum, wording)
-    const details = <Series report={report} verdicts={sum.series} wording={wording} origin={origin()} />
-    return { sentence: sentenceOf(report), details }
-  }
-
-  const judgeOne = async (options: SeriesOptions): Promise<JudgedSeries> => {
-    const verdict = await readSeries(light, nobleSuite, text, { ...options, proof })
-    const report = seriesReport(verdict, wording)
-    const details = <Series report={report} verdicts={[verdict]} wording={wording} origin={origin()} />
-    if (selects(options)) return { sentence: sentenceOf(report), details }
-    return { sentence: sentenceOf(report), details, sessions: choicesOf(verdict.energy?.charges ?? [], wording) }
-  }
-
   return async (question, onProgress) => {
     let nextFile = 0
     const checkOnce: SeriesOptions['checkSignatures'] = async (checks) => {
@@ -79,13 +68,52 @@ export function seriesJudge(light: LightClient, texts: readonly string[], proof?
       signaturesByFile[file] ??= await checkSignatures(checks, onProgress)
       return signaturesByFile[file]
     }
-    const options = { ...question, offsetAt: wording.zone.offsetAt, checkSignatures: checkOnce }
     try {
-      return await (texts.length > 1 ? judgeSum(options) : judgeOne(options))
+      return await judge({ ...question, offsetAt: wording.zone.offsetAt, checkSignatures: checkOnce }, wording)
     } catch (error) {
-      if ((error as EtalonError).code === 'verify/bad-option') return { sentence: { text: t('periodUnfit') } }
-      const problem = problemText(error)
-      return { sentence: { isGood: false, text: t('seriesNotProven', { problem }), note: t('recordNotProvenNote') } }
+      const isUnfit = (error as EtalonError).code === 'verify/bad-option'
+      return { sentence: isUnfit ? { text: t('periodUnfit') } : onFailure(error) }
     }
+  }
+}
+
+/** @param proof a newer state file for the instrument */
+export const seriesJudge = (light: LightClient, text: string, proof: string | undefined): SeriesJudge =>
+  checkingOnce(
+    async (options, wording) => {
+      const verdict = await readSeries(light, nobleSuite, text, { ...options, proof })
+      const report = seriesReport(verdict, wording)
+      const origin = originOfSeries(light, text)
+      return {
+        sentence: sentenceOf(report, origin),
+        details: <Series report={report} verdicts={[verdict]} wording={wording} origin={origin} />,
+        sessions: choicesOf(verdict.energy?.charges ?? [], wording),
+      }
+    },
+    (error) => failure('seriesNotProven', error, { text, light }),
+  )
+
+/**
+ * Returns a judge for several series that add up to one bill.
+ * @param parts the judge of each series. Only these know the newer proofs, and which file fails.
+ */
+export function sumJudge(light: LightClient, texts: readonly string[], parts: readonly SeriesJudge[]): SeriesJudge {
+  const judge = checkingOnce(
+    async (options, wording) => {
+      const sum = await sumSeries(light, nobleSuite, texts, options)
+      const report = sumReport(sum, wording)
+      const origin = originOfSeries(light, texts[0] ?? '')
+      const details = <Series report={report} verdicts={sum.series} wording={wording} origin={origin} />
+      return { sentence: sentenceOf(report, origin), details }
+    },
+    // Each series is proven by itself, so they belong to different networks.
+    () => ({ text: t('severalNetworks') }),
+  )
+  return async (question, onProgress) => {
+    for (const part of parts) {
+      const verdict = await part({}, onProgress)
+      if (verdict.sentence.isGood === false) return verdict
+    }
+    return judge(question, onProgress)
   }
 }

@@ -22,6 +22,7 @@ import { profileOf } from '../../src/contracts/measuring/v1-3/records.js'
 import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { type Attestable, measurementOf } from './attestation.js'
+import { loadFailure } from './load-failure.js'
 import { verifyingClient } from './proofs.js'
 import { t } from './texts.js'
 
@@ -51,10 +52,22 @@ export interface Given {
 
 /** @throws Error unless the transaction has a verified receipt with a measurement result */
 export async function recordedResult(transaction: string): Promise<Recorded> {
+  if (fromHex(transaction, 32) === undefined) throw new Error(t('notATransaction'))
+  const recorded = await loadResult(transaction).catch(explain)
+  if (recorded === undefined) throw new Error(t('noResult'))
+  return recorded
+}
+
+function explain(cause: unknown): never {
+  const { text, note = '' } = loadFailure(cause)
+  throw new Error(`${text} ${note}`.trim(), { cause })
+}
+
+async function loadResult(transaction: string): Promise<Recorded | undefined> {
   const client = await verifyingClient()
   const receipt = await client.receipt(transaction)
   const result = measurementOf(receipt)
-  if (result === undefined) throw new Error(t('noResult'))
+  if (result === undefined) return undefined
   const { height } = receipt
   const key = result.signed ? instrumentStateKey(result.signed.instrument) : undefined
   const state = key === undefined ? undefined : { key, ...(await client.state(key, { minHeight: height })) }
@@ -73,19 +86,41 @@ export function recompute(recorded: Recorded, given: Given, signal: AbortSignal)
 
 async function versionOf({ finding: { software, version }, height }: Recorded): Promise<SoftwareRecord> {
   const client = await verifyingClient()
-  const { value } = await client.state(measuringKeys.software(software, version), { minHeight: height })
+  const { value } = await client.state(measuringKeys.software(software, version), { minHeight: height }).catch(explain)
   return value as SoftwareRecord
 }
 
 /** Runs the approved algorithm, which is either bundled with this page or loaded from the ledger. */
 async function recomputeAlgorithm(recorded: Recorded, given: File | string): Promise<Evaluated> {
-  const inputs = JSON.parse(typeof given === 'string' ? given : await given.text()) as InputsOf
-  if (inputHash(nobleSuite, inputs) !== recorded.finding.inputHash) throw new Error(t('otherRawData'))
+  const inputs = inputsOf(fileText(await rawBytesOf(given)).trim(), recorded)
   const record = await versionOf(recorded)
   if (isShipped(record)) return evaluateMeasurement({ inputs }, record, nobleSuite)
   if (!isCode(record)) throw new Error(t('otherCode', { algorithm: record.algorithm }))
   const { evaluateInSandbox } = await import('./sandbox.js')
   return evaluateInSandbox(await verifyingClient(), record, inputs)
+}
+
+/** @throws Error unless the text is the raw data of the result */
+function inputsOf(text: string, { finding }: Recorded): InputsOf {
+  if (text === '') throw new Error(t('rawDataEmpty'))
+  let inputs: InputsOf
+  try {
+    inputs = JSON.parse(text) as InputsOf
+  } catch {
+    throw new Error(t(text.startsWith('{') ? 'rawDataCutOff' : 'rawDataNotJson'))
+  }
+  try {
+    if (inputHash(nobleSuite, inputs) === finding.inputHash) return inputs
+  } catch {
+    // JSON without a canonical form has no hash, so it is the raw data of no result.
+  }
+  throw new Error(t('otherRawData'))
+}
+
+async function rawBytesOf(given: File | string): Promise<Uint8Array> {
+  const bytes = await bytesOf(given, RAW_DATA_BYTES_MAX)
+  if (bytes === undefined) throw new Error(t('rawDataTooLarge', { mib: RAW_DATA_BYTES_MAX / MIB }))
+  return bytes
 }
 
 async function recomputeProgram(
@@ -94,8 +129,7 @@ async function recomputeProgram(
   given: Given,
   signal: AbortSignal,
 ): Promise<Recomputed> {
-  const rawData = await bytesOf(given.rawData, RAW_DATA_BYTES_MAX)
-  if (rawData === undefined) throw new Error(t('rawDataTooLarge', { mib: RAW_DATA_BYTES_MAX / MIB }))
+  const rawData = await rawBytesOf(given.rawData)
   const hash = saltedInputHash(nobleSuite, await saltOf(given.salt), rawData)
   if (hash !== recorded.finding.inputHash) throw new Error(t('otherRawDataOrSalt'))
   const approved = await versionOf(recorded)
@@ -121,5 +155,10 @@ async function saltOf(given: File | string): Promise<Uint8Array> {
 /** Returns the bytes of a file or string, or `undefined` without reading it if it exceeds the limit. */
 async function bytesOf(given: File | string, bytesMax: number): Promise<Uint8Array | undefined> {
   const blob = new Blob([given])
-  return blob.size > bytesMax ? undefined : new Uint8Array(await blob.arrayBuffer())
+  if (blob.size > bytesMax) return undefined
+  try {
+    return new Uint8Array(await blob.arrayBuffer())
+  } catch (cause) {
+    throw new Error(t('fileUnreadable', { name: (given as File).name }), { cause })
+  }
 }

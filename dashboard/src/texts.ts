@@ -46,8 +46,9 @@ export const currentLanguage = (): Language =>
 export const chooseLanguage = (language: Language): void => store(STORED, language)
 
 /** Also puts the choice into the address, so that it works without storage. Only for pages that have no routes. */
-export function chooseLanguageInAddress(language: Language): void {
+export function chooseLanguageInAddress(language: Language, beforeReload: () => void): void {
   location.replace(`#lang=${language}`)
+  beforeReload()
   chooseLanguage(language)
 }
 
@@ -73,19 +74,3 @@ export function translator<Key extends string>(texts: Readonly<Record<Key, Trans
 
 /** Returns a text in the current language. */
 export const t: Translate<TextKey> = translator(TEXTS)
-
-const PROBLEMS: readonly (readonly [code: RegExp, TextKey])[] = [
-  [/other-network$/, 'ofOtherNetwork'],
-  [/too-large$/, 'beyondLimits'],
-  [/^release\/newer$/, 'ofNewerRelease'],
-]
-
-/**
- * Explains why a file is not proven. Error messages are in English, so other languages get a generic text for that kind
- * of error.
- */
-export function problemText(error: unknown): string {
-  const { code = '', message } = error as { readonly code?: string; readonly message?: string }
-  if (currentLanguage() === 'en') return String(message)
-  return t(PROBLEMS.find(([kind]) => kind.test(code))?.[1] ?? 'changedOrDamaged')
-}

@@ -55,7 +55,7 @@ export function MeasuringPage() {
         </Loaded>
       </Card>
       {chosen === undefined ? null : <Results key={chosen} system={chosen} />}
-      <Reevaluation key={filters.result} result={filters.result ?? ''} />
+      <Reevaluation result={filters.result ?? ''} />
     </>
   )
 }

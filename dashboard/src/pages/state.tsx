@@ -2,7 +2,6 @@ import { fuelEvidenceOf } from '../../../src/apps/fuel/browser.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import { readStateFile } from '../../../src/client/reads/state-file.js'
 import { ProvenFuel } from '../fuel/proven.js'
-import { useData } from '../live.js'
 import { originOf } from '../origin.js'
 import { Card } from '../parts/card.js'
 import { OriginFields } from '../parts/origin.js'
@@ -11,6 +10,7 @@ import { Value } from '../parts/value.js'
 import { Verdict } from '../parts/verdict.js'
 import { genesisText, verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
+import { useProven } from '../use-proven.js'
 
 async function provenEntry(stateKey: string) {
   const client = await verifyingClient()
@@ -27,9 +27,9 @@ async function provenEntry(stateKey: string) {
 
 /** An entry of the state, which the browser verifies. */
 export function StatePage({ stateKey }: { readonly stateKey: string }) {
-  const { data, error } = useData(() => provenEntry(stateKey), stateKey)
-  if (error !== undefined) return <Verdict isGood={false} text={t('entryNotProven', { problem: error })} />
-  if (data === undefined) return <Verdict text={t('loading')} />
+  const load = () => provenEntry(stateKey)
+  const { data, failure = { text: t('loading') } } = useProven(load, stateKey, ({ value }) => JSON.stringify([value]))
+  if (data === undefined) return <Verdict {...failure} />
   const { height, value, fuel, file, origin, genesis } = data
   return (
     <>

@@ -1,19 +1,20 @@
 import { judgeResult } from '../../../src/apps/measuring/browser.js'
 import { readApproval } from '../../../src/apps/meters/browser.js'
 import { currentVerdict, instrumentStateKey, judgeAnchored, resultSigner } from '../../../src/apps/records/index.js'
+import { fromHex } from '../../../src/base/bytes.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import type { CoreClient } from '../../../src/client/client.js'
 import { readStateFile } from '../../../src/client/reads/state-file.js'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../../src/protocol/chain/index.js'
-import { useData } from '../live.js'
 import { originOf } from '../origin.js'
 import { type CheckedReceipt, Receipt } from '../parts/receipt.js'
 import { receiptSentence } from '../parts/receipt-verdict.js'
 import { Verdict } from '../parts/verdict.js'
 import { genesisText, verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
+import { useProven } from '../use-proven.js'
 
 /** Loads a receipt and verifies it in the browser. */
 async function check(id: string): Promise<CheckedReceipt> {
@@ -47,17 +48,23 @@ async function judged(
   return { state, current, signer: judgeResult(receipt, proven), typeApproval }
 }
 
-export function TransactionPage({ id }: { readonly id: string }) {
-  const { data, error } = useData(() => check(id), id)
+/** Returns what a later block can change about a receipt, without the height at which it was read. */
+const standingOf = ({ current, signer, typeApproval }: CheckedReceipt): string | undefined =>
+  current &&
+  JSON.stringify([current, signer, typeApproval], (name, value) => (name === 'knownAtHeight' ? undefined : value))
+
+export const TransactionPage = ({ id }: { readonly id: string }) =>
+  fromHex(id.toLowerCase(), 32) === undefined ? (
+    <Verdict text={t('notATransaction')} />
+  ) : (
+    <Proof id={id.toLowerCase()} />
+  )
+
+function Proof({ id }: { readonly id: string }) {
+  const { data, failure = { text: t('verifying') } } = useProven(() => check(id), id, standingOf)
   return (
     <>
-      {error !== undefined ? (
-        <Verdict isGood={false} text={t('notVerified', { problem: error })} />
-      ) : data === undefined ? (
-        <Verdict text={t('verifying')} />
-      ) : (
-        <Verdict {...receiptSentence(data)} />
-      )}
+      <Verdict {...(data === undefined ? failure : receiptSentence(data))} />
       {data === undefined ? <code>{id}</code> : <Receipt {...data} />}
     </>
   )

@@ -1,4 +1,4 @@
-import { useCallback, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import type { Period, SeriesCharge, SeriesOptions, Wording } from '../../../src/apps/bills/index.js'
 import { parseBilled } from '../../../src/apps/bills/index.js'
 import { withDecimalPoint } from '../amount.js'
@@ -15,9 +15,7 @@ export type BillQuestion = Pick<
   readonly confirmedKeys?: readonly string[]
 }
 
-/**
- * Returns whether the bill details filter the charges. If so, the verdict does not list every session to choose from.
- */
+/** Returns whether the bill details filter the charges. */
 export const selects = ({ session, user, outlet, serial }: BillQuestion): boolean =>
   (session ?? user ?? outlet ?? serial) !== undefined
 
@@ -44,69 +42,106 @@ function midnight(day: string | undefined, daysLater: number): number | undefine
   return new Date(year, month - 1, date + daysLater).getTime()
 }
 
-function isAmount(text: string): boolean {
+/** What the bill is compared with. */
+export type BillKind = 'series' | 'sum' | 'records' | 'smart-meter'
+
+type FieldName = 'billed' | 'publicKey' | 'session' | (typeof MORE)[number]
+
+/** The texts in the form. `session` identifies the chosen session, or is `all`. */
+export type BillFields = Readonly<Partial<Record<FieldName, string>>>
+
+/** The fields under "More from the bill". */
+const MORE = ['from', 'to', 'serial', 'register', 'user', 'outlet'] as const
+
+const LABELS = {
+  publicKey: 'meterKey',
+  from: 'billFirstDay',
+  to: 'billLastDay',
+  serial: 'billedSerial',
+  register: 'billedRegister',
+  user: 'billedCard',
+  outlet: 'billedOutlet',
+} as const
+
+const HINTS: Readonly<Partial<Record<FieldName, object>>> = {
+  from: { type: 'date' },
+  to: { type: 'date' },
+  register: { placeholder: '1.8.0' },
+}
+
+/** Returns whether the form shows a field. A hidden one keeps its text, which then has no effect. */
+function isShown(name: FieldName, of: BillKind, sessions: readonly SessionChoice[]): boolean {
+  if (name === 'publicKey') return of === 'records' || of === 'smart-meter'
+  if (name === 'from' || name === 'to') return of !== 'records'
+  if (name === 'serial') return of !== 'sum'
+  return name === 'billed' || name === 'register' || sessions.length > 0
+}
+
+export const isSameBill = (a: BillFields, b: BillFields): boolean =>
+  (Object.keys({ ...a, ...b }) as FieldName[]).every((name) => (a[name] ?? '').trim() === (b[name] ?? '').trim())
+
+/** Returns the billed amount, if it is readable. A number without a unit is in kWh, as the label states. */
+export function billedOf({ billed = '' }: BillFields): string | undefined {
+  const amount = withDecimalPoint(billed.trim()).replace(/\d$/, '$& kWh')
   try {
-    parseBilled(text)
-    return true
+    parseBilled(amount)
+    return amount
   } catch {
-    return false
+    return undefined
   }
 }
 
-function Field({
-  label,
-  ...input
-}: {
-  readonly label: string
-  readonly name: string
-  readonly type?: 'date'
-  readonly placeholder?: string
-}) {
-  return (
-    <label>
-      {label}
-      <input {...input} autoComplete="off" />
-    </label>
-  )
+/** Returns the chosen session. If the files have only one, it is chosen until the user asks for the whole period. */
+function sessionOf({ session }: BillFields, sessions: readonly SessionChoice[]): SessionChoice | undefined {
+  const only = sessions.length === 1 && session !== 'all' ? sessions[0] : undefined
+  return sessions.find((it) => idOf(it) === session) ?? only
 }
 
-/** A form for the details on the bill. A number without a unit is in kWh, as the label states. */
+const idOf = ({ fromMs, toMs }: SessionChoice): string => `${fromMs}-${toMs}`
+
+export function questionOf(fields: BillFields, of: BillKind, sessions: readonly SessionChoice[]): BillQuestion {
+  const text = (name: FieldName) => (isShown(name, of, sessions) && fields[name]?.trim()) || undefined
+  return {
+    billed: billedOf(fields),
+    register: text('register'),
+    serial: text('serial'),
+    outlet: text('outlet'),
+    user: text('user'),
+    publicKey: text('publicKey'),
+    fromMs: midnight(text('from'), 0),
+    toMs: midnight(text('to'), 1),
+    session: (text('billed') ?? text('session')) === undefined ? undefined : sessionOf(fields, sessions),
+  }
+}
+
+/** A form for the details on the bill. */
 export function BillForm(properties: {
-  readonly of: 'series' | 'sum' | 'records' | 'smart-meter'
+  readonly of: BillKind
   readonly sessions: readonly SessionChoice[]
-  readonly onAsk: (question: BillQuestion) => void
+  readonly fields: BillFields
+  /** The amount, if it could not be read. */
+  readonly unread: string | undefined
+  readonly onType: (fields: BillFields) => void
+  readonly onCompare: () => void
 }) {
-  const { of, sessions, onAsk } = properties
-  const [unread, setUnread] = useState<string>()
-  /**
-   * Preselects the session if there is only one. It does so only once, so the user can still choose the whole period.
-   */
-  const preselect = useCallback(
-    (select: HTMLSelectElement | null): void => {
-      if (select !== null && sessions.length === 1) select.value = '0'
-    },
-    [sessions.length],
-  )
-  const submit = (form: HTMLFormElement): void => {
-    const text = (name: string): string | undefined => String(new FormData(form).get(name) ?? '').trim() || undefined
-    const typed = text('billed')
-    const billed = typed && withDecimalPoint(typed).replace(/\d$/, '$& kWh')
-    const isRead = billed === undefined || isAmount(billed)
-    setUnread(isRead ? undefined : typed)
-    onAsk({
-      // Clear an unreadable amount, so that the verdict on the previous amount is not mistaken for a verdict on this
-      // one.
-      billed: isRead ? billed : undefined,
-      register: text('register'),
-      serial: text('serial'),
-      outlet: text('outlet'),
-      user: text('user'),
-      publicKey: text('publicKey'),
-      fromMs: midnight(text('from'), 0),
-      toMs: midnight(text('to'), 1),
-      session: sessions[Number(text('session'))],
-    })
-  }
+  const { of, sessions, fields, unread, onType, onCompare } = properties
+  // Text that affects the verdict must not start out of sight.
+  const [isOpen] = useState(MORE.some((name) => fields[name]))
+  const bound = (name: FieldName) => ({
+    name,
+    value: fields[name] ?? '',
+    autoComplete: 'off',
+    onInput: ({ currentTarget }: { readonly currentTarget: { readonly value: string } }) =>
+      onType({ ...fields, [name]: currentTarget.value }),
+  })
+  const field = (name: keyof typeof LABELS) =>
+    isShown(name, of, sessions) && (
+      <label key={name}>
+        {t(LABELS[name])}
+        <input {...bound(name)} {...HINTS[name]} />
+      </label>
+    )
+  const session = sessionOf(fields, sessions)
   return (
     <section class="card unprinted">
       <h2>{t('asOnBill')}</h2>
@@ -114,41 +149,34 @@ export function BillForm(properties: {
         class="bill"
         onSubmit={(event) => {
           event.preventDefault()
-          submit(event.currentTarget)
+          onCompare()
         }}
       >
         <label>
           {t('billedEnergy')}
-          <input name="billed" inputMode="decimal" autoComplete="off" />
+          <input inputMode="decimal" {...bound('billed')} />
         </label>
-        {(of === 'records' || of === 'smart-meter') && <Field name="publicKey" label={t('meterKey')} />}
+        {field('publicKey')}
         {sessions.length > 0 && (
           <label class="wide">
             {t('billCovers')}
-            <select name="session" key={sessions[0]?.fromMs} ref={preselect}>
-              <option value="">{t(of === 'records' ? 'allSessions' : 'wholePeriod')}</option>
-              {sessions.map(({ fromMs, label }, index) => (
-                <option key={`${index} ${fromMs}`} value={index}>
-                  {label}
+            <select {...bound('session')} value={session === undefined ? 'all' : idOf(session)}>
+              <option value="all">{t(of === 'records' ? 'allSessions' : 'wholePeriod')}</option>
+              {sessions.map((it, index) => (
+                <option key={`${index} ${it.fromMs}`} value={idOf(it)}>
+                  {it.label}
                 </option>
               ))}
             </select>
           </label>
         )}
         <button type="submit">{t('compareBill')}</button>
-        <details>
+        <details open={isOpen}>
           <summary>{t('moreOfBill')}</summary>
-          <div class="bill">
-            {of !== 'records' && <Field name="from" label={t('billFirstDay')} type="date" />}
-            {of !== 'records' && <Field name="to" label={t('billLastDay')} type="date" />}
-            {of !== 'sum' && <Field name="serial" label={t('billedSerial')} />}
-            <Field name="register" label={t('billedRegister')} placeholder="1.8.0" />
-            {sessions.length > 0 && <Field name="user" label={t('billedCard')} />}
-            {sessions.length > 0 && <Field name="outlet" label={t('billedOutlet')} />}
-          </div>
+          <div class="bill">{MORE.map(field)}</div>
         </details>
       </form>
-      {unread !== undefined && <p role="alert">{t('amountUnread', { text: unread })}</p>}
+      {unread ? <p role="alert">{t('amountUnread', { text: unread })}</p> : null}
     </section>
   )
 }

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { quotedCode } from '../chosen-files.js'
 import { watchCamera } from '../scan.js'
 import { t } from '../verify-texts.js'
 
@@ -50,7 +51,7 @@ function View({ onEnd }: { readonly onEnd: (receipt?: string, problem?: string) 
     <>
       <video ref={video} class="camera" muted playsInline aria-label={t('cameraView')} />
       <p class="note" role="status">
-        {other === undefined ? t('cameraNote') : foreignCode(other)}
+        {other === undefined ? t('cameraNote') : t('foreignCode', { text: quotedCode(other) })}
       </p>
     </>
   )
@@ -61,9 +62,3 @@ function problemOf({ name, message }: Error): string {
   if (name === 'NotFoundError') return t('noCamera')
   return name === 'NotAllowedError' ? t('cameraRefused') : t('cameraProblem', { problem: message })
 }
-
-const TEXT_LENGTH = 80
-
-/** Returns the message for a QR code that is not a receipt, quoting the start of its content. */
-export const foreignCode = (text: string): string =>
-  t('foreignCode', { text: text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)} …` : text })

@@ -65,7 +65,7 @@ export const CONTRACTS = {
   system: ['System', 'System', 'Sistema'],
   registered: ['Registered', 'Registriert', 'Registrado'],
   resultsOf: ['Results of {system}', 'Ergebnisse von {system}', 'Resultados de {system}'],
-  reevaluation: ['Re-evaluation', 'Neuberechnung', 'Reavaliação'],
+  reevaluation: ['Re-evaluation', 'Neu\u00adberechnung', 'Reavaliação'],
   evaluateAgain: ['Compute again', 'Neu berechnen', 'Calcular de novo'],
   reevaluationNote: [
     'Recompute a result in your browser with the approved software version. The receipt holds only a hash of the raw data, so ask the system’s operator for the data itself.',

@@ -121,22 +121,6 @@ export const EVIDENCE = {
     'Der Beweis ist zu lang für einen QR-Code. Bewahren Sie die Datei receipt.json zusammen mit dieser Seite auf.',
     'A prova é longa demais para um código QR. Salve o arquivo receipt.json com esta página.',
   ],
-  ofOtherNetwork: [
-    'the file is of another network',
-    'Die Datei gehört zu einem anderen Netz',
-    'o arquivo é de outra rede',
-  ],
-  beyondLimits: ['the file is too large', 'Die Datei ist zu groß', 'o arquivo é grande demais'],
-  ofNewerRelease: [
-    'the file needs a newer version of this page',
-    'Die Datei braucht eine neuere Version dieser Seite',
-    'o arquivo exige uma versão mais recente desta página',
-  ],
-  changedOrDamaged: [
-    'the file was changed, is damaged, or does not belong here',
-    'Die Datei wurde verändert, ist beschädigt oder gehört nicht hierher',
-    'o arquivo foi alterado, está danificado ou não se aplica aqui',
-  ],
   print: ['Print', 'Drucken', 'Imprimir'],
   batchUnchecked: [
     'The records in this batch were not checked. Each one has its own proof.',
@@ -164,5 +148,36 @@ export const EVIDENCE = {
     'Your browser checked that the state has no such entry at height {height}.',
     'Ihr Browser hat geprüft, dass der Zustand auf Höhe {height} keinen solchen Eintrag hat.',
     'O navegador verificou que o estado na altura {height} não tem este registro.',
+  ],
+  removeFile: ['Remove', 'Entfernen', 'Remover'],
+  answerNotProven: [
+    'Not proven: this replica’s answer does not match its proof.',
+    'Nicht bewiesen: Die Antwort dieser Replik passt nicht zu ihrem Beweis.',
+    'Não provado: a resposta desta réplica não corresponde à sua prova.',
+  ],
+  transactionUnknown: [
+    'This replica knows no final transaction with this ID.',
+    'Diese Replik kennt keine endgültige Transaktion mit dieser Kennung.',
+    'Esta réplica não conhece nenhuma transação final com este identificador.',
+  ],
+  transactionPruned: [
+    'This replica no longer keeps that block. Ask another replica.',
+    'Diese Replik bewahrt den Block nicht mehr auf. Fragen Sie eine andere.',
+    'Esta réplica já não guarda esse bloco. Consulte outra réplica.',
+  ],
+  notCheckedUnreachable: [
+    'Not checked: the replica does not answer.',
+    'Nicht geprüft: Die Replik antwortet nicht.',
+    'Não verificado: a réplica não responde.',
+  ],
+  notCheckedRefused: [
+    'Not checked: the replica did not deliver the proof.',
+    'Nicht geprüft: Die Replik hat den Beweis nicht geliefert.',
+    'Não verificado: a réplica não entregou a prova.',
+  ],
+  notATransaction: [
+    'A transaction ID has 64 hexadecimal digits.',
+    'Die Kennung einer Transaktion hat 64 Hexadezimalziffern.',
+    'O identificador de uma transação tem 64 dígitos hexadecimais.',
   ],
 } as const

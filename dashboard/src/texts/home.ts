@@ -1,7 +1,7 @@
 /** Texts of the first page, and of the links that lead to it and from it. */
 export const HOME = {
   home: ['Home', 'Start', 'Início'],
-  checkBill: ['Check a bill', 'Rechnung prüfen', 'Conferir uma fatura'],
+  checkBill: ['Check a bill', 'Rechnung prüfen', 'Conferir uma conta'],
   attentionOf: [
     '{organization}: what needs attention',
     '{organization}: was Aufmerksamkeit braucht',

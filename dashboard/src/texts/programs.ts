@@ -106,4 +106,20 @@ export const PROGRAMS = {
     'executou por mais de {minutes} minutos',
   ],
   workerNotLoaded: ['the web worker did not load', 'Der Web Worker wurde nicht geladen', 'o web worker não carregou'],
+  rawDataEmpty: ['The raw data is empty.', 'Die Rohdaten sind leer.', 'Os dados brutos estão vazios.'],
+  rawDataCutOff: [
+    'The raw data is cut off or damaged: it begins as JSON, but is not valid.',
+    'Die Rohdaten sind abgeschnitten oder beschädigt: Sie beginnen als JSON, sind aber ungültig.',
+    'Os dados brutos estão truncados ou danificados: começam como JSON, mas não são válidos.',
+  ],
+  rawDataNotJson: [
+    'The raw data is not JSON. Choose the file that the operator submitted for this result.',
+    'Die Rohdaten sind kein JSON. Wählen Sie die Datei, die der Betreiber für dieses Ergebnis eingereicht hat.',
+    'Os dados brutos não são JSON. Escolha o arquivo que o operador enviou para este resultado.',
+  ],
+  fileUnreadable: [
+    '{name} cannot be read. It may have changed since you chose it, so choose it again.',
+    '{name} ist nicht lesbar. Die Datei hat sich vielleicht seit der Auswahl geändert; wählen Sie sie erneut.',
+    '{name} não pode ser lido. Talvez tenha mudado desde que foi escolhido; escolha-o de novo.',
+  ],
 } as const

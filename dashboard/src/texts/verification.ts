@@ -1,15 +1,5 @@
 /** Texts that only the verification page shows. */
 export const VERIFICATION = {
-  proofNotUsed: [
-    'The instrument proof cannot be used: {problem}. Choose a different one, or reload the page.',
-    'Der Beweis zum Messgerät ist nicht verwendbar: {problem}. Wählen Sie einen anderen, oder laden Sie die Seite neu.',
-    'A prova do instrumento não pode ser usada: {problem}. Escolha outra ou recarregue a página.',
-  ],
-  proofAlone: [
-    'This is no receipt, but a valid proof of {key} at height {height}. Choose the receipt of a reading as well.',
-    'Das ist kein Beleg, sondern ein gültiger Beweis von {key} auf Höhe {height}. Wählen Sie auch den Beleg eines Messwerts.',
-    'Isto não é um recibo, mas uma prova válida de {key} na altura {height}. Escolha também o recibo de uma leitura.',
-  ],
   recordValid: [
     'Valid: this is record {position} of {count} in a batch of {instrument}, and the key was entitled to sign it.',
     'Gültig: Das ist Datensatz {position} von {count} eines Stapels von {instrument}, und der Schlüssel durfte ihn unterschreiben.',
@@ -80,11 +70,6 @@ export const VERIFICATION = {
     'Der Datensatz ist nicht bewiesen: {problem}',
     'O registro não está provado: {problem}',
   ],
-  recordNotProvenNote: [
-    'Do not rely on its values. A file may have been altered or damaged. Ask the sender for the original.',
-    'Verlassen Sie sich nicht auf seine Werte. Eine Datei kann verändert oder beschädigt sein. Bitten Sie den Absender um das Original.',
-    'Não confie nos seus valores. Um arquivo pode ter sido alterado ou danificado. Peça o original ao remetente.',
-  ],
   recordTruth: [
     'That the instrument measured correctly.',
     'Dass das Messgerät richtig gemessen hat.',
@@ -106,11 +91,6 @@ export const VERIFICATION = {
     '{name} is a PDF or ZIP archive, which this page cannot open. Extract the file inside it, and choose that instead.',
     '{name} ist ein PDF oder ein ZIP-Archiv, das diese Seite nicht öffnet. Speichern Sie die enthaltene Datei und wählen Sie diese.',
     '{name} é um PDF ou um arquivo ZIP, que esta página não abre. Salve o arquivo que contém e escolha esse.',
-  ],
-  otherFile: [
-    '{name} is not a receipt, batch record, series of readings, instrument proof or genesis document.',
-    '{name} ist weder ein Beleg noch ein Datensatz eines Stapels noch eine Reihe von Messwerten, weder ein Beweis zu einem Messgerät noch ein Genesis-Dokument.',
-    '{name} não é um recibo, nem um registro de um lote, nem uma série de leituras, nem uma prova de um instrumento, nem um documento gênese.',
   ],
   chooseFiles: ['Choose files', 'Dateien wählen', 'Escolher arquivos'],
   batchOrigin: ['Who vouches for the batch', 'Wer für den Stapel einsteht', 'Quem garante o lote'],
@@ -138,11 +118,6 @@ export const VERIFICATION = {
   ],
   scannedCode: ['Scanned code', 'Gescannter Code', 'Código lido'],
   inThisPage: ['Embedded file', 'Datei in dieser Seite', 'Arquivo nesta página'],
-  chooseFilesNote: [
-    'Choose or drop receipts, batch records or the series of readings for a bill, along with the network’s genesis document and any newer instrument proofs. Each file gets its own verdict. Your files never leave the browser.',
-    'Wählen Sie Belege, Datensätze von Stapeln oder die Reihe der Messwerte zu einer Rechnung, das Genesis-Dokument ihres Netzes und, falls vorhanden, neuere Beweise zu den Messgeräten, oder ziehen Sie sie hierher. Jede Datei erhält ihr eigenes Urteil. Die Dateien bleiben in Ihrem Browser.',
-    'Escolha ou solte aqui recibos, registros de lotes ou a série de leituras de uma conta, o documento gênese da sua rede e, se as tiver, provas mais recentes dos instrumentos. Cada arquivo recebe o seu veredito. Os arquivos ficam no navegador.',
-  ],
   scanCode: ['Scan a code', 'Code scannen', 'Ler um código'],
   scanCodeNote: [
     'The large QR code on a printed receipt contains its proof. Hold it up to the camera, or choose a photo or scan of it.',
@@ -271,9 +246,9 @@ export const VERIFICATION = {
     'Escolha o arquivo de leituras assinadas que veio com sua conta.',
   ],
   chooseSeriesNote: [
-    'If your meter was replaced, choose the files for both meters. You can also check receipts here. Your files never leave the browser.',
-    'Wenn der Zähler getauscht wurde, wählen Sie die Dateien beider Zähler. Auch Belege lassen sich hier prüfen. Die Dateien bleiben in Ihrem Browser.',
-    'Se o medidor foi trocado, escolha os arquivos dos dois medidores. Também é possível verificar recibos aqui. Os arquivos ficam no seu navegador.',
+    'If your meter was replaced, choose the files for both meters together. You can also check receipts here. Your files never leave the browser.',
+    'Wenn der Zähler getauscht wurde, wählen Sie die Dateien beider Zähler zusammen. Auch Belege lassen sich hier prüfen. Die Dateien bleiben in Ihrem Browser.',
+    'Se o medidor foi trocado, escolha juntos os arquivos dos dois medidores. Também é possível verificar recibos aqui. Os arquivos ficam no seu navegador.',
   ],
   ownGenesisOnly: [
     '{name} is a genesis document and was ignored. This page only checks files against its built-in network.',
@@ -297,16 +272,198 @@ export const VERIFICATION = {
   noReceipt: [
     'Choose the signed readings for your bill, or scan a receipt.',
     'Wählen Sie die signierten Messwerte zu Ihrer Rechnung, oder scannen Sie einen Beleg.',
-    'Escolha as leituras assinadas da sua fatura, ou leia um recibo.',
-  ],
-  noGenesis: [
-    'The genesis document is missing. It lists the keys needed to verify the receipt.',
-    'Das Genesis-Dokument fehlt. Es enthält die Schlüssel, mit denen der Beleg geprüft wird.',
-    'Falta o documento gênese. Contém as chaves com que o recibo é verificado.',
+    'Escolha as leituras assinadas da sua conta, ou leia um recibo.',
   ],
   readingUnproven: [
     'What the record claims (not verified)',
     'Was der Datensatz angibt, ohne Beweis',
     'O que o registro indica, sem prova',
+  ],
+  chooseFilesNote: [
+    'Choose or drop signed readings or receipts, the network’s genesis document, and any instrument proofs. New readings replace the earlier ones, so choose all files for one bill together. Your files never leave the browser.',
+    'Wählen Sie signierte Messwerte oder Belege, das Genesis-Dokument des Netzes und etwaige Beweise zu Messgeräten, oder ziehen Sie sie hierher. Neue Messwerte ersetzen die bisherigen; wählen Sie daher alle Dateien einer Rechnung zusammen. Die Dateien bleiben in Ihrem Browser.',
+    'Escolha ou solte aqui leituras assinadas ou recibos, o documento gênese da rede e eventuais provas de instrumentos. Novas leituras substituem as anteriores; por isso, escolha juntos todos os arquivos de uma conta. Os arquivos ficam no navegador.',
+  ],
+  chosenFiles: ['Chosen files', 'Gewählte Dateien', 'Arquivos escolhidos'],
+  removeNamed: ['Remove {name}', '{name} entfernen', 'Remover {name}'],
+  notUsed: ['Not used.', 'Nicht verwendet.', 'Não usado.'],
+  filesNotUsed: ['Not used: {names}.', 'Nicht verwendet: {names}.', 'Não usado: {names}.'],
+  'kind-genesis': ['Genesis document', 'Genesis-Dokument', 'Documento gênese'],
+  'kind-proof': ['Instrument proof', 'Beweis zu einem Messgerät', 'Prova de instrumento'],
+  'kind-receipt': ['Receipt', 'Beleg', 'Recibo'],
+  'kind-record': ['Record from a batch', 'Datensatz eines Stapels', 'Registro de um lote'],
+  'kind-series': ['Series of readings', 'Reihe von Messwerten', 'Série de leituras'],
+  'kind-state': ['Proof of a ledger entry', 'Beweis eines Eintrags', 'Prova de um registro da rede'],
+  'kind-export': [
+    'Smart meter gateway export',
+    'Export eines Smart-Meter-Gateways',
+    'Exportação de gateway de medidor inteligente',
+  ],
+  'kind-records': ['Signed records', 'Signierte Datensätze', 'Registros assinados'],
+  'kind-unreadable': ['Not readable here', 'Hier nicht lesbar', 'Ilegível aqui'],
+  'kind-other': ['Not recognized', 'Nicht erkannt', 'Não reconhecido'],
+  'kind-attachment': ['Not checked', 'Nicht geprüft', 'Não verificado'],
+  otherFile: [
+    '{name} is not a receipt, a file of signed readings, a proof or a genesis document.',
+    '{name} ist kein Beleg, keine Datei mit signierten Messwerten, kein Beweis und kein Genesis-Dokument.',
+    '{name} não é um recibo, um arquivo de leituras assinadas, uma prova nem um documento gênese.',
+  ],
+  emptyFile: [
+    '{name} is empty. Download it again.',
+    '{name} ist leer. Laden Sie die Datei erneut herunter.',
+    '{name} está vazio. Baixe-o de novo.',
+  ],
+  cutOffFile: [
+    '{name} is cut off or damaged. Download it again.',
+    '{name} ist abgeschnitten oder beschädigt. Laden Sie die Datei erneut herunter.',
+    '{name} está truncado ou danificado. Baixe-o de novo.',
+  ],
+  recordsUnread: [
+    'The signed records in {name} cannot be read: they are cut off, damaged, or in an unsupported format.',
+    'Die signierten Datensätze in {name} sind nicht lesbar: Sie sind abgeschnitten, beschädigt oder haben ein unbekanntes Format.',
+    'Os registros assinados em {name} são ilegíveis: estão truncados, danificados ou em um formato não suportado.',
+  ],
+  onlyCommandLine: [
+    'This page does not check files of the same kind as {name}. Try `etalon verify`.',
+    'Diese Seite prüft keine Dateien der Art von {name}. Versuchen Sie `etalon verify`.',
+    'Esta página não verifica arquivos do tipo de {name}. Tente `etalon verify`.',
+  ],
+  noGenesis: [
+    'The genesis document is missing, so nothing was checked yet.',
+    'Das Genesis-Dokument fehlt, daher wurde noch nichts geprüft.',
+    'Falta o documento gênese; por isso, nada foi verificado ainda.',
+  ],
+  noGenesisNote: [
+    'It is the file genesis.json, which lists the network’s keys. Get it from the metrology authority or another member that you trust, not from the sender of the bill, and choose it below.',
+    'Das ist die Datei genesis.json mit den Schlüsseln des Netzes. Holen Sie sie bei der Eichbehörde oder einem anderen Mitglied Ihres Vertrauens, nicht beim Absender der Rechnung, und wählen Sie sie unten.',
+    'É o arquivo genesis.json, com as chaves da rede. Peça-o ao órgão de metrologia ou a outro membro de sua confiança, não a quem enviou a conta, e escolha-o abaixo.',
+  ],
+  genesisOfReplica: [
+    'If you opened this page on a replica whose operator you trust, you can use its copy:',
+    'Wenn Sie diese Seite auf einer Replik geöffnet haben, deren Betreiber Sie vertrauen, können Sie deren Kopie nehmen:',
+    'Se você abriu esta página em uma réplica em cujo operador confia, pode usar a cópia dela:',
+  ],
+  proofAlone: [
+    'This is a valid proof of {key} at height {height}. Choose the signed readings or the receipt as well.',
+    'Das ist ein gültiger Beweis von {key} auf Höhe {height}. Wählen Sie auch die signierten Messwerte oder den Beleg.',
+    'Esta é uma prova válida de {key} na altura {height}. Escolha também as leituras assinadas ou o recibo.',
+  ],
+  proofNotUsed: [
+    'The instrument proof {name} cannot be used: {problem}',
+    'Der Beweis {name} ist nicht verwendbar: {problem}',
+    'A prova {name} não pode ser usada: {problem}',
+  ],
+  proofOfAbsence: [
+    '{name} only shows that {instrument} was not registered at that time. Remove it, or add a newer proof.',
+    '{name} zeigt nur, dass {instrument} damals nicht registriert war. Entfernen Sie die Datei, oder wählen Sie einen neueren Beweis.',
+    '{name} só mostra que {instrument} não estava registrado na época. Remova-o ou adicione uma prova mais recente.',
+  ],
+  otherInstrument: [
+    'It is the proof of {instrument}, and no other file is from that instrument.',
+    'Das ist der Beweis zu {instrument}, und keine andere Datei stammt von diesem Messgerät.',
+    'É a prova de {instrument}, e nenhum outro arquivo é desse instrumento.',
+  ],
+  olderProof: [
+    'Another proof of {instrument} is at least as new.',
+    'Ein anderer Beweis zu {instrument} ist mindestens so neu.',
+    'Outra prova de {instrument} é pelo menos tão recente.',
+  ],
+  keyInNoProof: [
+    'The key that signed is not in {names}. If that is your gateway’s proof, do not rely on these readings.',
+    'Der signierende Schlüssel steht nicht in {names}. Ist das der Beweis zu Ihrem Gateway, verlassen Sie sich nicht auf diese Messwerte.',
+    'A chave que assinou não consta de {names}. Se essa é a prova do seu gateway, não confie nestas leituras.',
+  ],
+  exportNotRead: [
+    'The export cannot be read: {problem}',
+    'Der Export ist nicht lesbar: {problem}',
+    'A exportação é ilegível: {problem}',
+  ],
+  severalNetworks: [
+    'Not compared: the series belong to different networks.',
+    'Nicht verglichen: Die Reihen gehören zu verschiedenen Netzen.',
+    'Não comparado: as séries são de redes diferentes.',
+  ],
+  notAllDecided: [
+    'Not all files could be confirmed.',
+    'Nicht alle Dateien ließen sich bestätigen.',
+    'Nem todos os arquivos puderam ser confirmados.',
+  ],
+  notComparedYet: [
+    'Not compared yet. Press Compare.',
+    'Noch nicht verglichen. Drücken Sie „Vergleichen“.',
+    'Ainda não comparado. Clique em Comparar.',
+  ],
+  finding: ['Details: {finding}.', 'Einzelheiten: {finding}.', 'Detalhes: {finding}.'],
+  'cause-cutOff': [
+    'the file is cut off or damaged',
+    'Die Datei ist abgeschnitten oder beschädigt',
+    'o arquivo está truncado ou danificado',
+  ],
+  'advice-cutOff': [
+    'Download it again, or ask the sender for a new copy.',
+    'Laden Sie sie erneut herunter, oder bitten Sie den Absender um eine neue Kopie.',
+    'Baixe-o de novo ou peça outra cópia ao remetente.',
+  ],
+  'cause-otherNetwork': [
+    'it belongs to another network than the genesis document',
+    'Die Datei gehört zu einem anderen Netz als das Genesis-Dokument',
+    'o arquivo é de uma rede diferente da do documento gênese',
+  ],
+  'advice-otherNetwork': [
+    'The file names network {named}, but the genesis document is for {own}. Check that you have the right genesis document, from someone you trust.',
+    'Die Datei nennt das Netz {named}, das Genesis-Dokument gilt aber für {own}. Prüfen Sie, ob Sie das richtige Genesis-Dokument aus vertrauenswürdiger Quelle haben.',
+    'O arquivo indica a rede {named}, mas o documento gênese é da rede {own}. Confira se você tem o documento gênese certo, de uma fonte de confiança.',
+  ],
+  'cause-newerRelease': [
+    'it was written by a newer release of etalon',
+    'Die Datei stammt von einer neueren Version von etalon',
+    'o arquivo foi gravado por uma versão mais recente do etalon',
+  ],
+  'advice-newerRelease': [
+    'Use a newer copy of this page.',
+    'Verwenden Sie eine neuere Fassung dieser Seite.',
+    'Use uma cópia mais recente desta página.',
+  ],
+  'cause-tooLarge': ['the file is too large', 'Die Datei ist zu groß', 'o arquivo é grande demais'],
+  'advice-tooLarge': [
+    'Ask the sender for the original, or for a shorter period.',
+    'Bitten Sie den Absender um das Original oder um einen kürzeren Zeitraum.',
+    'Peça ao remetente o original ou um período mais curto.',
+  ],
+  'cause-tooOld': ['it is older than the reading', 'Er ist älter als der Messwert', 'ela é mais antiga que a leitura'],
+  'advice-tooOld': [
+    'Remove it, or add a newer proof.',
+    'Entfernen Sie ihn, oder wählen Sie einen neueren Beweis.',
+    'Remova-a ou adicione uma prova mais recente.',
+  ],
+  'cause-malformed': [
+    'a part of the file is missing or wrong',
+    'Ein Teil der Datei fehlt oder ist fehlerhaft',
+    'uma parte do arquivo falta ou está errada',
+  ],
+  'advice-malformed': [
+    'Ask the sender for the original.',
+    'Bitten Sie den Absender um das Original.',
+    'Peça o original ao remetente.',
+  ],
+  'cause-altered': [
+    'it was changed after it was written',
+    'Die Datei wurde nachträglich verändert',
+    'o arquivo foi alterado depois de gravado',
+  ],
+  'advice-altered': [
+    'Do not rely on its values. Ask the sender for the original.',
+    'Verlassen Sie sich nicht auf ihre Werte. Bitten Sie den Absender um das Original.',
+    'Não confie nos seus valores. Peça o original ao remetente.',
+  ],
+  'cause-discarded': [
+    'it was changed, or a recovery of the network discarded its block',
+    'Die Datei wurde verändert, oder eine Wiederherstellung des Netzes hat ihren Block verworfen',
+    'o arquivo foi alterado, ou uma recuperação da rede descartou o seu bloco',
+  ],
+  'advice-discarded': [
+    'Do not rely on its values. Ask the sender for a new proof.',
+    'Verlassen Sie sich nicht auf ihre Werte. Bitten Sie den Absender um einen neuen Beweis.',
+    'Não confie nos seus valores. Peça uma nova prova ao remetente.',
   ],
 } as const

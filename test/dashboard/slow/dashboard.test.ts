@@ -321,9 +321,26 @@ test.skipIf(!isInstalled)('the measuring page recomputes an old result from its 
   await page.getByLabel('Or paste JSON').fill('{"brake":{}}')
   await compute.click()
   await page.getByText('This raw data does not belong to the result').waitFor()
-  await page.getByLabel('Raw data file').setInputFiles(join(processes.folder, 'brake-test.json'))
-  await compute.click()
-  await page.getByText('Your browser computed the same result.').waitFor()
+  const [file, transaction] = [page.getByLabel('Raw data file'), page.getByLabel('Result transaction ID')]
+  const rawData = readFileSync(join(processes.folder, 'brake-test.json'), 'utf8')
+  const id = await transaction.inputValue()
+  await transaction.fill('')
+  await file.setInputFiles(upload(Buffer.from(`\ufeff${rawData}`, 'utf16le')))
+  expect(await computeAgain(page)).toBe('A transaction ID has 64 hexadecimal digits.')
+  await transaction.fill(` ${id.toUpperCase()}`)
+  expect(await transaction.evaluate((it) => it === document.activeElement)).toBe(true)
+  expect(await computeAgain(page)).toMatch(/^Your browser computed the same result/)
+  for (const [content, cause] of [
+    ['id,name\n1,a', /^The raw data is not JSON/],
+    [rawData.slice(0, 99), /^The raw data is cut off/],
+    ['', /^The raw data is empty/],
+  ] as const) {
+    await file.setInputFiles(upload(content))
+    expect(await page.getByText(/^(Your browser computed|The raw data is)/).count()).toBe(0)
+    expect(await computeAgain(page)).toMatch(cause)
+  }
+  await page.getByRole('button', { name: 'Remove' }).click()
+  expect(await computeAgain(page)).toMatch(/^This raw data does not belong/)
   await close(page)
 })
 
@@ -365,7 +382,7 @@ test.skipIf(!isInstalled)('the measuring page runs deployed code in the sandbox'
   await page.getByText('Your browser computed the same result.').waitFor()
   await page.getByRole('definition').getByText('24.17 EUR').waitFor()
   await row.getByText('24.17 EUR').waitFor()
-  expect(await page.getByLabel('Or type the salt').count()).toBe(0)
+  expect(await page.getByLabel('Or type the salt').isVisible()).toBe(false)
   // The first columns keep their positions, because programs read these files.
   for (const [title, header] of [
     ['Software', /^\W*Software\W+Version\W+Status\W+Algorithm\W+Hash of the code\W+Hash of the parameters\W/],
@@ -482,7 +499,6 @@ test.skipIf(!isInstalled)(
     const { wasi, falseResults } = await programs()
     const page = await open('measuring')
     const choose = async (rawData: string): Promise<void> => {
-      const form = await page.locator('main form').elementHandle()
       const transaction = page.getByLabel('Result transaction ID')
       await transaction.fill(falseResults[rawData])
       // The page renders again while the user is typing, as it does after each block.
@@ -493,8 +509,6 @@ test.skipIf(!isInstalled)(
         .poll(() => page.getByLabel('Software, hash or certificate').inputValue(), { timeout: WAIT_MS })
         .toBe(`v${rawData[0]}`)
       expect(await transaction.inputValue()).toBe(falseResults[rawData])
-      await page.keyboard.press('Tab')
-      await form?.waitForElementState('hidden')
       await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
       await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
     }

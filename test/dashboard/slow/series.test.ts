@@ -65,10 +65,8 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^The signed readings add up to 1 kWh/)
     writeFileSync(at('later.xml'), xmlOf(48, 72))
     await page.locator('input[type=file]').setInputFiles([at('later.xml'), at('export.cms')])
-    await confirmation.check()
     await says(/^The signed readings add up to 36 kWh/)
     await choose('export.cms')
-    await confirmation.check()
     await says(/^The signed readings add up to 24 kWh/)
     await page.getByText('More from the bill').click()
     await page.locator('[name=from]').fill('2026-01-15')
@@ -78,13 +76,14 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^Not decided/)
     expect(await page.locator('.headline:not(.good)').textContent()).toContain('came from the file and proves nothing')
     await choose('proof.json')
+    await says(/^The bill matches the signed readings of 12 kWh/)
     expect(await page.locator('.headline.good').textContent()).toContain('The network attests the key')
-    await compare('24')
-    await says(/^The bill matches/)
     expect([await isTooWide(), await violations(page)]).toEqual([false, []])
     writeFileSync(at('other.json'), new SmartMeterGateway().proof())
     await choose('other.json')
-    await says(/^The file is not valid: the key that signed it/)
+    await page.getByRole('button', { name: 'Remove proof.json' }).click()
+    await says(/^Not decided/)
+    await page.getByText('The key that signed is not in other.json. If that is your gateway’s proof').waitFor()
   })
 
   it('compares a series with several billed amounts, and verifies each signature only once, using WebCrypto', async () => {
@@ -110,7 +109,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await compare('1,234.0')
     await says(/^The bill differs: it states 1234 kWh/)
     await compare('1,23,4')
-    await says(/^The signed readings add up/)
+    await says(/^Not compared/)
     expect(await page.getByRole('alert').textContent()).toMatch(/^Not compared: .* is not a number/)
     expect([await page.evaluate('checks'), await isTooWide(), await violations(page)]).toEqual([73, false, []])
   })
@@ -139,7 +138,8 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
 
   it('refuses a series that was modified or is too large', async () => {
     await open(GOOD.replace('4730.6', '4730.5'))
-    await says(/^The series is not proven: .*not those that the operator committed to/)
+    await says(/^The series is not proven: it was changed/)
+    await page.getByText('not those that the operator committed to').waitFor()
     writeFileSync(at('large.json'), GOOD)
     truncateSync(at('large.json'), SERIES_LENGTH_MAX + 1)
     await choose('large.json')
@@ -173,7 +173,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/lassen sich nicht prüfen/)
     writeFileSync(at('changed.json'), GOOD.replace('4730.6', '4730.5'))
     await pick('changed.json')
-    await says(/^Die Reihe ist nicht bewiesen: Die Datei wurde verändert/)
+    await says(/^Die Reihe ist nicht bewiesen: Die Datei wurde nachträglich verändert/)
     expect([await isTooWide(), await violations(page)]).toEqual([false, []])
   })
 
@@ -239,6 +239,7 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await says(/^The bill matches/)
     expect([await page.locator('.headline.good').count(), await violations(page)]).toEqual([1, []])
 
+    await compare('')
     const values = [{ signed_data: oneCharge().records[1]?.record.message }]
     const signed = {
       id: 'C-1',
@@ -251,7 +252,6 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     ] as const) {
       writeFileSync(at(`cdr-${records.length}.json`), JSON.stringify(records))
       await choose(`cdr-${records.length}.json`)
-      await page.getByLabel('I compared it').check()
       await says(verdict)
     }
   })

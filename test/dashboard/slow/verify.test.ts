@@ -160,14 +160,17 @@ test.skipIf(!isInstalled)(
     const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map(path))
     await choose('newer')
     await says(/^The genesis document is missing/)
-    await choose('genesis')
-    await says(/^This is no receipt, but a valid proof of pki\/instruments\/meter-7/)
+    const saved = await download(page.getByRole('link', { name: 'Save the genesis document' }), mkdtempSync(path('in')))
+    await page.getByLabel('Choose files').setInputFiles(saved)
+    await says(/^This is a valid proof of pki\/instruments\/meter-7/)
     await choose('reading')
     await says(/^NOT VALID/)
     await choose('old')
-    await says(/^Valid/)
+    await page.getByRole('button', { name: 'Remove newer.json' }).click()
+    await says(/^Valid: .* key was entitled/)
     await choose('note')
-    await says(/^The instrument proof cannot be used/)
+    await says(/^Valid: .* executed the transaction/)
+    await page.getByText('Not used: old.json.').waitFor()
     writeFileSync(path('letter'), 'Dear inspector')
     await choose('letter')
     await says(/^letter.json is not a receipt/)
@@ -185,7 +188,8 @@ test.skipIf(!isInstalled)('the verification page verifies a single record from a
   await says(/^NOT VALID: the key was not entitled to sign record 2 of 2 .*revoked as of/)
   writeFileSync(path('forged'), files.record.replace('13.5', '93.5'))
   await choose('forged')
-  await says(/^The record is not proven: the record is not in the batch/)
+  await says(/^The record is not proven: it was changed/)
+  await page.getByText('the record is not in the batch').waitFor()
 })
 
 test.skipIf(!isInstalled)('a standalone page verifies the batch record that is embedded in it', async () => {
@@ -211,7 +215,8 @@ test.skipIf(!isInstalled)(
   'a standalone page rejects a record from a fleet batch if it was modified or its key is revoked',
   async () => {
     await openAlone(files.fleet.replace('12.5', '92.5'))
-    await says(/^The record is not proven: the record is not in the batch/)
+    await says(/^The record is not proven: it was changed/)
+    await page.getByText('the record is not in the batch').waitFor()
     await page.getByText('Do not rely on its values').waitFor()
     await openAlone(files.fleet, files.newer)
     await says(/^NOT VALID: the key was not entitled to sign this record of meter-7 .*revoked as of/)
@@ -225,6 +230,20 @@ test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked l
   const rows = page.getByRole('region', { name: 'Readings' }).getByRole('row')
   await rows.filter({ hasText: 'NOT entitled: revoked' }).last().waitFor()
 })
+
+test.skipIf(!isInstalled)(
+  'the proof page gives no verdict while the replica is silent, and then recovers',
+  async () => {
+    await page.route('**/v1/transactions/**', (route) => route.abort())
+    await show(`transaction/${ofBatch}`)
+    await says(/^Not checked: the replica does not answer/)
+    expect(await page.locator('.headline.bad').count()).toBe(0)
+    await page.unrouteAll()
+    await says(/^(Valid|NOT VALID)/)
+    await show('transaction/12')
+    await says(/^A transaction ID has 64/)
+  },
+)
 
 const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names)
 
@@ -281,19 +300,15 @@ test.skipIf(!isInstalled)(
     await page.goto(ALONE)
     await chooseFiles(...['changed', 'genesis', 'text', 'record'].map(path))
     await says(/^Not all files are valid/)
-    await page.getByText('Valid: 1. Not valid: 2. Not decided: 0.').waitFor()
-    expect(await page.locator('.file > h2').allTextContents()).toEqual(['changed.json', 'record.json', 'text.json'])
-    expect(await verdicts()).toEqual([
-      'The record is not proven',
-      'Valid',
-      expect.stringMatching(/^text.json is not a receipt/),
-    ])
+    await page.getByText('Valid: 1. Not valid: 1. Not decided: 0. Not used: text.json.').waitFor()
+    expect(await page.locator('.file > h2').allTextContents()).toEqual(['changed.json', 'record.json'])
+    expect(await verdicts()).toEqual(['The record is not proven', 'Valid'])
     expect(await violations(page)).toEqual([])
     await chooseFiles(...['reading', 'fleet'].map(path))
     await says(/^All 2 files are valid/)
     await chooseFiles(...['reading', 'fleet', 'note', 'newer', 'old'].map(path))
-    await page.getByText('Valid: 3. Not valid: 2. Not decided: 0.').waitFor()
-    expect(await verdicts()).toEqual(['NOT VALID', 'NOT VALID', 'Valid', 'Valid', 'Valid'])
+    await page.getByText('Valid: 1. Not valid: 2. Not decided: 0. Not used: old.json.').waitFor()
+    expect(await verdicts()).toEqual(['NOT VALID', 'Valid', 'NOT VALID'])
   },
 )
 
@@ -514,7 +529,7 @@ test.skipIf(!isInstalled).each([true, false])(
       'de',
     ])
     await own.getByLabel('Sprache').selectOption('Português')
-    await own.getByRole('banner').getByText('Conferir uma fatura').waitFor()
+    await own.getByRole('banner').getByText('Conferir uma conta').waitFor()
     await own.close()
   },
 )
