@@ -92,7 +92,11 @@ const bytesOf = async (blob: Blob): Promise<Uint8Array> =>
  * @param isPublished whether the page accepts only its own network. Otherwise an operator could hand out the genesis of
  *   its network, and have the authority's page confirm its bills.
  */
-export async function readFile(file: File, isPublished: boolean): Promise<ChosenFile> {
+export const readFile = (file: File, isPublished: boolean): Promise<ChosenFile> =>
+  // A file that fails must still replace the earlier ones, or their verdict would be taken for its own.
+  classify(file, isPublished).catch(() => refused(file.name, 'unreadable', 'cutOffFile'))
+
+async function classify(file: File, isPublished: boolean): Promise<ChosenFile> {
   const { name } = file
   if (file.type.startsWith('image/')) return readPicture(file)
   const head = await bytesOf(file.slice(0, ROOT_BYTES_MAX))

@@ -22,6 +22,7 @@ import { InstrumentProofs, type Network, type Proof } from './instrument-proofs.
 import { recordsJudge } from './judge-records.js'
 import { type JudgedSeries, type SeriesJudge, seriesJudge, sumJudge } from './judge-series.js'
 import { smartMeterJudge } from './judge-smart-meter.js'
+import { setNames } from './names.js'
 import { originOf } from './origin.js'
 import { BatchRecord, recordSentence } from './parts/batch-record.js'
 import type { BillKind } from './parts/bill-form.js'
@@ -64,6 +65,8 @@ const problemOf = (file: ChosenFile): string =>
 export function judgeFiles(files: readonly ChosenFile[]): Verdicts {
   const of = (...kinds: readonly ChosenFile['kind'][]) => files.filter(({ kind }) => kinds.includes(kind))
   const { networks, unusable } = readNetworks(of('genesis'))
+  // Two networks may give one id different names.
+  setNames(networks.length === 1 ? (networks[0]?.light.genesis.organizations ?? []) : [])
   // This only selects a genesis. The verification compares the ids.
   const networkOf = (text: string) => networks.find(({ light }) => text.includes(toHex(light.networkId))) ?? networks[0]
   const noGenesis: Verdict = { sentence: unusable[0]?.sentence ?? { text: t('noGenesis'), note: t('noGenesisNote') } }

@@ -42,7 +42,6 @@ function VerifyPage({ initial }: { readonly initial: Input }) {
     // A large file that was chosen earlier must not replace a small one that is read sooner.
     queue.current = queue.current
       .then(async () => add(await Promise.all(list.map((file) => readFile(file, isPublished)))))
-      .catch(reportError)
       .finally(() => setReading((count) => count - 1))
   }
   useEffect(() => onDrop(choose), [])

@@ -88,9 +88,9 @@ export const VERIFICATION = {
     '{name} é uma exportação do TRuDI, que não é suportada. Se o gateway for da PPC, exporte as leituras pela interface web dele.',
   ],
   packedFile: [
-    '{name} is a PDF or ZIP archive, which this page cannot open. Extract the file inside it, and choose that instead.',
-    '{name} ist ein PDF oder ein ZIP-Archiv, das diese Seite nicht öffnet. Speichern Sie die enthaltene Datei und wählen Sie diese.',
-    '{name} é um PDF ou um arquivo ZIP, que esta página não abre. Salve o arquivo que contém e escolha esse.',
+    '{name} is a PDF or ZIP archive, which this page cannot open. If it contains signed readings, extract and choose them.',
+    '{name} ist ein PDF oder ein ZIP-Archiv, das diese Seite nicht öffnet. Enthält es signierte Messwerte, speichern und wählen Sie diese.',
+    '{name} é um PDF ou um arquivo ZIP, que esta página não abre. Se contiver leituras assinadas, extraia-as e escolha-as.',
   ],
   chooseFiles: ['Choose files', 'Dateien wählen', 'Escolher arquivos'],
   batchOrigin: ['Who vouches for the batch', 'Wer für den Stapel einsteht', 'Quem garante o lote'],
@@ -359,9 +359,9 @@ export const VERIFICATION = {
     '{name} só mostra que {instrument} não estava registrado na época. Remova-o ou adicione uma prova mais recente.',
   ],
   otherInstrument: [
-    'It is the proof of {instrument}, and no other file is from that instrument.',
-    'Das ist der Beweis zu {instrument}, und keine andere Datei stammt von diesem Messgerät.',
-    'É a prova de {instrument}, e nenhum outro arquivo é desse instrumento.',
+    'It is the proof of {instrument}, and no proven reading here is from that instrument.',
+    'Das ist der Beweis zu {instrument}, und kein bewiesener Messwert hier stammt von diesem Messgerät.',
+    'É a prova de {instrument}, e nenhuma leitura provada aqui é desse instrumento.',
   ],
   olderProof: [
     'Another proof of {instrument} is at least as new.',

@@ -200,7 +200,7 @@ describe.skipIf(!isInstalled)('the files of the verification page', () => {
     expect((await verdict()).text).toBe('All 2 files are valid.')
     await remove('export')
     expect(await verdict()).toMatchObject({ tone: 'good', note: expect.stringMatching(/Not used: gateway\.$/) })
-    await page.getByText('It is the proof of smgw-1, and no other file is from that instrument.').waitFor()
+    await page.getByText('It is the proof of smgw-1, and no proven reading here is from that instrument.').waitFor()
     expect([await overflowing(page), await violations(page)]).toEqual([[], []])
     await choose('revoked')
     expect((await verdict()).tone).toBe('bad')

@@ -433,9 +433,9 @@ test.skipIf(!isInstalled)(
     )
 
     const attested =
-      'The result was attested by replica 0 of nmi; the other replicas checked only their signatures. An independent voter signed.'
+      'The result was attested by replica 0 of National Metrology Institute (nmi); the other replicas checked only their signatures. An independent voter signed.'
     await row.getByRole('link', { name: 'Proof' }).click()
-    await page.getByText(attested.replace('nmi', 'National Metrology Institute (nmi)')).waitFor()
+    await page.getByText(attested).waitFor()
     await page.goto(`${processes.node(0).url}/verify.html`)
     await page.getByLabel('Choose files').setInputFiles([genesis, wasi.receipt])
     await page.getByText(attested).waitFor()

@@ -250,16 +250,15 @@ const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose fil
 test.skipIf(!isInstalled)(
   'the verification page shows the network and the signers for receipts, batch records and state proofs',
   async () => {
-    const { network, replicas } = processes.genesis
+    const { network } = processes.genesis
+    const signer = 'National Metrology Institute (nmi)'
     const id = JSON.parse(files.reading).network
     const field = (name: string) => page.locator(`dt:text-is("${name}") + dd`).textContent()
     for (const name of ['reading', 'record', 'fleet', 'old']) {
       await page.goto(ALONE)
       await chooseFiles(path('genesis'), path(name))
-      await page
-        .getByText(`Network: ${network}, id ${id.slice(0, 16)}… Signed by: ${replicas[0]?.organization}.`)
-        .waitFor()
-      expect([await field('Network ID'), await field('Signed by')], name).toEqual([id, replicas[0]?.organization])
+      await page.getByText(`Network: ${network}, id ${id.slice(0, 16)}… Signed by: ${signer}.`).waitFor()
+      expect([await field('Network ID'), await field('Signed by')], name).toEqual([id, signer])
     }
   },
 )
@@ -274,8 +273,8 @@ test.skipIf(!isInstalled)(
       await page.goto(ALONE)
       await chooseFiles(path('sole-genesis'), path('sole-receipt'))
       const note = await page.getByText('Your browser checked this receipt.').textContent()
-      expect(/only (\w+) certified this/.exec(note)?.[1], name).toBe(expected.soleSigner)
-      expect(/only (\w+) certified an earlier/.exec(note)?.[1], name).toBe(expected.soleLinkSigner?.organization)
+      expect(/(\w+)\)? certified this/.exec(note)?.[1], name).toBe(expected.soleSigner)
+      expect(/(\w+)\)? certified an earlier/.exec(note)?.[1], name).toBe(expected.soleLinkSigner?.organization)
     }
   },
 )
