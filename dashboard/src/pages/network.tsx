@@ -84,7 +84,7 @@ function Headline({ live, status }: { readonly live: Live; readonly status: Node
         <p>{t('notForwarding', { problem: observer.forwardingProblem })}</p>
       )}
       {status.silentMembers.map((member) => (
-        <p key={member.replica}>{`${nameOf(member.organization)} ${silenceText(status, member)}`}</p>
+        <p key={member.replica}>{`${nameOf(member.organization)} ${silenceText(status, member)}.`}</p>
       ))}
       {status.missingLinks?.map(({ replica, organization, unheard }) => (
         <p key={`link ${replica}`}>
@@ -101,10 +101,11 @@ function Headline({ live, status }: { readonly live: Live; readonly status: Node
 }
 
 /** The replica words its advice in English. The page translates that for a missing quorum, whose members it has named. */
-function Advice({ advice, quorum, silentMembers }: NodeStatus) {
+function Advice({ advice, quorum, silentMembers, replica: self }: NodeStatus) {
   if (advice === undefined) return null
   const hasOtherCause =
-    quorum === 'present' || silentMembers.some(({ why }) => why === 'other-network' || why === 'twin')
+    quorum === 'present' ||
+    silentMembers.some(({ replica, why }) => replica === self || why === 'other-network' || why === 'twin')
   const reported = <span lang="en">{advice}</span>
   if (hasOtherCause)
     return (

@@ -1,3 +1,4 @@
+import { governanceKeys } from '../../../src/contracts/governance/records.js'
 import { formatTime } from '../format.js'
 import { type Live, useCurrent } from '../live.js'
 import { nameOf } from '../names.js'
@@ -14,7 +15,12 @@ export function ProposalPage({ id, live: { status } }: { readonly id: string; re
       <p>
         <a href="#/governance">{t('allProposals')}</a>
       </p>
-      <Loaded of={useCurrent(loadProposals, '')}>
+      <Loaded
+        of={useCurrent(
+          async () => (/^\d{1,15}$/.test(id) ? loadProposals(governanceKeys.proposal(Number(id))) : []),
+          id,
+        )}
+      >
         {(all) => {
           const voted = all.find(({ proposal }) => String(proposal.id) === id)
           if (voted === undefined) return <p class="problem">{t('unknownProposal', { id })}</p>

@@ -65,7 +65,6 @@ const shareOf = (ms: number): number => Math.min(1, Math.log10(Math.max(1, ms)) 
 
 function rowOf(status: NodeStatus, replica: number): ReadonlyMap<number, number> {
   const { replica: self, peers } = status
-  if (isAway(status, replica)) return new Map()
   const row =
     replica === self
       ? peers.map((peer) => ({ replica: peer.replica, ms: peer.roundTripMs }))

@@ -34,9 +34,9 @@ async function loadVoters(): Promise<readonly string[]> {
 }
 
 /** Combines proposals with the transactions of their votes, which the log of changes contains. */
-export async function loadProposals(): Promise<readonly Voted[]> {
+export async function loadProposals(prefix = 'governance/proposals/'): Promise<readonly Voted[]> {
   const [proposals, log, voters] = await Promise.all([
-    entries<ProposalRecord>('governance/proposals/'),
+    entries<ProposalRecord>(prefix),
     entries<AuditEntry>('governance/audit/'),
     loadVoters(),
   ])

@@ -7,7 +7,7 @@ export const COMMON = {
   api: ['API', 'API', 'API'],
   menu: ['Menu', 'Menü', 'Menu'],
   searchLabel: [
-    'Search by id, serial number or name',
+    'Search by id, serial or name',
     'Suche: Kennung, Seriennummer oder Name',
     'Buscar: identificador, série ou nome',
   ],

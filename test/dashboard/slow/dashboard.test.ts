@@ -475,7 +475,9 @@ test.skipIf(!isInstalled)(
     await salt.fill(wasi.salt.toUpperCase())
     const { value } = checksumOf(wasi.rawData).values[0]
     expect(await computeAgain(page)).toMatch(
-      new RegExp(`^Your browser computed the same result.checksum${value}.*of nmiRemarksAn independent voter signed.$`),
+      new RegExp(
+        `^Your browser computed the same result.checksum${value}.*of National Metrology Institute .nmi.RemarksAn independent voter signed.$`,
+      ),
     )
     expect(await violations(page)).toEqual([])
     await page.setViewportSize(PHONE)
@@ -900,9 +902,9 @@ test.skipIf(!isInstalled)(
     await log.getByRole('cell', { name: 'registered' }).waitFor()
     const cells = await log.locator('[data-label="Device values"]').allTextContents()
     expect(cells.map((it) => it.replaceAll('\u00a0', ' '))).toEqual([
-      'tare: 200 → 210, from counter 4 (notified)',
+      'tare: 200 → 210; from counter 4 (Notified Body)',
       ...Array(3).fill('tare = 200 (revision 1)'),
-      'tare: – → 200 (maker)',
+      'tare: – → 200 (Meter Manufacturer)',
       '–',
     ])
 

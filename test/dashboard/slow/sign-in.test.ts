@@ -144,7 +144,6 @@ describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () 
     const billTab = await page.context().newPage()
     await billTab.goto(bill)
     await chooseFile(billTab)
-    // A tab keeps no cached pages while it knows another one.
     await copy.getByRole('button', { name: 'Menu' }).click()
     await copy.getByRole('button', { name: 'Sign out' }).click()
     for (const it of [copy, page]) await it.getByRole('heading', { name: 'Sign in' }).waitFor()
