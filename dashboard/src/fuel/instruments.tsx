@@ -1,9 +1,10 @@
 import { type PumpInstrument, pumpInstruments } from '../../../src/apps/fuel/browser.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import { InstrumentLink, legalColumn } from '../instrument/columns.js'
-import { REGISTER_MS, readRegister } from '../instrument/register.js'
-import { useCurrent } from '../live.js'
+import { readRegister } from '../instrument/register.js'
+import { RECOUNT_MS, useCurrent } from '../live.js'
 import { Card } from '../parts/card.js'
+import { Loaded } from '../parts/loaded.js'
 import { type Column, Table } from '../parts/table.js'
 import { t } from '../texts.js'
 import { PumpMark } from './pumps.js'
@@ -22,20 +23,20 @@ const COLUMNS: readonly Column<PumpInstrument>[] = [
 
 /** Lists the instruments that an authority has registered at a station, if there are any. */
 export function StationInstruments({ of }: { readonly of: JudgedStation }) {
-  const { data, error } = useCurrent(
+  const found = useCurrent(
     async () => (await readRegister({ place: of.station }))?.instruments ?? [],
     of.station,
-    REGISTER_MS,
+    RECOUNT_MS,
   )
-  if (error === undefined && !data?.length) return null
+  if (found.error === undefined && !found.data?.length) return null
   const label = t('stationInstruments')
   return (
     <Card title={label}>
-      {data ? (
-        <Table label={label} rows={pumpInstruments(of, data)} keyOf={(it) => it.instrument} columns={COLUMNS} />
-      ) : (
-        <p class="problem">{error}</p>
-      )}
+      <Loaded of={found}>
+        {(rows) => (
+          <Table label={label} rows={pumpInstruments(of, rows)} keyOf={(it) => it.instrument} columns={COLUMNS} />
+        )}
+      </Loaded>
     </Card>
   )
 }

@@ -1,3 +1,4 @@
+import { Fragment } from 'preact'
 import type { StationWithResults } from '../../../src/apps/fuel/browser.js'
 import { flaggedPumps, flaggedResults, hiddenPumps, type PumpResultWithStatus } from '../../../src/apps/fuel/browser.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
@@ -22,11 +23,20 @@ import {
 
 /** Displays the verdicts on a station's pumps. Before fuel 1.3.0, a station has none. */
 
-function headlineOf({ pump, verdict, inspection }: JudgedPump): string {
-  const failure = inspection?.passed === false && t('failedInspection', { date: formatDate(inspection.at.timeMs) })
-  const states = [(verdict !== 'inconclusive' || !failure) && t(verdict), failure]
-  return `${t('pump')} ${pump}: ${states.filter(Boolean).join(', ')}`
+/** Returns whether a pump passed its own last inspection, and has not been accused since. */
+const hasPassed = ({ verdict, inspection }: JudgedPump): boolean =>
+  verdict === 'inconclusive' && inspection?.passed === true
+
+function statesOf(of: JudgedPump): string {
+  const { verdict, inspection } = of
+  const outcome =
+    inspection &&
+    (!inspection.passed || hasPassed(of)) &&
+    t(inspection.passed ? 'passedInspection' : 'failedInspection', { date: formatDate(inspection.at.timeMs) })
+  return [(verdict !== 'inconclusive' || !outcome) && t(verdict), outcome].filter(Boolean).join(', ')
 }
+
+const headlineOf = (of: JudgedPump): string => `${t('pump')} ${of.pump}: ${statesOf(of)}`
 
 function remarksOn({ verdict, finding, earlier, former }: JudgedPump): string {
   const remarks = [
@@ -47,11 +57,11 @@ export const pumpsText = (station: JudgedStation): string =>
     .join(' ')
     .trim()
 
-export const PumpMark = ({ of }: { readonly of: JudgedPump }) =>
-  of.failedInspection ? (
-    <Mark isGood={false}>{headlineOf(of)}</Mark>
+export const PumpMark = ({ of, text = headlineOf(of) }: { readonly of: JudgedPump; readonly text?: string }) =>
+  of.failedInspection || hasPassed(of) ? (
+    <Mark isGood={!of.failedInspection}>{text}</Mark>
   ) : (
-    <VerdictMark of={of.verdict}>{headlineOf(of)}</VerdictMark>
+    <VerdictMark of={of.verdict}>{text}</VerdictMark>
   )
 
 /** Names a station's flagged pumps. */
@@ -76,7 +86,7 @@ export function Pumps({ judged, timeMs }: { readonly judged: StationWithResults;
   const number = { title: t('pump'), cell: ({ pump }: { readonly pump: string }) => pump }
   const columns: readonly Column<JudgedPump>[] = [
     number,
-    { title: t('verdict'), cell: ({ verdict }) => <VerdictMark of={verdict} /> },
+    { title: t('verdict'), cell: (it) => <PumpMark of={it} text={statesOf(it)} /> },
     { title: t('product'), cell: ({ finding }) => (finding ? t(finding.product) : '–') },
     { title: t('period'), cell: ({ finding }) => (finding ? periodText(finding) : '–') },
     {
@@ -92,18 +102,20 @@ export function Pumps({ judged, timeMs }: { readonly judged: StationWithResults;
         inspection ? <span class="remark">{`${inspectionText(inspection)}. ${inspection.note}`}</span> : '–',
     },
   ]
+  const passed = new Set(pumps.filter(hasPassed).map(({ pump }) => pump))
+  const groups = Map.groupBy(results, ({ pump }) => (passed.has(pump) ? 'passedPumpResults' : 'pumpResults'))
   const keyOf = (it: PumpResultWithStatus): string => `${it.pump} ${it.organization} ${it.product} ${it.past}`
   return (
     <>
       <h3>{t('pumps')}</h3>
       <PlainTable rows={pumps} keyOf={({ pump }) => pump} columns={columns} />
       <p class="note">{`${hiddenText(morePumps)} ${t('pumpNote')}`}</p>
-      {results.length === 0 ? null : (
-        <>
-          <h3>{t('pumpResults')}</h3>
-          <PlainTable rows={results} keyOf={keyOf} columns={[number, ...resultColumns(rangePpm)]} />
-        </>
-      )}
+      {[...groups].map(([title, rows]) => (
+        <Fragment key={title}>
+          <h3>{t(title)}</h3>
+          <PlainTable rows={rows} keyOf={keyOf} columns={[number, ...resultColumns(rangePpm)]} />
+        </Fragment>
+      ))}
     </>
   )
 }

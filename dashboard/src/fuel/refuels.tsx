@@ -67,13 +67,13 @@ function Regions(properties: { readonly rows: readonly RegionRow[]; readonly cho
 
 function Region({ row }: { readonly row: RegionRow }) {
   const { region, analysis } = row
-  const data = useData(() => loadRegion(row), `${region.region} ${analysis?.serial} ${region.dispensers}`)
+  const data = useData(() => loadRegion(row), region.region, `${analysis?.serial} ${region.dispensers}`)
   return <Loaded of={data}>{(loaded) => <Analysis data={loaded} />}</Loaded>
 }
 
 function Analysis({ data }: { readonly data: RegionData }) {
   const { region, analysis, settings, dispensers } = data
-  const series = useData(() => loadReadings(data), `${region.region} ${analysis?.serial}`)
+  const series = useData(async () => ({ data, series: await loadReadings(data) }), region.region, data)
   const rate = `${formatNumber((settings.sequentialRatePpm + settings.posteriorRatePpm) / 10_000)} %`
   return (
     <>
@@ -85,13 +85,13 @@ function Analysis({ data }: { readonly data: RegionData }) {
             <Ranking data={data} />
           </Card>
           <Card title={t('outlook')} note={t('outlookNote')}>
-            <Loaded of={series}>{(loaded) => <OutlookOf data={data} series={loaded} />}</Loaded>
+            <Loaded of={series}>{(loaded) => <OutlookOf {...loaded} />}</Loaded>
           </Card>
           <Card title={t('funnel')} note={t('funnelNote')}>
             <Funnel {...data} />
           </Card>
           <Card title={t('sequentialTest')} note={t('sequentialTestNote')}>
-            <Loaded of={series}>{(loaded) => <Evidence data={data} series={loaded} />}</Loaded>
+            <Loaded of={series}>{(loaded) => <Evidence {...loaded} />}</Loaded>
           </Card>
         </>
       )}

@@ -73,10 +73,18 @@ export function StationVerdict({ of }: { readonly of: JudgedStation }) {
   )
 }
 
+/** Describes the last inspection of the whole station, and the later ones of single pumps. */
+function lastInspectionText({ inspection, pumps = [] }: JudgedStation): string {
+  const ofPumps = pumps.map((it) => it.inspection && `${t('pump')} ${it.pump}: ${inspectionText(it.inspection)}.`)
+  return (
+    [inspection && `${inspectionText(inspection)}. ${inspection.note}`, ...ofPumps].filter(Boolean).join(' ') || '–'
+  )
+}
+
 /** @param timeMs the time at which the station was judged */
 export function Station({ judged: answer, timeMs }: { readonly judged: StationWithResults; readonly timeMs: number }) {
   const judged = asOf(answer, timeMs)
-  const { station, name, finding, inspection, former } = judged
+  const { station, name, finding, former } = judged
   const results = judged.results
     .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
     .map((it) => ({ ...it, status: statusOf(it, judged, timeMs) }))
@@ -95,7 +103,7 @@ export function Station({ judged: answer, timeMs }: { readonly judged: StationWi
           [t('address'), addressOf(judged)],
           [t('verdict'), <StationVerdict key="verdict" of={judged} />],
           ...(figures ?? []),
-          [t('lastInspection'), inspection === null ? '–' : `${inspectionText(inspection)}. ${inspection.note}`],
+          [t('lastInspection'), lastInspectionText(judged)],
           ...(former ? [[t('formerOwner'), `${former.name}, ${formatDate(former.untilMs)}`] as const] : []),
           [t('judgedAt'), formatTime(timeMs)],
         ]}

@@ -28,7 +28,7 @@ const RANKED_MAX = 25
 const pumpsWith = ({ pumps = [] }: JudgedStation, verdict: 'suspect' | 'lead'): string =>
   pumps.flatMap((it) => (it.verdict === verdict ? it.pump : [])).join(', ')
 
-const needsAttention = (station: JudgedStation): boolean =>
+export const needsAttention = (station: JudgedStation): boolean =>
   isAlarming(station) || station.stationVerdict === 'lead' || pumpsWith(station, 'lead') !== ''
 
 /** The ranking of listed stations, and the details of the selected one. */

@@ -1,5 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { formatNumber } from '../format.js'
+import type { Loading } from '../loads.js'
+import { LoadError } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { t } from '../texts.js'
 
@@ -10,34 +12,39 @@ export interface Item {
   readonly detail: ComponentChildren
 }
 
-export interface Found {
+export interface Found<T extends Item = Item> {
   /** The most urgent first. */
-  readonly items: readonly Item[]
+  readonly items: readonly T[]
   /** How many there are, if `items` has only the first. */
   readonly count?: number
-  /** Qualifies the items, for example if not everything was searched. */
+  /** Whether the search stopped at a limit, so that there may be more. */
+  readonly isPartial?: boolean
+  /** Qualifies the items, for example by saying what was searched. */
   readonly note?: string | undefined
 }
 
 export const ITEMS_SHOWN = 4
 
-/** A card with the first items of one kind. */
-export function Topic(properties: {
-  readonly title: string
-  readonly href: string
-  readonly of: { readonly data?: Found; readonly error?: string }
-}) {
+export const countText = ({ items, count = items.length, isPartial }: Found): string =>
+  isPartial ? t('atLeast', { count }) : formatNumber(count)
+
+/** Returns a part of loaded data. */
+export const partOf = <T,>({ data, ...rest }: Loading<T>, part: (data: T) => Found): Loading<Found> =>
+  data === undefined ? rest : { ...rest, data: part(data) }
+
+/** A card with the number of items of one kind and the first of them. `href` leads to the list of all. */
+export function Topic(properties: { readonly title: string; readonly href: string; readonly of: Loading<Found> }) {
   const { title, href, of } = properties
-  const { items = [], count = items.length, note } = of.data ?? {}
-  const hidden = count - ITEMS_SHOWN
+  const { items = [], count = items.length, isPartial = false, note } = of.data ?? {}
   return (
     <section class="card" aria-label={title}>
       <h2>
         <a href={href}>{title}</a>
-        {items.length > 0 && <Mark isWarning>{formatNumber(count)}</Mark>}
+        {of.data && count > 0 && <Mark isWarning>{countText(of.data)}</Mark>}
       </h2>
-      {of.error !== undefined && <p class="problem">{of.error}</p>}
-      {items.length === 0 && of.error === undefined && <p class="note">{t(of.data ? 'noneFound' : 'loading')}</p>}
+      <LoadError of={of} />
+      {of.data === undefined && of.error === undefined && <p class="note">{t('loading')}</p>}
+      {of.data && count === 0 && <p class="note">{t(isPartial ? 'noneSoFar' : 'noneFound')}</p>}
       <ul class="lines">
         {items.slice(0, ITEMS_SHOWN).map((it) => (
           <li key={`${it.href} ${it.label}`}>
@@ -46,8 +53,11 @@ export function Topic(properties: {
           </li>
         ))}
       </ul>
-      {(hidden > 0 || note) && (
-        <p class="note">{`${hidden > 0 ? t('andMore', { count: formatNumber(hidden) }) : ''} ${note ?? ''}`}</p>
+      {note && (count > 0 || isPartial) && <p class="note">{note}</p>}
+      {(count > ITEMS_SHOWN || isPartial) && (
+        <p>
+          <a href={href}>{isPartial ? t('searchRest') : t('showAll', { count })}</a>
+        </p>
       )}
     </section>
   )

@@ -2,7 +2,7 @@ import type { LegalStanding } from '../../../src/metrology/rules/pki/legal-statu
 import { Organization } from '../parts/organization.js'
 import type { Column } from '../parts/table.js'
 import { t } from '../texts.js'
-import { keyStatusText, StatusMark } from './status.js'
+import { keyStatusOf, keyStatusText, StatusMark } from './status.js'
 
 /** How lists show instruments. */
 
@@ -38,6 +38,7 @@ export const instrumentColumns = (rows: readonly InstrumentRow[]): readonly Colu
     title: t('status'),
     heading: t('statusOverTime'),
     cell: ({ keys, status, standing }) => (keys === 0 ? '–' : keyStatusText(status, standing)),
+    csv: ({ keys, status, standing }) => ({ [t('status')]: keys === 0 ? '' : keyStatusOf(status, standing) }),
   },
   { title: t('keys'), cell: ({ keys }) => keys },
   ...(rows.some(({ standing }) => standing) ? [legalColumn<InstrumentRow>(({ standing }) => standing)] : []),

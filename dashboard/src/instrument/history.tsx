@@ -3,6 +3,7 @@ import { caseNameOf, casesOf, type SuspensionCase } from '../../../src/metrology
 import type { HistoryEntry, InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import { isoTime } from '../csv.js'
 import { formatDayFrom, formatLastDay, formatPpm, formatTime } from '../format.js'
+import { loadBlocks, useData } from '../live.js'
 import { nameOf } from '../names.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
@@ -49,10 +50,21 @@ export function exchangeOf({ event, successor, predecessor }: HistoryEntry) {
 
 const labelled = (label: string, value: string | null | undefined) => value && `${label} ${value}`
 
+interface SealEvent {
+  readonly instrument: string
+  readonly seals: readonly string[]
+  readonly replaced?: readonly string[]
+  readonly derived?: boolean
+}
+
+const sealsText = (seals: readonly string[] = [], replaced: readonly string[] = []): string =>
+  seals.length === 0
+    ? ''
+    : `${t('seals')} ${replaced.length === 0 ? '' : `${replaced.join(', ')} → `}${seals.join(', ')}`
+
 /** Returns an event's details, other than its time. */
 function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
   const closed = new Set(it.closes?.flatMap((position) => history[position] ?? []).map(caseNameOf))
-  const replaced = it.previousSeals?.length ? `${it.previousSeals.join(', ')} → ` : ''
   const details = [
     labelled(t('case'), it.case ?? [...closed].join(', ')),
     it.reserved && t('reservedSuspension'),
@@ -62,7 +74,7 @@ function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
     it.errorPpm !== undefined && `${t('measuredError')} ${formatPpm(it.errorPpm)}`,
     labelled(t('certificateNumber'), it.certificate),
     labelled(t('repairer'), it.repairer),
-    it.seals?.length && `${t('seals')} ${replaced}${it.seals.join(', ')}`,
+    sealsText(it.seals, it.previousSeals),
     labelled(t('instrumentPlace'), it.place),
     labelled(t('pump'), it.pump),
     labelled(t('holder'), it.holder),
@@ -72,6 +84,24 @@ function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
     it.previousSinceMs !== undefined && t('endorsedBefore', { time: formatTime(it.previousSinceMs) }),
   ]
   return details.filter(Boolean).join('; ')
+}
+
+/** Loads the seal numbers of the entries before pki 2.4.0, by position. Only their blocks' events have them. */
+async function olderSeals({ instrument, history }: InstrumentRecord): Promise<ReadonlyMap<number, string>> {
+  const texts = new Map<number, string>()
+  const lacking = [...history.entries()].filter(([, it]) => it.event.startsWith('seal-') && !it.derived && !it.seals)
+  for (const [height, entries] of Map.groupBy(lacking, ([, it]) => it.height)) {
+    const [block] = await loadBlocks(height, height)
+    const events = (block?.transactions ?? [])
+      .flatMap(({ events }) => events)
+      .flatMap(({ name, data }) => (name.startsWith('pki/seal-') ? (data as unknown as SealEvent) : []))
+      .filter((it) => it.instrument === instrument && !it.derived)
+    for (const [at, [position]] of entries.entries()) {
+      const text = events.length === entries.length && sealsText(events[at]?.seals, events[at]?.replaced)
+      if (text) texts.set(position, `${text} (${t('asReported')})`)
+    }
+  }
+  return texts
 }
 
 type Row = HistoryEntry & { readonly position: number; readonly isWithdrawn: boolean }
@@ -85,6 +115,7 @@ const dateOf = ({ sinceMs, latestMs }: Row) =>
 /** Lists the entries that somebody submitted, with the latest date first. */
 export function History({ record }: { readonly record: InstrumentRecord }) {
   const { history } = record
+  const seals = useData(() => olderSeals(record), record.instrument, history.length).data
   const withdrawn = new Set(history.map(({ withdraws }) => withdraws))
   const rows = history
     .flatMap((it, position) => (it.derived ? [] : { ...it, position, isWithdrawn: withdrawn.has(position) }))
@@ -105,7 +136,10 @@ export function History({ record }: { readonly record: InstrumentRecord }) {
     { title: t('since'), cell: struck(dateOf) },
     { title: t('height'), cell: ({ height }) => <a href={`#/block/${height}`}>{height}</a> },
     { title: t('reason'), cell: struck(({ reason }) => reason) },
-    { title: t('eventDetail'), cell: struck((row) => exchangeOf(row) ?? detailsOf(row, history)) },
+    {
+      title: t('eventDetail'),
+      cell: struck((row) => exchangeOf(row) ?? seals?.get(row.position) ?? detailsOf(row, history)),
+    },
     {
       title: t('entryNumber'),
       cell: ({ position }) => position,

@@ -6,7 +6,7 @@ import { Time } from '../parts/cells.js'
 import { Table } from '../parts/table.js'
 import { Timeline } from '../parts/timeline.js'
 import { t } from '../texts.js'
-import { keyStatusText } from './status.js'
+import { keyStatusOf, keyStatusText } from './status.js'
 
 /** An instrument's keys, and their status over time. */
 
@@ -44,9 +44,16 @@ export const Keys = ({ record, nowMs }: { readonly record: InstrumentRecord; rea
         {
           title: t('status'),
           cell: ({ number }) => keyStatusText(standingOf(record, number), legalStatusAt(record, nowMs)),
+          csv: ({ number }) => ({
+            [t('status')]: keyStatusOf(standingOf(record, number), legalStatusAt(record, nowMs)),
+          }),
         },
         { title: t('curve'), cell: ({ curve }) => curve },
-        { title: t('usages'), cell: ({ usages }) => usages.join(', ') },
+        {
+          title: t('usages'),
+          cell: ({ usages }) => usages.map((it) => t(`usage-${it}`)).join(', '),
+          csv: ({ usages }) => ({ [t('usages')]: usages.join(', ') }),
+        },
         {
           title: t('validUntil'),
           cell: ({ validUntilMs }) => (validUntilMs === null ? t('unlimited') : <Time ms={validUntilMs} />),

@@ -1,14 +1,21 @@
 import { listRegister, type RegisterList, type RegisterSelection } from '../../../src/apps/meters/browser.js'
-import type { LegalStanding } from '../../../src/metrology/rules/pki/legal-status.js'
-import type { RegisterRow } from '../../../src/metrology/rules/pki/register-row.js'
-import { verifyingClient } from '../proofs.js'
-import { query } from '../replica.js'
-import type { InstrumentRow } from './columns.js'
+import { instrumentStateKey } from '../../../src/apps/records/index.js'
+import { defined } from '../../../src/base/defined.js'
+import type { QueryArgs, QueryResult } from '../../../src/client/calls/typed.js'
+import type { CoreClient } from '../../../src/client/index.js'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
+import { isDue, type LegalStanding, legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.js'
+import { type RegisterRow, registerRow } from '../../../src/metrology/rules/pki/register-row.js'
+import type { Entries } from '../../../src/node/api/responses.js'
+import { contains } from '../parts/filters.js'
+import { get, query } from '../replica.js'
 
 /** Reads legal statuses for lists, without proofs. Before pki 2.4.0, the replica cannot give them. */
 
-/** How often a selection is read again. Each read examines all instruments. */
-export const REGISTER_MS = 30_000
+/** Unlike the SDK's client, this waits for an answer however slow the link is. */
+const client = {
+  query: async (contract: string, name: string, args: unknown) => (await query(contract, name, args)).value,
+} as Pick<CoreClient, 'query'>
 
 function unlessOlder(error: unknown): undefined {
   if ((error as { readonly code?: string }).code !== 'runtime/unknown-query') throw error
@@ -16,21 +23,69 @@ function unlessOlder(error: unknown): undefined {
 }
 
 export const readRegister = async (selection: Omit<RegisterSelection, 'timeMs'>): Promise<RegisterList | undefined> =>
-  listRegister(await verifyingClient(), { ...selection, timeMs: Date.now() }).catch(unlessOlder)
+  listRegister(client, { ...selection, timeMs: Date.now() }).catch(unlessOlder)
 
 export const readStanding = async (instrument: string): Promise<LegalStanding | undefined> =>
-  (await verifyingClient()).query('pki', 'legalStatus', { instrument, timeMs: Date.now() }).catch(unlessOlder)
+  client.query('pki', 'legalStatus', { instrument, timeMs: Date.now() }).catch(unlessOlder)
 
 export const byInstrument = (rows: readonly RegisterRow[] = []): ReadonlyMap<string, RegisterRow> =>
   new Map(rows.map((row) => [row.instrument, row]))
 
-/** Reads a page of all instruments. */
-export async function readInstruments(page: { readonly limit: number }): Promise<readonly InstrumentRow[]> {
-  const client = await verifyingClient()
-  const [{ value }, register] = await Promise.all([
-    query<readonly InstrumentRow[]>('pki', 'instruments', page),
-    client.query('pki', 'register', { ...page, timeMs: Date.now() }).catch(unlessOlder),
-  ])
-  const standings = byInstrument(register?.instruments)
-  return value.map((row) => ({ ...row, standing: standings.get(row.instrument) }))
+export type Selection = Pick<
+  RegisterSelection,
+  'statuses' | 'dueByMs' | 'onlyDue' | 'search' | 'type' | 'place' | 'approval'
+>
+
+/** No instrument has a value that the query refuses, such as a place with a space. */
+export const isImpossible = (error: unknown): boolean =>
+  (error as { readonly code?: string }).code === 'runtime/invalid-arguments'
+
+/** Reads up to `limit` selected instruments. It returns fewer only at the end of the register. */
+export async function readRows(selection: Selection, limit: number, start?: string): Promise<readonly RegisterRow[]> {
+  const rows: RegisterRow[] = []
+  for (let after: string | null | undefined = start; after !== null && rows.length < limit;) {
+    const args: QueryArgs<'pki', 'register'> = {
+      ...selection,
+      ...defined({ after }),
+      timeMs: Date.now(),
+      limit: limit - rows.length,
+    }
+    const page: QueryResult<'pki', 'register'> | undefined = await client
+      .query('pki', 'register', args)
+      .catch(unlessOlder)
+    if (page === undefined) return scanRows(selection, limit, start)
+    rows.push(...page.instruments)
+    after = page.next
+  }
+  return rows
 }
+
+const RECORDS_PAGE = 100
+
+/** Iterates over all instruments. Before pki 2.4.0, the browser must judge each record itself. */
+export async function* judgedRecords(start?: string): AsyncGenerator<RegisterRow> {
+  for (let after = start; ;) {
+    const position = defined({ after: after && instrumentStateKey(after) })
+    const page = new URLSearchParams({ prefix: 'pki/instruments/', limit: `${RECORDS_PAGE}`, ...position })
+    const { entries } = await get<Entries<InstrumentRecord>>(`entries?${page}`)
+    yield* entries.map(({ value }) => registerRow(value, legalStatusAt(value, Date.now())))
+    after = entries[RECORDS_PAGE - 1]?.value.instrument
+    if (after === undefined) return
+  }
+}
+
+async function scanRows(selection: Selection, limit: number, start: string | undefined): Promise<RegisterRow[]> {
+  const rows: RegisterRow[] = []
+  for await (const row of judgedRecords(start)) if (isSelected(row, selection) && rows.push(row) === limit) break
+  return rows
+}
+
+/** Selects among judged records as the `register` query does. */
+export const isSelected = (
+  row: RegisterRow,
+  { statuses, onlyDue, dueByMs = 0, search, ...exact }: Selection,
+): boolean =>
+  statuses?.includes(row.status) !== false &&
+  (!onlyDue || isDue(row, dueByMs)) &&
+  [row.instrument, row.serial].some((it) => contains(search, it)) &&
+  (['type', 'place', 'approval'] as const).every((name) => (exact[name] ?? row[name]) === row[name])

@@ -2,7 +2,7 @@ import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-stat
 import type { LegalStanding, LegalStatus } from '../../../src/metrology/rules/pki/legal-status.js'
 import { formatDayFrom, formatLastDay, formatTime } from '../format.js'
 import { Mark } from '../parts/mark.js'
-import { t } from '../texts.js'
+import { TEXTS, type TextKey, t } from '../texts.js'
 
 /** Words an instrument's legal status, for its own page and for lists. */
 
@@ -23,8 +23,17 @@ export const StatusMark = ({ of }: { readonly of: LegalStanding }) => (
 )
 
 /** A rejection bars an instrument's keys as a broken seal does, so their status alone would name the wrong cause. */
-export const keyStatusText = (status: string, standing: LegalStanding | undefined): string =>
+export const keyStatusOf = (status: string, standing: LegalStanding | undefined): string =>
   status === 'seal-broken' && standing?.condition === 'rejected' ? 'rejected' : status
+
+/** Translates a key's status or a legal status. One that a later contract version adds is returned as is. */
+export function statusWord(status: string): string {
+  const key = [`key-${status}`, `legal-${status}`].find((it) => Object.hasOwn(TEXTS, it))
+  return key === undefined ? status : t(key as TextKey)
+}
+
+export const keyStatusText = (status: string, standing: LegalStanding | undefined): string =>
+  statusWord(keyStatusOf(status, standing))
 
 /** Formats when an event took effect, as a day if the record knows only that. */
 export const sinceText = ({ history }: InstrumentRecord, sinceMs: number): string =>

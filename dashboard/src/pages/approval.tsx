@@ -7,9 +7,10 @@ import {
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import { formatNumber } from '../format.js'
 import { InstrumentLink } from '../instrument/columns.js'
+import { InstrumentList } from '../instrument/list.js'
 import { byInstrument, readRegister } from '../instrument/register.js'
-import { keyStatusText } from '../instrument/status.js'
-import { useData } from '../live.js'
+import { keyStatusOf, statusWord } from '../instrument/status.js'
+import { RECOUNT_MS, useCurrent } from '../live.js'
 import { approvalText } from '../parts/approval.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
@@ -29,8 +30,17 @@ const FIRST_INSTRUMENTS = 20
 const COLUMNS: readonly Column<ApprovedInstrument>[] = [
   { title: 'instrument', heading: t('instrument'), cell: ({ instrument }) => <InstrumentLink id={instrument} /> },
   { title: 'serial', heading: t('serial'), cell: ({ serial }) => serial ?? '–' },
-  { title: 'operator', heading: t('operator'), cell: ({ operator }) => <Organization id={operator} /> },
-  { title: 'status', heading: t('status'), cell: ({ status }) => status },
+  {
+    title: 'operator',
+    heading: t('operator'),
+    cell: ({ operator }) => (operator === '' ? '–' : <Organization id={operator} />),
+  },
+  {
+    title: 'status',
+    heading: t('status'),
+    cell: ({ status }) => statusWord(status),
+    csv: ({ status }) => ({ status }),
+  },
   {
     title: 'verified-until',
     heading: t('verifiedUntil'),
@@ -46,12 +56,17 @@ async function load(id: string) {
 
 /** A type approval with all its instruments, which a recall would affect. */
 export function ApprovalPage({ id }: { readonly id: string }) {
-  const approval = useData(() => load(id), id)
+  const approval = useCurrent(() => load(id), id)
   return (
     <Loaded of={approval}>
       {({ height, record }) =>
         record === undefined ? (
-          <Verdict isGood={false} text={t('unknownApproval', { id, height })} />
+          <>
+            <Verdict isGood={false} text={t('unknownApproval', { id, height })} />
+            <Card title={t('citingApproval')}>
+              <InstrumentList selection={{ approval: id }} fileName={`${t('instruments')} ${id}`} />
+            </Card>
+          </>
         ) : (
           <Content record={record} height={height} />
         )
@@ -96,18 +111,18 @@ function Content({ record, height }: Proven) {
 async function loadInstruments({ record, height }: Proven) {
   const [found, register] = await Promise.all([
     instrumentsOfApproval(await verifyingClient(), record, height),
-    readRegister({ approval: record.approval }),
+    readRegister({ approval: record.approval, onlyDue: true, dueByMs: 0 }),
   ])
   const standings = byInstrument(register?.instruments)
   const instruments = found.instruments.map((row) => ({
     ...row,
-    status: keyStatusText(row.status, standings.get(row.instrument)),
+    status: keyStatusOf(row.status, standings.get(row.instrument)),
   }))
   return { ...found, instruments }
 }
 
 function Instruments({ record, height }: Proven) {
-  const found = useData(() => loadInstruments({ record, height }), record.approval)
+  const found = useCurrent(() => loadInstruments({ record, height }), record.approval, RECOUNT_MS)
   return (
     <Loaded of={found}>
       {({ instruments, withoutApproval }) => (
@@ -115,7 +130,7 @@ function Instruments({ record, height }: Proven) {
           <dl class="figures">
             <Figure term={t('instruments')} value={formatNumber(instruments.length)} />
             {[...Map.groupBy(instruments, ({ status }) => status)].map(([status, own]) => (
-              <Figure key={status} term={status} value={formatNumber(own.length)} />
+              <Figure key={status} term={statusWord(status)} value={formatNumber(own.length)} />
             ))}
             <Figure term={t('withoutApproval')} value={formatNumber(withoutApproval)} note={t('withoutApprovalNote')} />
           </dl>

@@ -1,23 +1,60 @@
+import { useState } from 'preact/hooks'
 import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { recentFindings, suspects, suspendedInstruments, withdrawnTypes } from '../home/attention.js'
-import { Topic } from '../home/topic.js'
+import { useAddress } from '../address.js'
+import { formatTime } from '../format.js'
+import { withdrawnTypes } from '../home/approvals.js'
+import { earlierFindings, hasEarlierBlocks, recentFindings } from '../home/findings.js'
+import { type FuelTopics, searchFuel } from '../home/fuel.js'
+import { countInstruments, INSTRUMENT_TOPICS, listAddress } from '../home/instruments.js'
+import { TopicList } from '../home/list.js'
+import { partOf, Topic } from '../home/topic.js'
 import { awaitedVotes } from '../home/votes.js'
-import { REGISTER_MS } from '../instrument/register.js'
-import { type Live, useCurrent } from '../live.js'
+import { type Live, RECOUNT_MS, useCurrent, useData, useRecounted } from '../live.js'
 import { nameOf } from '../names.js'
 import { healthOf } from '../parts/health.js'
 import { Mark } from '../parts/mark.js'
 import { PendingChanges } from '../parts/pending-changes.js'
 import { t } from '../texts.js'
 
-/** Each search takes up to ten requests, so they repeat less often than those of other pages. */
-const SEARCH_MS = 10_000
+interface Properties {
+  readonly live: Live
+  readonly status: NodeStatus
+}
 
-/** The first page: what needs this organization's attention. */
-export function HomePage({ live, status }: { readonly live: Live; readonly status: NodeStatus }) {
-  const fuel = useCurrent(suspects, '', SEARCH_MS)
-  const types = useCurrent(withdrawnTypes, '', SEARCH_MS)
-  const suspended = useCurrent(() => suspendedInstruments(live.blocks), '', REGISTER_MS)
+/** The first page, and the lists of those topics that have no page of their own. */
+export function HomePage(properties: Properties) {
+  const { argument } = useAddress()
+  if (argument === 'suspect' || argument === 'failed') return <FuelList kind={argument} />
+  return argument === 'findings' ? <FindingsList /> : <Topics {...properties} />
+}
+
+const FUEL_TITLES = { suspect: t('suspectPlaces'), failed: t('failedPlaces') } as const
+
+function FuelList({ kind }: { readonly kind: keyof FuelTopics }) {
+  const found = useCurrent(async () => (await searchFuel(true))[kind], kind, RECOUNT_MS)
+  return <TopicList title={FUEL_TITLES[kind]} subject={t('instrumentPlace')} of={found} />
+}
+
+function FindingsList() {
+  const [searches, setSearches] = useState(0)
+  const found = useData(searches === 0 ? recentFindings : earlierFindings, '', searches)
+  return (
+    <TopicList title={t('recentFindings')} subject={t('instrument')} of={found}>
+      {hasEarlierBlocks() && (
+        <button type="button" onClick={() => setSearches(searches + 1)}>
+          {t('searchEarlier')}
+        </button>
+      )}
+    </TopicList>
+  )
+}
+
+/** What needs this organization's attention. */
+function Topics({ live, status }: Properties) {
+  const instruments = useRecounted(countInstruments, 'instruments')
+  const fuel = useRecounted(() => searchFuel(false), 'fuel')
+  const types = useRecounted(withdrawnTypes, 'types')
+  const findings = useRecounted(recentFindings, 'findings')
   const { isGood, text } = healthOf(live, status)
   const isQuiet = status.advice === undefined && status.silentMembers.length === 0
   return (
@@ -26,11 +63,21 @@ export function HomePage({ live, status }: { readonly live: Live; readonly statu
       <PendingChanges status={status} />
       <div class="topics">
         <Topic title={t('awaitedVotes')} href="#/governance" of={{ data: awaitedVotes(status) }} />
-        <Topic title={t('suspectPlaces')} href="#/fuel" of={fuel} />
-        <Topic title={t('withdrawnTypes')} href="#/instruments" of={types} />
-        <Topic title={t('suspendedInstruments')} href="#/instruments" of={suspended} />
-        <Topic title={t('recentFindings')} href="#/instruments" of={{ data: recentFindings(live.blocks) }} />
+        {(['suspect', 'failed'] as const).map((kind) => (
+          <Topic key={kind} title={FUEL_TITLES[kind]} href={`#/home/${kind}`} of={partOf(fuel, (it) => it[kind])} />
+        ))}
+        {INSTRUMENT_TOPICS.map((kind) => (
+          <Topic
+            key={kind}
+            title={t(`topic-${kind}`)}
+            href={listAddress(kind, instruments.data?.month)}
+            of={partOf(instruments, ({ topics }) => topics[kind])}
+          />
+        ))}
+        <Topic title={t('withdrawnTypes')} href="#/instruments/approvals?status=withdrawn" of={types} />
+        <Topic title={t('recentFindings')} href="#/home/findings" of={findings} />
       </div>
+      {instruments.data && <p class="note">{t('countedAt', { time: formatTime(instruments.data.timeMs) })}</p>}
       {live.isReachable && (
         <p class="card wraps" role="status">
           <Mark isGood={isGood && (isQuiet || undefined)} isWarning>

@@ -9,7 +9,7 @@ import { type Proven, useProven } from '../instrument/proven.js'
 import { Sticker } from '../instrument/sticker.js'
 import { type Live, needsSignIn } from '../live.js'
 import { nameOf } from '../names.js'
-import { approvalFields } from '../parts/approval.js'
+import { ApprovalLink, approvalFields } from '../parts/approval.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
 import { Fields } from '../parts/fields.js'
@@ -90,7 +90,9 @@ function fieldsOf(record: InstrumentRecord, approval: Proven['approval']): (read
     [t('type'), record.type],
     [t('manufacturer'), registration?.make ?? member(record.organization)],
     [t('serial'), record.serial],
-    ...(approval ? approvalFields(approval) : [[t('approval'), registration?.approval] as const]),
+    ...(approval
+      ? approvalFields(approval)
+      : [[t('approval'), registration?.approval && <ApprovalLink id={registration.approval} />] as const]),
     [t('registrar'), member(registration?.registrar)],
     [t('instrumentPlace'), registration?.place],
     [t('pump'), registration?.pump],

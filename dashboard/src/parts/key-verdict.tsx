@@ -2,17 +2,20 @@ import { keyReason } from '../../../src/apps/records/index.js'
 import type { BatchLegalVerdict } from '../../../src/metrology/rules/pki/batch-verdict.js'
 import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
 import { formatTime } from '../format.js'
+import { statusWord } from '../instrument/status.js'
 import { t } from '../texts.js'
 import { Mark } from './mark.js'
 
 /** Returns the status of a key that was not entitled, and since when it is revoked. */
 export const statusText = ({ status, invalidSinceMs }: Pick<LegalVerdict, 'status' | 'invalidSinceMs'>): string =>
-  status === 'revoked' && invalidSinceMs !== null ? t('revokedSince', { time: formatTime(invalidSinceMs) }) : status
+  status === 'revoked' && invalidSinceMs !== null
+    ? t('revokedSince', { time: formatTime(invalidSinceMs) })
+    : statusWord(status)
 
 export const reasonText = (legal: BatchLegalVerdict): string => t(`reason-${keyReason(legal)}`)
 
 export function verdictText({ verdict, status }: BatchLegalVerdict): string {
-  return verdict === 'not-entitled' ? t('notEntitled', { status }) : t(verdict)
+  return verdict === 'not-entitled' ? t('notEntitled', { status: statusWord(String(status)) }) : t(verdict)
 }
 
 /** Whether a key was entitled to sign a record, and if not, why. A batch has no common verdict. */

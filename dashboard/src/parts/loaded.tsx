@@ -1,18 +1,21 @@
 import type { ComponentChildren } from 'preact'
+import type { Loading } from '../loads.js'
 import { t } from '../texts.js'
 
-/** Renders its children once the data has loaded. Until then, it shows a loading note or the error. */
-export function Loaded<T>(properties: {
-  readonly of: { readonly data?: T; readonly error?: string }
-  readonly children: (data: T) => ComponentChildren
-}) {
+/** Renders its children once the data has loaded. If a later load fails, they stay, under the error. */
+export function Loaded<T>(properties: { readonly of: Loading<T>; readonly children: (data: T) => ComponentChildren }) {
   const { data, error } = properties.of
-  if (error !== undefined) {
-    return (
-      <p class="problem" role="alert">
-        {error}
-      </p>
-    )
-  }
-  return data === undefined ? <p class="note">{t('loading')}</p> : properties.children(data)
+  return (
+    <>
+      <LoadError of={properties.of} />
+      {data !== undefined ? properties.children(data) : error === undefined && <p class="note">{t('loading')}</p>}
+    </>
+  )
 }
+
+export const LoadError = ({ of: { data, error } }: { readonly of: Loading<unknown> }) =>
+  error === undefined ? null : (
+    <p class="problem" role="alert">
+      {data === undefined ? error : t('notRefreshed', { error })}
+    </p>
+  )

@@ -1,8 +1,9 @@
 import type { ComponentChildren } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect } from 'preact/hooks'
+import { currentPath, kept } from '../kept.js'
+import { useRedraw } from '../live.js'
 import { query } from '../replica.js'
 import { t } from '../texts.js'
-import { Loaded } from './loaded.js'
 
 const PAGE = 100
 
@@ -12,45 +13,72 @@ export const pagesOf =
   async (page: object): Promise<readonly T[]> =>
     (await query<readonly T[]>(contract, name, page)).value
 
-/** A list that a contract returns in pages. */
+interface List<T> {
+  rows?: readonly T[]
+  hasMore: boolean
+  /** The load that is running, or that has failed and can be repeated. */
+  pending?: { readonly isMore: boolean; readonly error?: string } | undefined
+  redraw?: () => void
+}
+
+/** A list that is read in pages. Its rows stay if a load fails. After Back they show at once, and are read again. */
 export function Pages<T>(properties: {
+  /** What distinguishes the list from others at the same path, such as its filters. */
+  readonly name?: string
   readonly read: (page: { readonly limit: number; readonly after?: string | number }) => Promise<readonly T[]>
+  /** The largest `limit` that `read` accepts. */
+  readonly limitMax?: number
   /** Returns where the next page begins. */
   readonly cursorOf: (row: T) => string | number
   /** Receives the loaded rows, and a function that loads all of them. */
   readonly children: (rows: readonly T[], all: () => AsyncIterable<T>) => ComponentChildren
 }) {
-  const { read, cursorOf, children } = properties
-  const [state, setState] = useState<{ readonly data?: readonly T[]; readonly error?: string }>({})
-  const [hasMore, setHasMore] = useState(false)
-  const pageAfter = (last: T | undefined): Promise<readonly T[]> =>
-    read({ limit: PAGE, ...(last === undefined ? {} : { after: cursorOf(last) }) })
-  async function* all(): AsyncGenerator<T> {
-    for (let page = await pageAfter(undefined); page.length > 0; page = await pageAfter(page.at(-1))) yield* page
-  }
-  const load = async (): Promise<void> => {
-    const known = state.data ?? []
-    try {
-      const value = await pageAfter(known.at(-1))
-      setState({ data: [...known, ...value] })
-      setHasMore(value.length === PAGE)
-    } catch (error) {
-      setState({ error: String((error as Error).message) })
+  const { name = '', read, limitMax = PAGE, cursorOf, children } = properties
+  const list = kept<List<T>>(`list ${currentPath()} ${name}`, () => ({ hasMore: false }))
+  list.redraw = useRedraw()
+  async function* rowsAfter(first: T | undefined, count: number): AsyncGenerator<T> {
+    let last = first
+    for (let left = count; left > 0;) {
+      const limit = Math.min(left, limitMax)
+      const page = await read({ limit, ...(last === undefined ? {} : { after: cursorOf(last) }) })
+      yield* page
+      // A download goes on until a page is empty, in case an answer was cut for its length.
+      if (page.length === 0 || (page.length < limit && Number.isFinite(count))) return
+      last = page.at(-1)
+      left -= page.length
     }
   }
-  useEffect(() => void load(), [])
+  async function load(isMore: boolean): Promise<void> {
+    if (list.pending !== undefined && list.pending.error === undefined) return
+    const known = isMore ? (list.rows ?? []) : []
+    const count = isMore ? PAGE : PAGE * Math.max(1, Math.ceil((list.rows?.length ?? 0) / PAGE))
+    list.pending = { isMore }
+    list.redraw?.()
+    try {
+      const rows = await Array.fromAsync(rowsAfter(known.at(-1), count))
+      Object.assign(list, { rows: [...known, ...rows], hasMore: rows.length === count, pending: undefined })
+    } catch (error) {
+      list.pending = { isMore, error: (error as Error).message }
+    }
+    list.redraw?.()
+  }
+  useEffect(() => void load(false), [list])
+  const { rows, hasMore, pending } = list
+  const isLoading = pending?.error === undefined && (pending !== undefined || rows === undefined)
   return (
-    <Loaded of={state}>
-      {(rows) => (
-        <>
-          {rows.length === 0 ? <p class="note">{t('nothing')}</p> : children(rows, all)}
-          {hasMore ? (
-            <button type="button" onClick={() => void load()}>
-              {t('more')}
-            </button>
-          ) : null}
-        </>
+    <>
+      {rows && children(rows, () => rowsAfter(undefined, Number.POSITIVE_INFINITY))}
+      {pending?.error !== undefined && (
+        <p class="problem" role="alert">
+          {t(pending.isMore || rows === undefined ? 'notLoaded' : 'notRefreshed', { error: pending.error })}
+        </p>
       )}
-    </Loaded>
+      {rows === undefined && isLoading && <p class="note">{t('loading')}</p>}
+      {(hasMore || pending?.error !== undefined) && (
+        <button type="button" aria-disabled={isLoading} onClick={() => void load(pending?.isMore ?? true)}>
+          {t(isLoading ? 'loading' : pending?.isMore === false ? 'tryAgain' : 'more')}
+        </button>
+      )}
+    </>
   )
 }

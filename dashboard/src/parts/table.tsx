@@ -1,7 +1,8 @@
 import { type ComponentChildren, render } from 'preact'
-import { useState } from 'preact/hooks'
 import type { CsvCell } from '../../../src/metrology/formats/spreadsheet.js'
 import type { CsvFields } from '../csv.js'
+import { currentPath, kept } from '../kept.js'
+import { useRedraw } from '../live.js'
 import { t } from '../texts.js'
 import { Download } from './download.js'
 import { Scroll } from './scroll.js'
@@ -54,8 +55,13 @@ export function Table<T>(
     all,
     ...content
   } = properties
-  const [added, setAdded] = useState(0)
-  const shown = content.rows.slice(0, first + added)
+  const added = kept(`table ${currentPath()} ${label}`, () => ({ rows: 0 }))
+  const redraw = useRedraw()
+  const showMore = (): void => {
+    added.rows += MORE_ROWS
+    redraw()
+  }
+  const shown = content.rows.slice(0, first + added.rows)
   const hidden = content.rows.length - shown.length
   if (content.rows.length === 0) return <p class="note">{isFiltered ? t('noMatch') : empty}</p>
   async function* source() {
@@ -68,7 +74,7 @@ export function Table<T>(
       <Download name={fileName} source={source} />
       <PlainTable {...content} rows={shown} />
       {hidden === 0 ? null : (
-        <button type="button" class="more" onClick={() => setAdded(added + MORE_ROWS)}>
+        <button type="button" class="more" onClick={showMore}>
           {t('moreRows', { count: hidden })}
         </button>
       )}

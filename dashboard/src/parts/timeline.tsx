@@ -1,7 +1,7 @@
 import { type InstrumentRecord, statusAt } from '../../../src/metrology/rules/pki/key-status.js'
 import { standingsOf } from '../../../src/metrology/rules/pki/legal-status.js'
 import { formatTime } from '../format.js'
-import { keyStatusText } from '../instrument/status.js'
+import { keyStatusOf, statusWord } from '../instrument/status.js'
 import { t } from '../texts.js'
 
 interface Period {
@@ -29,10 +29,10 @@ export function Timeline(properties: {
               <span
                 key={fromMs}
                 class={`period ${status}`}
-                style={{ width: `${(100 * (untilMs - fromMs)) / spanMs}%` }}
-                title={`${status}: ${formatTime(fromMs)} – ${formatTime(untilMs)}`}
+                style={{ flexGrow: (1_000 * (untilMs - fromMs + 1)) / spanMs }}
+                title={`${statusWord(status)}: ${formatTime(fromMs)} – ${formatTime(untilMs)}`}
               >
-                {status}
+                {statusWord(status)}
               </span>
             ))}
           </div>
@@ -67,11 +67,11 @@ function periodsOf(
   }: { readonly startMs: number; readonly nowMs: number; readonly knownAtHeight: number },
 ): readonly Period[] {
   const changes = [startMs, ...timesOf(record), ...record.keys.map((it) => it.validUntilMs)]
-  const times = [...new Set(changes)].filter((ms): ms is number => ms !== null && ms < nowMs).sort((a, b) => a - b)
+  const times = [...new Set(changes)].filter((ms): ms is number => ms !== null && ms <= nowMs).sort((a, b) => a - b)
   const standingAt = standingsOf(record, knownAtHeight)
   const periods: Period[] = []
   for (const [at, fromMs] of times.entries()) {
-    const status = keyStatusText(statusAt(record, key, fromMs, knownAtHeight), standingAt(fromMs))
+    const status = keyStatusOf(statusAt(record, key, fromMs, knownAtHeight), standingAt(fromMs))
     const untilMs = times[at + 1] ?? nowMs
     const last = periods.at(-1)
     if (last?.status === status) periods[periods.length - 1] = { ...last, untilMs }

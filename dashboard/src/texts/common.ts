@@ -122,6 +122,13 @@ export const COMMON = {
   reason: ['Reason', 'Grund', 'Motivo'],
   all: ['all', 'alle', 'todas'],
   more: ['Show more', 'Mehr anzeigen', 'Mostrar mais'],
+  tryAgain: ['Try again', 'Erneut versuchen', 'Tentar de novo'],
+  notLoaded: ['Could not load the rows: {error}', 'Zeilen nicht geladen: {error}', 'Linhas não carregadas: {error}'],
+  notRefreshed: [
+    'This may be out of date, because it could not be refreshed: {error}',
+    'Dies kann veraltet sein, denn die Aktualisierung schlug fehl: {error}',
+    'Isto pode estar desatualizado, porque a atualização falhou: {error}',
+  ],
   moreRows: ['Show more ({count} remaining)', 'Mehr anzeigen (noch {count})', 'Mostrar mais (restam {count})'],
   nothing: ['Nothing is registered yet.', 'Noch ist nichts registriert.', 'Ainda não há registros.'],
   noMatch: ['Nothing matches this search.', 'Zu dieser Suche passt nichts.', 'Nada corresponde a esta pesquisa.'],

@@ -199,7 +199,7 @@ export const INSTRUMENTS = {
   ],
   grantedBy: ['Granted by', 'Erteilt von', 'Concedida por'],
   certificateHash: ['SHA-256 of the certificate', 'SHA-256 der Bescheinigung', 'SHA-256 do certificado'],
-  withoutApproval: ['Without an approval', 'Ohne Baumusterprüfung', 'Sem aprovação'],
+  withoutApproval: ['Without an approval', 'Ohne Baumuster\u00adprüfung', 'Sem aprovação'],
   withoutApprovalNote: [
     'same type and manufacturer; not listed',
     'gleiche Art, gleicher Hersteller; nicht aufgeführt',

@@ -57,6 +57,7 @@ export const STATIONS = {
     'Antes: {verdict}. Inspeção: {inspection}.',
   ],
   failedInspection: ['failed on {date}', 'durchgefallen am {date}', 'reprovação em {date}'],
+  passedInspection: ['passed on {date}', 'bestanden am {date}', 'aprovação em {date}'],
   formerOwner: ['Former owner', 'Früherer Betreiber', 'Proprietário anterior'],
   lately: ['Last three months: {deviation}.', 'Letzte drei Monate: {deviation}.', 'Últimos três meses: {deviation}.'],
   uncredited: [
@@ -125,6 +126,11 @@ export const STATIONS = {
     'Results for the pumps that need attention',
     'Ergebnisse der auffälligen Säulen',
     'Resultados das bombas que exigem atenção',
+  ],
+  passedPumpResults: [
+    'Results for the pumps that have since passed an inspection',
+    'Ergebnisse der Säulen, die seither eine Prüfung bestanden haben',
+    'Resultados das bombas que depois foram aprovadas em uma inspeção',
   ],
   pumpNote: [
     'A pump needs higher odds than a station, because several pumps are tested. It also has fewer refuels, so it is easier to frame.',

@@ -1,7 +1,7 @@
 /** What the dashboard uses of this application. Unlike `index.ts`, it loads no Node module. */
 
 export { type ApprovedInstrument, instrumentsOfApproval } from './approval-instruments.js'
-export { listRegister, type RegisterList, type RegisterSelection } from './register-list.js'
+export { listRegister, parseDue, type RegisterList, type RegisterSelection } from './register-list.js'
 export {
   type ApprovalStatus,
   approvalStateKey,

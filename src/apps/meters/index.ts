@@ -58,7 +58,7 @@ export {
   type RegisterFile,
 } from './readers/lists/register-columns.js'
 export { expandedDate } from './readers/lists/times.js'
-export { listRegister, type RegisterList } from './register-list.js'
+export { listRegister, parseDue, type RegisterList } from './register-list.js'
 export {
   type ApprovalQuestion,
   type ApprovalStatus,

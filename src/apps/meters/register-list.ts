@@ -1,9 +1,11 @@
 import { EtalonError } from '../../base/errors.js'
+import { parseTime } from '../../base/time-text.js'
+import { DAY_MS } from '../../base/units.js'
 import type { QueryArgs } from '../../client/calls/typed.js'
 import type { CoreClient } from '../../client/index.js'
 import { LEGAL_STATUSES, type StatusCounts } from '../../metrology/rules/pki/legal-status.js'
 import type { RegisterRow } from '../../metrology/rules/pki/register-row.js'
-import type { Height } from '../../protocol/types/index.js'
+import type { Height, TimeMs } from '../../protocol/types/index.js'
 
 /** Lists instruments by their legal status, through all pages of the `register` query. */
 
@@ -18,6 +20,17 @@ export interface RegisterList {
   readonly counts: StatusCounts
   /** How many of those are due by `dueByMs`. */
   readonly due: number
+}
+
+/**
+ * Reads a month, a day or a time as `dueByMs`. A month or a day ends at the following noon in UTC. By then it has ended
+ * in every time zone, and the next day in none west of +12:00, so last valid days fall on the right side wherever they
+ * were entered.
+ */
+export function parseDue(text: string): TimeMs | undefined {
+  const start = parseTime(`${text}${text.length === 7 ? '-01' : ''}T12:00:00Z`)
+  if (start === undefined) return parseTime(text)
+  return text.length === 7 ? new Date(start).setUTCMonth(new Date(start).getUTCMonth() + 1) : start + DAY_MS
 }
 
 /** Largest `limit` that the query accepts. */

@@ -9,7 +9,7 @@ import { DemoWorld } from '../../../dist/src/apps/demo/world.js'
 import type { LocalCluster } from '../../../dist/src/node/cluster/local-cluster.js'
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { inProcess } from '../../cli/support.js'
+import { inProcess, lastJson } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { eventually } from '../../support/eventually.js'
 import { RealNetwork } from '../../support/real-network.js'
@@ -112,6 +112,15 @@ test.skipIf(!isInstalled)('a newcomer can follow the browser steps of the demo t
   await page.getByText('Healthy: 1 of 1 replicas are voting (1 needed).').waitFor()
   const findings = page.getByRole('region', { name: 'Recent findings' })
   await findings.getByText('Records with counters before this one are missing.').waitFor()
+  const ranking = await inProcess('fuel', 'ranking', 'north', '--up', processes.folder, '--json')
+  const accused = lastJson(ranking).dispensers.filter(({ verdict }: { verdict: string }) => verdict === 'suspect')
+  const dispensers = page.getByRole('region', { name: /^Suspect/ }).getByRole('link', { name: /^Dispenser / })
+  await dispensers.first().waitFor()
+  expect(await dispensers.allTextContents()).toEqual(
+    accused.map(({ dispenser }: { dispenser: string }) => `Dispenser ${dispenser}`),
+  )
+  await link('Recent findings').click()
+  await page.getByRole('row', { name: /^meter-.* Records with counters before this one are missing/ }).waitFor()
 
   const [instruments = '', prefix = '', proof = ''] = reading
   await link(instruments).click()

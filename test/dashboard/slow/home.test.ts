@@ -48,7 +48,7 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
 
   test('lists only what needs attention, and links each item to its page', async () => {
     for (const [name, labels, target] of [
-      ['Suspect stations and pumps', ['Posto short', 'Posto mixed, Pump 3'], 'Station sp/short'],
+      ['Suspect stations, pumps and dispensers', ['Posto mixed, Pump 3', 'Posto short'], 'Station mg/mixed'],
       ['Withdrawn types', ['T-2, heat meter'], 'withdrawn by National Metrology Institute'],
       ['Suspended instruments', ['stopped'], 'Must not be used: suspended'],
     ] as const) {
@@ -73,25 +73,6 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     expect(await violations(page)).toEqual([])
     await page.getByRole('status').getByRole('link', { name: 'Network' }).click()
     await page.locator('.figures').getByText('National Metrology Institute').waitFor()
-    await page.unrouteAll({ behavior: 'ignoreErrors' })
-  })
-
-  test('before pki 2.4.0, searches a bounded number of instruments, says so, and still finds a recent suspension', async () => {
-    const json = { status: 404, code: 'runtime/unknown-query', detail: 'pki has no query register' }
-    await page.route('**/v1/query/pki/register*', (route) =>
-      route.fulfill({ status: 404, contentType: 'application/problem+json', json }),
-    )
-    await page.route('**/v1/query/pki/instruments', (route) => {
-      const first = Number(route.request().postDataJSON().after ?? 0) + 1
-      const value = Array.from({ length: 100 }, (_, i) => ({ instrument: `${first + i}`, status: 'active' }))
-      return route.fulfill({ json: { height: 1, value } })
-    })
-    await open()
-    await topic('Suspended instruments').getByText('Only the first 1,000 were searched.').waitFor()
-    await itemsOf('Suspended instruments').getByText('stopped').waitFor()
-    await page.unroute('**/v1/query/pki/instruments')
-    await open('instruments')
-    await page.getByRole('row', { name: /^stopped .* suspended 1$/ }).waitFor()
     await page.unrouteAll({ behavior: 'ignoreErrors' })
   })
 

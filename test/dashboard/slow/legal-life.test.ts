@@ -84,6 +84,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await client.state(`pki/approvals/${approval}`, { minHeight: height })
 
     await page.goto(`${network.node(0).url}/#/instruments`)
+    await page.getByRole('link', { name: 'Type approvals' }).click()
     await page.getByRole('region', { name: 'Type approvals' }).getByRole('row').nth(1).getByText(reason).waitFor()
     await page.goto(`${network.node(0).url}/#/instrument/h-1`)
     await page.getByRole('status').getByText('h-1 may sign readings').waitFor()
@@ -121,7 +122,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     for (const [address, shown] of [
       ['instrument/h-3', /Must not be used: rejected.*h-3 may not sign readings: rejected.*Keys.*rejected/],
       ['approval/DE-27%2F2', /h-3.*rejected/],
-      ['instruments', /h-3heat meter[^-]*rejected1rejected/],
+      ['instruments', /h-3heat meter[^-]*rejected––rejected/],
     ] as const) {
       await page.goto(`${network.node(0).url}/#/${address}`)
       await page.locator('main', { hasText: shown }).waitFor()

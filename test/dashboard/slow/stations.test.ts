@@ -109,6 +109,15 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     expect(first).toMatch(/"inconclusive","Pump 3: suspect\. .*,"3","12"$/)
   })
 
+  test('says that a pump has passed, and no longer lists it among those that need attention', async () => {
+    const inspection = { station: 'mg/framed', pump: '1', passed: true }
+    expect(await network.client(0, 3).submit('fuel', 'inspectStation', inspection)).toMatchObject({ code: '' })
+    const card = cardOf(await open('#/fuel?register=mg&station=mg/framed'), 'Station mg/framed')
+    await card.getByText(/^Pump 1: passed on /).waitFor()
+    expect(await shownIn(card)).toMatch(/Last inspection Pump 1: .* passed\..* that have since passed an inspection/)
+    expect(await shownIn(card)).not.toMatch(/need attention|Pump 1: inconclusive/)
+  })
+
   test('indicates when the ranking is incomplete', async () => {
     const page = await open('#/blocks')
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }

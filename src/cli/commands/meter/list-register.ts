@@ -1,7 +1,6 @@
-import { listRegister, type RegisterList } from '../../../apps/meters/index.js'
+import { listRegister, parseDue, type RegisterList } from '../../../apps/meters/index.js'
 import { defined } from '../../../base/defined.js'
-import { parseTime, timeText } from '../../../base/time-text.js'
-import { DAY_MS } from '../../../base/units.js'
+import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../entries/client.js'
 import { csvLine } from '../../../metrology/formats/spreadsheet.js'
 import { LEGAL_STATUSES, type LegalStatus } from '../../../metrology/rules/pki/legal-status.js'
@@ -29,14 +28,8 @@ function statusesOf(values: readonly string[]): LegalStatus[] {
   return LEGAL_STATUSES.filter((it) => names.includes(it))
 }
 
-/**
- * Reads `--due`. A month or a day ends at the following noon in UTC. By then it has ended in every time zone, and the
- * next day in none west of +12:00, so last valid days fall on the right side wherever they were entered.
- */
 function dueByMsOf(text: string): number {
-  const start = parseTime(`${text}${text.length === 7 ? '-01' : ''}T12:00:00Z`)
-  const timeMs = start === undefined ? parseTime(text) : start + DAY_MS
-  if (start !== undefined && text.length === 7) return new Date(start).setUTCMonth(new Date(start).getUTCMonth() + 1)
+  const timeMs = parseDue(text)
   if (timeMs !== undefined) return timeMs
   throw usage(`invalid --due "${text}"`, 'Use a month, a day or a time: 2027-01, 2027-01-15 or 2027-01-15T12:00:00Z.')
 }

@@ -1,0 +1,25 @@
+import { approvalStatus } from '../../../src/apps/meters/browser.js'
+import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
+import { APPROVALS, byWithdrawal } from '../instrument/approvals.js'
+import { approvalText } from '../parts/approval.js'
+import { entries } from '../replica.js'
+import { t } from '../texts.js'
+import type { Found } from './topic.js'
+
+/** Finds the type approvals that were withdrawn. */
+
+const APPROVALS_MAX = 500
+
+export async function withdrawnTypes(): Promise<Found> {
+  const approvals = (await entries<ApprovalRecord>(APPROVALS, APPROVALS_MAX)).map(({ value }) => value)
+  const items = approvals
+    .filter(({ withdrawn }) => withdrawn !== null)
+    .sort(byWithdrawal)
+    .map((it) => ({
+      href: `#/approval/${encodeURIComponent(it.approval)}`,
+      label: `${it.approval}, ${it.type}`,
+      detail: approvalText(approvalStatus(it)),
+    }))
+  const isPartial = approvals.length === APPROVALS_MAX
+  return { items, isPartial, note: isPartial ? t('searchedFirst', { count: APPROVALS_MAX }) : undefined }
+}
