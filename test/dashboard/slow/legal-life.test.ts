@@ -126,7 +126,12 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     ] as const) {
       await page.goto(`${network.node(0).url}/#/${address}`)
       await page.locator('main', { hasText: shown }).waitFor()
-      expect(await page.locator('main').textContent()).not.toMatch(/seal.broken/)
+      expect(
+        await page
+          .getByText(/seal.broken/)
+          .and(page.locator(':not(option)'))
+          .count(),
+      ).toBe(0)
     }
   })
 
