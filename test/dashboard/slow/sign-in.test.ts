@@ -150,6 +150,9 @@ describe.skipIf(!isInstalled)('on a members-only dashboard behind a proxy,', () 
     await billTab.getByText('private-bill.json').first().waitFor({ state: 'detached' })
     await Promise.all([copy.close(), billTab.close()])
 
+    // Chromium delivers the storage events that a cached page has missed, which a page must not rely on.
+    await page.addInitScript(() => addEventListener('storage', (event) => event.stopImmediatePropagation()))
+    await page.reload()
     await page.getByLabel('Token').fill(processes.token('nmi'))
     await page.getByRole('button', { name: 'Sign in' }).click()
     await page.getByRole('cell', { name: NMI }).waitFor()
