@@ -919,7 +919,7 @@ test.skipIf(!isInstalled)(
 
     const late = log.getByRole('row').filter({ hasText: 'This late result fills a gap.' })
     const expired = /period of verification of the instrument had ended/
-    expect(await late.locator('[data-label="Result"]').textContent()).toMatch(expired)
+    expect(await late.locator('[data-label="Verdict"]').textContent()).toMatch(expired)
     await (await programs()).revokeScale()
     await chooseResult(late.getByRole('link', { name: 'Compute again' }))
     await page.getByLabel('Salt file').setInputFiles(join(folder, 'salt.txt'))
