@@ -398,7 +398,7 @@ test.skipIf(!isInstalled)('the measuring page runs deployed code in the sandbox'
     ['Measuring systems', /^\W*System\W+Software\W+Operator\W+Registered\W[^\n]*Instrument\W*$/],
     [
       'Results of taxi-7',
-      /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W+Computation\W+Device values\W+Remarks\W*$/,
+      /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W+Computation\W+Device values\W+Remarks\W+Value .distance\W+Unit .distance\W+Expanded uncertainty .distance\W+fare .EUR\W*$/,
     ],
   ] as const) {
     const download = page.waitForEvent('download')
