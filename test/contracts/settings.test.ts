@@ -124,6 +124,7 @@ describe("a contract's code hash", () => {
       'fuel@1.3.0',
       'pki@2.3.0',
       'measuring@1.5.0',
+      'pki@2.4.0',
     ]
     expect([...Object.keys(CODE_HASHES), ...later]).toEqual(names)
     expect(new Set(BUILT_IN_CONTRACTS.map((it) => codeHashOf(it, nativeSuite))).size).toBe(names.length)

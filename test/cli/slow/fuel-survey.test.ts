@@ -364,7 +364,7 @@ describe('a file that cannot be surveyed', () => {
     ['', [], 'the file is empty'],
     [HEADER, [], 'no row is a refuel'],
     [
-      `${HEADER}a,45123,x,Diesel,31,500`,
+      `${HEADER}a,soon,x,Diesel,31,500`,
       [],
       'the most common reason is: no date, or one that is not formatted as a date (line 2)',
     ],

@@ -87,7 +87,7 @@ it('a lying replica can neither change a description nor roll back its old value
 })
 
 it('an older contract version needs the consent of its proposer and of each voter', async () => {
-  const warning = 'warning: pki would go back from 2.3.0 to 2.0.0'
+  const warning = 'warning: pki would go back from 2.4.0 to 2.0.0'
   const refusal = { exit: 2, stderr: expect.stringMatching(`${warning}[^]*cli/not-confirmed.*--yes`) }
   expect(await by('nmi', 'propose', 'contract', 'pki', '2.0.0')).toMatchObject(refusal)
   expect((await by('nmi', 'proposals')).stdout).not.toContain('pki')
