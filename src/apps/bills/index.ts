@@ -52,7 +52,6 @@ export { checkSession, readSeries, type SeriesOptions, type SeriesVerdict } from
 export type { Proofs } from './smart-meter/attestation.js'
 export {
   exportTooLarge,
-  isProfile,
   isSignedData,
   isSmartMeterExport,
   isTrudiExport,
