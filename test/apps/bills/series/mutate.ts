@@ -157,6 +157,10 @@ export function seriesMutation(world: World, random: Random): { readonly text: s
   while (random.chance(0.2)) addEvent(meter, timeMs, random)
   // No record is signed in these two milliseconds.
   if (kind === 6) meter.event('seal-broken', fromMs + 7).event('seal-renewed', fromMs + 9)
+  if (kind === 12) {
+    meter.event('rejected', fromMs + 7).event('seal-broken', fromMs + 7, { derived: true })
+    meter.event('passed', fromMs + 9).event('seal-renewed', fromMs + 9, { derived: true })
+  }
   if (kind === 7) meter.event('suspended', fromMs + 7).event('resumed', fromMs + 9)
 
   const changed = new Map(Array.from({ length: random.below(4) }, () => [random.pick(near), random.pick(CHANGES)]))
