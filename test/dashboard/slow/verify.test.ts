@@ -245,6 +245,51 @@ test.skipIf(!isInstalled)(
   },
 )
 
+test.skipIf(!isInstalled)('an open proof page follows the ledger', async () => {
+  const instrument = 'meter-8'
+  const maker = processes.client(0, 'maker')
+  const meter = makeMeter(instrument)
+  await maker.submit('pki', 'propose', proposal('maker', meter))
+  await processes.client(0, 'notified').submit('pki', 'endorse', { instrument })
+  const signature = signText(meter, recordStatement(instrument, 1, '3 kWh'))
+  const record = { instrument, format: 'etalon-1', counter: 1, message: '3 kWh', signature } as const
+  const { transaction, timeMs } = await maker.submit('pki', 'anchor', record)
+  await using own = await pageWithClock()
+  await own.goto(`${processes.node(0).url}/#/transaction/${transaction}`)
+  await own.locator('.headline.good').waitFor()
+  await maker.submit('pki', 'revoke', { instrument, reason: 'stolen', invalidSinceMs: timeMs - 1 })
+  await own.clock.fastForward(5_000)
+  await own.getByRole('heading', { name: /^NOT VALID: .*revoked/ }).waitFor()
+})
+
+test.skipIf(!isInstalled)('the state page tries again after a failed load, and follows the ledger', async () => {
+  await using own = await pageWithClock()
+  const then = async (text: RegExp) => {
+    await own.clock.fastForward(5_000)
+    await own.getByRole('heading', { name: text }).waitFor()
+  }
+  // The first failure comes before the page has a client, and the second one after.
+  for (const route of ['**/v1/genesis', '**/v1/state/**']) {
+    await own.goto('about:blank')
+    await own.route(route, (it) => it.abort())
+    await own.goto(`${processes.node(0).url}/#/state/pki%2Finstruments%2Fmeter-9`)
+    await own.getByRole('heading', { name: /^Not checked: the replica does not answer/ }).waitFor()
+    expect(await own.locator('.headline.bad').count()).toBe(0)
+    await own.unrouteAll()
+    await then(/has no such entry/)
+  }
+  await processes.client(0, 'maker').submit('pki', 'propose', proposal('maker', makeMeter('meter-9')))
+  await then(/^Your browser checked the record/)
+})
+
+/** Opens a page whose clock can skip the pause between two loads. */
+async function pageWithClock(): Promise<Page> {
+  const own = await browser.newPage()
+  own.setDefaultTimeout(WAIT_MS)
+  await own.clock.install()
+  return own
+}
+
 const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names)
 
 test.skipIf(!isInstalled)(
