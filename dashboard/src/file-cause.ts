@@ -4,6 +4,7 @@ import { newerText } from '../../src/base/file-formats.js'
 import { PROOF_JSON } from '../../src/base/file-json.js'
 import { withoutMark } from '../../src/base/file-text.js'
 import { jsonExcess } from '../../src/base/json-limits.js'
+import { foreignNetworkOf } from '../../src/client/foreign-network.js'
 import type { LightClient } from '../../src/client/light-client.js'
 import type { Sentence } from './parts/verdict.js'
 import { currentLanguage } from './texts.js'
@@ -39,11 +40,8 @@ export interface Failed {
   readonly light?: LightClient
 }
 
-/** Returns the id of the network that a file names, also inside an embedded file, unless it is the client's. */
-function foreignNetwork({ text = '', light }: Failed): string | undefined {
-  if (light === undefined || text.includes(toHex(light.networkId))) return undefined
-  return /"network\\?"\s*:\s*\\?"([0-9a-f]{64})/.exec(text)?.[1]
-}
+const foreignNetwork = ({ text = '', light }: Failed): string | undefined =>
+  light && foreignNetworkOf(text, light.networkId)
 
 function causeOf(code: string, failed: Failed): Cause {
   const { text, light } = failed

@@ -75,14 +75,15 @@ export class InstrumentProofs {
 
   /**
    * Returns the proofs of the gateway that signed the exports. These name no instrument, so without such a proof it
-   * returns any unusable one that nothing else has claimed.
+   * returns those that nothing else has claimed, or only one of them that is unusable.
    */
   ofExports(exports: readonly string[]): readonly Proof[] {
     const own = this.#proofs.filter((it) => hasSigned(it, exports))
-    const found =
-      own.length > 0
-        ? own.filter(({ network }) => network === own[0]?.network)
-        : this.#proofs.filter((it) => it.failure !== undefined && !this.#used.has(it)).slice(0, 1)
+    const claimed = new Set([...this.#used].map(({ instrument }) => instrument))
+    const unusable = this.#proofs.find((it) => it.failure !== undefined && !this.#used.has(it))
+    const unclaimed = unusable ? [unusable] : this.#proofs.filter(({ instrument }) => !claimed.has(instrument))
+    const candidates = own.length > 0 ? own : unclaimed
+    const found = candidates.filter(({ network }) => network === candidates[0]?.network)
     for (const proof of found) this.#used.add(proof)
     return found
   }

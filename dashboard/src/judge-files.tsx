@@ -149,8 +149,8 @@ function judgeExports(exports: readonly ChosenFile[], proofs: InstrumentProofs):
   const [first] = own
   if (first?.failure !== undefined) return { sentence: first.failure }
   const attesting = first && { light: first.network.light, texts: own.map(({ file }) => file.text) }
-  const others = first === undefined ? [...proofs.unused().keys()].map(nameOfFile) : []
-  return ofBill('smart-meter', smartMeterJudge(texts, attesting, others))
+  const names = own.map(({ file }) => nameOfFile(file))
+  return ofBill('smart-meter', smartMeterJudge(texts, attesting, names))
 }
 
 function judgeReceipt({ light, genesis }: Network, text: string, proofOf: ProofOf): Verdict {

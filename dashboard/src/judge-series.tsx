@@ -16,6 +16,7 @@ import { withoutMark } from '../../src/base/file-text.js'
 import type { LightClient } from '../../src/client/light-client.js'
 import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.js'
 import { failure } from './file-cause.js'
+import { nameWithId } from './names.js'
 import { type Origin, originOf } from './origin.js'
 import { type BillQuestion, choicesOf, type SessionChoice } from './parts/bill-form.js'
 import { originText } from './parts/origin.js'
@@ -60,7 +61,7 @@ function checkingOnce(
   onFailure: (error: unknown) => Sentence,
 ): SeriesJudge {
   const signaturesByFile: (readonly CryptographicVerdict[])[] = []
-  const wording = new Wording(currentLanguage(), ownZone(), true)
+  const wording = new Wording(currentLanguage(), ownZone(), true, nameWithId)
   return async (question, onProgress) => {
     let nextFile = 0
     const checkOnce: SeriesOptions['checkSignatures'] = async (checks) => {

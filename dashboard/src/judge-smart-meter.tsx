@@ -11,6 +11,7 @@ import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { failure } from './file-cause.js'
 import { IS_GOOD, type SeriesJudge } from './judge-series.js'
+import { nameWithId } from './names.js'
 import { originOf } from './origin.js'
 import { Card } from './parts/card.js'
 import { Fields } from './parts/fields.js'
@@ -22,26 +23,31 @@ import { t } from './verify-texts.js'
 
 /**
  * Gives the verdict on the exports from a smart meter gateway, as `etalon verify` does.
- * @param otherProofs names of the chosen proofs, if none of them has the key that signed
+ * @param proofNames names of the files in `proofs`
  */
 export function smartMeterJudge(
   texts: readonly string[],
   proofs: Proofs | undefined,
-  otherProofs: readonly string[],
+  proofNames: readonly string[],
 ): SeriesJudge {
-  const wording = new Wording(currentLanguage(), ownZone())
+  const wording = new Wording(currentLanguage(), ownZone(), false, nameWithId)
   let exports: readonly (readonly Column[])[] | undefined
   return async (question) => {
     try {
       exports ??= readProfiles(texts)
       const typed = verifySmartMeter(nobleSuite, exports, question, { given: typedKeys(question.publicKey), proofs })
-      const fileKeys = typed.undecided?.keys ?? []
+      // As in the command, confirming a key does not override a proof.
+      const fileKeys = (proofs === undefined && typed.undecided?.keys) || []
       const isConfirmed = fileKeys.length > 0 && fileKeys.every((key) => question.confirmedKeys?.includes(key))
       const given = typedKeys([question.publicKey ?? '', ...fileKeys].join('\n'))
       const verdict = isConfirmed ? verifySmartMeter(nobleSuite, exports, question, { given }) : typed
       const { tone, sentence, note = '', summary, advice, notProven } = smartMeterReport(verdict, wording)
-      const unproven = otherProofs.length === 0 ? '' : t('keyInNoProof', { names: otherProofs.join(', ') })
-      const origin = proofs === undefined ? unproven : originText(originOf(proofs.light, proofs.texts[0] ?? ''))
+      const origin =
+        proofs === undefined
+          ? ''
+          : verdict.undecided === undefined
+            ? originText(originOf(proofs.light, proofs.texts[0] ?? ''))
+            : t('keyInNoProof', { names: proofNames.join(', ') })
       const details = (
         <div class="bill-report">
           <Card title={t('signedEnergy')}>

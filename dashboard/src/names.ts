@@ -28,4 +28,4 @@ export function nameWithId(id: string): string {
 
 /** Whether the built-in contracts keep organizations' ids in a field of this name. */
 export const namesOrganization = (field: string): boolean =>
-  /^(organizations?|operator|owner|manufacturer|registrar|repairer|by|approvals|rejections)$/.test(field)
+  /^(organizations?|operator|owner|manufacturer|registrar|repairer|by|\w+By|approvals|rejections)$/.test(field)

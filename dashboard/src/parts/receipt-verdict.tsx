@@ -13,7 +13,9 @@ export function receiptSentence(checked: CheckedReceipt): Sentence {
     t('verified'),
     originText(origin),
     ...(soleSigner === undefined ? [] : [t('soleSigner', { organization: nameWithId(soleSigner) })]),
-    ...(soleLinkSigner === undefined ? [] : [t('soleLinkSigner', soleLinkSigner)]),
+    ...(soleLinkSigner === undefined
+      ? []
+      : [t('soleLinkSigner', { organization: nameWithId(soleLinkSigner.organization) })]),
   ].join(' ')
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
   const legal = (signer ?? current)?.legal

@@ -369,9 +369,9 @@ export const VERIFICATION = {
     'Outra prova de {instrument} é pelo menos tão recente.',
   ],
   keyInNoProof: [
-    'The key that signed is not in {names}. If that is your gateway’s proof, do not rely on these readings.',
-    'Der signierende Schlüssel steht nicht in {names}. Ist das der Beweis zu Ihrem Gateway, verlassen Sie sich nicht auf diese Messwerte.',
-    'A chave que assinou não consta de {names}. Se essa é a prova do seu gateway, não confie nestas leituras.',
+    'Compared with {names}. Remove a proof that belongs to another instrument.',
+    'Verglichen mit {names}. Entfernen Sie einen Beweis, der zu einem anderen Messgerät gehört.',
+    'Comparado com {names}. Remova uma prova que pertença a outro instrumento.',
   ],
   exportNotRead: [
     'The export cannot be read: {problem}',

@@ -30,6 +30,15 @@ export const unconfirmedKeys = (owner: keyof typeof REMEDIES, keys: readonly str
   keys: [...new Set(keys)],
 })
 
+/** A smart meter export names no instrument, so nothing shows that a proof without its keys is about its gateway. */
+export const keysNotInProof = (keys: readonly string[]): Undecided => ({
+  code: 'proof/not-decided',
+  message: 'the signature is good, but its key is not in the proof',
+  remedy:
+    'Get a current proof of your gateway from its operator, and pass it with --proof (`proof`). If that lacks the key too, your gateway did not sign the file.',
+  keys,
+})
+
 export const UNSTAMPED: Undecided = {
   code: 'proof/not-decided',
   message: 'the file rests on a block that has no time stamp',

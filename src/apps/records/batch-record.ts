@@ -1,10 +1,11 @@
-import { fromBase64, fromHex, fromUtf8 } from '../../base/bytes.js'
+import { fromBase64, fromHex, fromUtf8, toHex } from '../../base/bytes.js'
 import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
 import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
+import { foreignNetworkOf } from '../../client/foreign-network.js'
 import type { LightClient } from '../../client/light-client.js'
 import { readStateFile } from '../../client/reads/state-file.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
@@ -108,7 +109,7 @@ export function readBatchRecord(
 
 /**
  * Verifies a receipt, and returns the data of the event that anchored a batch.
- * @throws EtalonError `proof/not-proven`
+ * @throws EtalonError `proof/not-proven`, `proof/other-network`
  */
 export function batchOfReceipt<T extends { readonly root: string }>(
   light: LightClient,
@@ -116,7 +117,12 @@ export function batchOfReceipt<T extends { readonly root: string }>(
   eventName: 'pki/batch-anchored' | 'pki/records-anchored',
 ): { readonly batch: T; readonly root: Uint8Array; readonly anchored: BatchRecordVerdict['anchored'] } {
   const read = light.readReceipt(receipt)
-  if ('problem' in read) throw notProven(read.problem)
+  if ('problem' in read) {
+    const named = foreignNetworkOf(receipt, light.networkId)
+    if (named === undefined) throw notProven(read.problem)
+    const message = `the file belongs to network ${named}, but the genesis is for ${toHex(light.networkId)}`
+    throw new EtalonError('proof/other-network', message)
+  }
   const event = read.proven.receipt.events.find(({ name }) => name === eventName)
   if (event === undefined) {
     throw notProven(`the receipt does not belong to a ${eventName === 'pki/batch-anchored' ? 'batch' : 'fleet batch'}`)

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { ownZone, smartMeterReport, Wording } from '../../../src/apps/bills/index.js'
 import { attestKeys } from '../../../src/apps/bills/smart-meter/attestation.js'
 import { kindOfHead } from '../../../src/apps/evidence/kind.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
@@ -202,6 +203,28 @@ describe("the gateway's key", () => {
     expect((await check(XML, { publicKey: gateway.point })).key?.source).toBe('given')
     expect(await outcome(XML, { publicKey: stranger.point })).toBe('other-key')
     expect(await outcome(XML, { genesis, proof: stranger.proof() })).toBe('other-key')
+  })
+
+  it("is reported with the reader's names for its endorsers", async () => {
+    const wording = new Wording('en', ownZone(), false, (id) => `The ${id} body`)
+    const { note } = smartMeterReport(await check(XML, { genesis, proof: gateway.proof() }), wording)
+    expect(note).toContain('endorsed by The notified body.')
+  })
+
+  it('is not decided by a proof that lacks it, even if it is also given', async () => {
+    const other = { genesis, proof: stranger.proof() }
+    for (const more of [{}, { publicKey: gateway.point }]) {
+      const undecided = { message: expect.stringContaining('not in the proof'), keys: [gateway.point] }
+      expect(await check(XML, { ...other, ...more })).toMatchObject({ valid: false, undecided, energy: null })
+    }
+    const forged = xmlOf(DAY.with(END, stranger.reading(24)))
+    for (const [file, options] of [
+      [XML, { ...other, publicKey: stranger.point }],
+      [forged, { genesis, proof: gateway.proof() }],
+    ] as const) {
+      const { valid, undecided } = await check(file, options)
+      expect([valid, undecided]).toEqual([false, undefined])
+    }
   })
 
   it.each([

@@ -40,6 +40,7 @@ async function writeFiles(): Promise<void> {
     revoked: proofOf(2_000),
     export: xml,
     gateway: gateway.proof(),
+    'other-gateway': new SmartMeterGateway().proof(),
     receipt: kept.receipt,
     later: lost.receipt,
     state: kept.state,
@@ -99,7 +100,7 @@ async function verify([file = '', genesis = '', proof]: readonly string[], ...mo
 
 /** Each cause: how the command reports it, and the page's words in English, German and Portuguese. */
 const CAUSES = {
-  foreign: [/other-network|not a receipt file of this network/, /another network/, /anderen Netz/, /rede diferente/],
+  foreign: [/other-network/, /another network/, /anderen Netz/, /rede diferente/],
   altered: [/not-proven/, /was changed after/, /nachträglich verändert/, /foi alterado depois/],
   cut: [/not (valid )?JSON|cut off|not a state file|malformed/, /cut off/, /abgeschnitten/, /truncado/],
   newer: [/release\/newer/, /newer release/, /neueren Version/, /versão mais recente/],
@@ -154,6 +155,32 @@ describe.skipIf(!isInstalled)('the files of the verification page', () => {
       const { exit, printed } = await verify(names, ...(billed === '' ? [] : ['--billed', `${billed} kWh`]))
       expect([shown.tone, exit], names.join()).toEqual([tone, tone === 'bad' ? 1 : 0])
       expect(printed, names.join()).toContain(billed === '' ? 'valid' : shown.text)
+    }
+  })
+
+  it('leave an export undecided if the proof lacks its key, as `etalon verify` does', async () => {
+    await open()
+    for (const proof of ['other-gateway', 'active']) {
+      const names = ['export', 'genesis', proof]
+      await clear()
+      await choose(...names)
+      const { tone, text, note } = await verdict()
+      const { exit, printed } = await verify(names)
+      expect([tone, exit, await page.getByLabel('I compared it').count()]).toEqual(['open', 1, 0])
+      expect(note).toContain(`Compared with ${proof}.`)
+      expect(printed).toMatch(/^NOT DECIDED: the key is not in the proof/)
+      expect(printed).toContain(text)
+    }
+  })
+
+  it('name organizations as the genesis document does', async () => {
+    await open()
+    for (const names of [['series'], ['export', 'gateway'], ['active']]) {
+      await clear()
+      await choose('genesis', ...names)
+      await verdict()
+      const mentions = (await page.locator('main').innerText()).match(/(Organization 0 \()?org0/g)
+      expect(new Set(mentions), names.join()).toEqual(new Set(['Organization 0 (org0']))
     }
   })
 

@@ -82,8 +82,8 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     writeFileSync(at('other.json'), new SmartMeterGateway().proof())
     await choose('other.json')
     await page.getByRole('button', { name: 'Remove proof.json' }).click()
-    await says(/^Not decided/)
-    await page.getByText('The key that signed is not in other.json. If that is your gateway’s proof').waitFor()
+    await says(/^Not decided: the key that signed is not in the proof/)
+    await page.getByText('Compared with other.json.').waitFor()
   })
 
   it('compares a series with several billed amounts, and verifies each signature only once, using WebCrypto', async () => {
@@ -124,7 +124,9 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     const printed = (await verify()).stdout.replaceAll(/\s+/g, ' ')
     const shown = await page.locator('h1, .bill-report .card > dl dd, .bill-report li').allTextContents()
     expect(shown.length).toBeGreaterThan(9)
-    for (const text of shown) expect(printed).toContain(text)
+    // The command gives only the operator's id.
+    expect(shown).toContain('Organization 0 (org0)')
+    for (const text of shown) expect(printed).toContain(text.replace('Organization 0 (org0)', 'org0'))
   })
 
   it("rejects a series if a newer proof shows that the meter's key was revoked", async () => {

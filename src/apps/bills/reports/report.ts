@@ -59,7 +59,7 @@ export function seriesReport(
     ],
     details: [
       [wording.text('meter'), serial === null ? instrument : wording.text('withSerial', { id: instrument, serial })],
-      [wording.text('operator'), verdict.archive.organization],
+      [wording.text('operator'), wording.organization(verdict.archive.organization)],
       [wording.text('records'), wording.text('inThisFile', { count: verdict.records })],
       ...(energy === null ? [] : readingRows(energy, ofSession, wording)),
     ],

@@ -35,11 +35,14 @@ export class Wording {
   readonly zone: LocalZone
   /** Whether the verdict assumed this time zone for a meter that does not sign one. */
   readonly isMeterZone: boolean
+  /** Returns what to call the organization with an id. */
+  readonly organization: (id: string) => string
 
-  constructor(language: Language, zone: LocalZone, isMeterZone = false) {
+  constructor(language: Language, zone: LocalZone, isMeterZone = false, organization = (id: string): string => id) {
     this.language = language
     this.zone = zone
     this.isMeterZone = isMeterZone
+    this.organization = organization
   }
 
   text(key: keyof typeof TEXTS, values: Values = {}): string {

@@ -34,7 +34,7 @@ export function smartMeterReport(
     instrument: attestation?.instrument ?? '',
     type: attestation?.type ?? '',
     status: attestation?.status ?? '',
-    endorsers: attestation?.endorsedBy.join(', ') ?? '',
+    endorsers: attestation?.endorsedBy.map(wording.organization).join(', ') ?? '',
     time: wording.moment(attestation?.knownAtMs ?? 0),
     count: checked.length,
     entries: verdict.entries,
@@ -78,8 +78,10 @@ export function smartMeterReport(
   }
 }
 
-const reasonOf = ({ undecided }: SmartMeterVerdict, problem: NonNullable<SmartMeterVerdict['problem']>) =>
-  problem === 'several-keys' && undecided !== undefined ? 'several-unconfirmed' : problem
+function reasonOf({ undecided }: SmartMeterVerdict, problem: NonNullable<SmartMeterVerdict['problem']>) {
+  if (undecided === undefined) return problem
+  return problem === 'several-keys' ? 'several-unconfirmed' : problem === 'other-key' ? 'not-in-proof' : problem
+}
 
 function toneOf(verdict: SmartMeterVerdict): BillReport['tone'] {
   const { valid, undecided, energy, bill } = verdict

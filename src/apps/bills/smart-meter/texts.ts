@@ -45,6 +45,11 @@ export const TEXTS = {
     'Die Datei ist ungültig: Der signierende Schlüssel ist nicht der angegebene oder steht nicht im Beweis.',
     'O arquivo não é válido: a chave que o assinou não é a que você informou, ou não consta da prova.',
   ],
+  'not-in-proof': [
+    "Not decided: the key that signed is not in the proof. If that is your gateway's current proof, do not rely on these readings.",
+    'Nicht entschieden: Der signierende Schlüssel steht nicht im Beweis. Ist das der aktuelle Beweis zu Ihrem Gateway, verlassen Sie sich nicht auf diese Messwerte.',
+    'Não decidido: a chave que assinou não consta da prova. Se essa é a prova atual do seu gateway, não confie nestas leituras.',
+  ],
   'not-entitled': [
     'The file is not valid: the key of {instrument} was not approved to sign these readings (status: {status}).',
     'Die Datei ist ungültig: Der Schlüssel von {instrument} war für diese Messwerte nicht zugelassen (Status: {status}).',

@@ -4,7 +4,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.js'
-import { type Undecided, unconfirmedKeys } from '../../common/undecided.js'
+import { keysNotInProof, type Undecided, unconfirmedKeys } from '../../common/undecided.js'
 import type { GivenKeys } from '../../records/index.js'
 import { withoutMatch } from '../reports/records-bill.js'
 import { type BillVerdict, compareBill, parseBilled } from '../series/bill.js'
@@ -24,7 +24,7 @@ export interface SmartMeterVerdict {
    * or if the proof attests all of them for the same instrument. A given key must then match one of them.
    */
   readonly valid: boolean
-  /** Present if the signatures are good, but a key comes only from the file. */
+  /** Present if the signatures are good, but a key comes only from the file, or the proof contains none of the keys. */
   readonly undecided?: Undecided
   /** Why `valid` is false. */
   readonly problem:
@@ -106,7 +106,9 @@ export function verifySmartMeter(
   const keys = [...new Set(seals.flatMap((it) => it.key ?? []))]
   const [key, ...laterKeys] = keys
   const signed = seals.map((it) => ({ key: it.key, timeMs: it.reading.timeMs }))
-  const attestation = trusted.proofs === undefined ? null : attestKeys(suite, trusted.proofs, signed)
+  const attest = (some: typeof signed) =>
+    trusted.proofs === undefined ? null : attestKeys(suite, trusted.proofs, some)
+  const attestation = attest(signed)
   const others = keys.filter((own) => !given?.some((it) => it.curve === SCHEME.curve && it.key === own))
   // A single given key is the gateway's, so any other signer is wrong. A list may merely lack this gateway.
   const isKeyNamed = given?.length === 1
@@ -129,10 +131,17 @@ export function verifySmartMeter(
   const valid = problem === null
   const isRead = valid || problem === 'unconfirmed-key'
   const mayBeRenewed = problem === 'several-keys' && isUnconfirmed && !isKeyNamed && trusted.proofs === undefined
+  // Such a proof may be another gateway's, or older than the key, so it does not show that the file is forged.
+  const isProofUnrelated =
+    trusted.proofs !== undefined &&
+    (problem === 'other-key' || problem === 'several-keys') &&
+    !(isKeyNamed && others.length > 0) &&
+    keys.every((own) => attest(signed.filter((it) => it.key === own)) === null)
   const bill = billed === undefined ? null : compareBill(billed, [isRead ? energy : null])
   return {
     valid,
     ...((problem === 'unconfirmed-key' || mayBeRenewed) && { undecided: unconfirmedKeys('gateway', others) }),
+    ...(isProofUnrelated && { undecided: keysNotInProof(keys) }),
     ...{ problem, meters, meter, registers, fromMs, toMs },
     entries: timesMs.length,
     checked: seals.map(({ reading, signature }) => ({ ...shown(reading), signature })),

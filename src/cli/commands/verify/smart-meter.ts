@@ -71,7 +71,8 @@ const BY_SOURCE = {
 } as const
 
 function stateOf(verdict: SmartMeterVerdict): string {
-  if (verdict.undecided !== undefined) return 'NOT DECIDED: the key comes only from the file'
+  if (verdict.undecided !== undefined)
+    return `NOT DECIDED: the key ${verdict.problem === 'other-key' ? 'is not in the proof' : 'comes only from the file'}`
   if (verdict.key !== null) return BY_SOURCE[verdict.key.source]
   return isUnchecked(verdict) ? 'NOT CHECKED' : 'NOT VALID'
 }
