@@ -4,8 +4,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
-import { ERRORS } from '../dist/src/base/error-catalogue.js'
 import { recordPackages } from './bundled-packages.mjs'
+import { compactTexts } from './compact-texts.mjs'
+import { leanCurves } from './lean-curves.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { pureDoors } from './pure-doors.mjs'
@@ -49,14 +50,21 @@ const withoutTableLists = {
   transform: (code, id) =>
     id.endsWith('/engine/table.ts') ? code.replace(/^ {2}async .*?^ {2}\}$/gms, '') : undefined,
 }
-/** The pages submit no transactions. */
-const withoutSubmitting = {
-  name: 'without-submitting',
+/** The methods that no page calls, by module. A bundler keeps them, and all that they import. */
+const UNUSED_METHODS = {
+  '/client/calls/submissions.ts': 'async |#send|#mayBeKept',
+  '/client/client.ts':
+    'async (?:encode|submit|outcome|quorumState|channel|content|block|#nextHeight|keys|entries|status)|contract<|blocks\\(',
+  '/client/light-client.ts': 'statement(?:Signature)?Problem\\(',
+  '/meters/lists/registry.ts':
+    'async (?:\\*scan|missing|value|demandRole)|get latestHeight|sawHeight|licence\\(|#has\\(',
+}
+const withoutUnusedMethods = {
+  name: 'without-unused-methods',
   enforce: 'pre',
   transform(code, id) {
-    const without = (names) => code.replace(new RegExp(`^ {2}(?:${names}).*?^ {2}\\}$`, 'gms'), '')
-    if (id.endsWith('/client/calls/submissions.ts')) return without('async |#send|#mayBeKept')
-    return id.endsWith('/client/client.ts') ? without('async (?:encode|submit|outcome)|contract<') : undefined
+    const [, names] = Object.entries(UNUSED_METHODS).find(([path]) => id.endsWith(path)) ?? []
+    return names === undefined ? undefined : code.replace(new RegExp(`^ {2}(?:${names}).*?^ {2}\\}$`, 'gms'), '')
   },
 }
 /** The generated codec is one object with every message. The pages need only those that their modules name. */
@@ -82,21 +90,44 @@ const pureTypebox = {
   name: 'pure-typebox',
   transform: (_code, id) => (id.includes('/node_modules/typebox/') ? { moduleSideEffects: false } : undefined),
 }
-/** The pages need only the remedies of errors that their own modules name. A replica sends its remedy with an error. */
-function usedRemedies() {
-  const sources = []
-  const isCatalogue = (id) => id.endsWith('/base/error-catalogue.ts')
-  return {
-    name: 'used-remedies',
-    load: (id) => (isCatalogue(id) ? 'export const ERRORS = USED_REMEDIES' : undefined),
-    transform: (code) => void sources.push(code),
-    renderChunk(chunk) {
-      if (!chunk.includes('USED_REMEDIES')) return undefined
-      const used = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(code)))
-      const remedies = Object.fromEntries(used.map(([code, { remedy }]) => [code, { remedy }]))
-      return chunk.replace('USED_REMEDIES', () => JSON.stringify(remedies))
-    },
-  }
+/** The pages show no remedy of their own errors, because those are written for the SDK and the commands. */
+const withoutRemedies = {
+  name: 'without-remedies',
+  enforce: 'pre',
+  load: (id) =>
+    id.endsWith('/base/error-catalogue.ts')
+      ? "export const ERRORS = new Proxy({}, { get: () => ({ remedy: '' }) })"
+      : undefined,
+  transform: (code, id) =>
+    id.includes('/node_modules/')
+      ? undefined
+      : code.replace(/(?<=\bremedy(?::| =)\s+)(?:'[^'\\\n]*'|"[^"\\\n]*"|`.*`(?=,$))/gm, "''"),
+}
+/** The pages draw QR codes only as SVG, and set only their error correction and border. */
+const svgCodesOnly = {
+  name: 'svg-codes-only',
+  transform(code, id) {
+    if (!id.endsWith('/node_modules/qr/index.js')) return undefined
+    return code
+      .replace(/^ +if \(output === '(?!svg)[\w-]+'\)\n.*\n/gm, '')
+      .replace(/(?<!['"])\bopts\.(?:version|encoding|mask|textEncoder|scale|optimize)\b/g, 'undefined')
+      .replace("optEnc === 'mixed'", 'false')
+  },
+}
+/** Calls outside comments that declare a schema, a table, a method or a query. */
+const DECLARING_CALL = /\b(?=(?:Type\.\w+|object|table|defineMethod|defineQuery)\()(?<!\.|function |^\s*\/?\*.*)/gm
+/** The pages import a contract's modules for their tables and rules. These calls only build values, so unused ones can go. */
+const pureSchemas = {
+  name: 'pure-schemas',
+  transform: (code, id) =>
+    id.includes('/src/contracts/') ? code.replace(DECLARING_CALL, '/* @__PURE__ */ ') : undefined,
+}
+/** Classic JSX calls are shorter than automatic ones, because they pass children as arguments. They need this import. */
+const classicJsx = {
+  name: 'classic-jsx',
+  enforce: 'pre',
+  transform: (code, id) =>
+    id.endsWith('.tsx') ? `import { h as $h, Fragment as $Fragment } from 'preact';${code}` : undefined,
 }
 /** Vite would bundle a worker on its own, with a second copy of the sandbox and the cryptography. A chunk shares them. */
 const workersAsChunks = {
@@ -116,31 +147,44 @@ const common = {
   plugins: [
     pureDoors,
     withoutLong,
+    leanCurves,
     leanProtobuf,
     withoutLookups,
     withoutDevices,
     withoutChannels,
     withoutQuorums,
     withoutTableLists,
-    withoutSubmitting,
+    withoutUnusedMethods,
     pureTypebox,
     usedMessages(),
-    usedRemedies(),
+    withoutRemedies,
+    svgCodesOnly,
+    pureSchemas,
+    classicJsx,
     workersAsChunks,
   ],
-  oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+  oxc: { jsx: { runtime: 'classic', pragma: '$h', pragmaFrag: '$Fragment' } },
 }
 const settings = {
   emptyOutDir: true,
   reportCompressedSize: false,
   chunkSizeWarningLimit: 800,
   modulePreload: false,
-  // The timings would appear in the output of `npm start` on a slow machine.
-  rolldownOptions: { checks: { bundlerTimings: false } },
+  rolldownOptions: {
+    // The timings would appear in the output of `npm start` on a slow machine.
+    checks: { bundlerTimings: false },
+    treeshake: { propertyReadSideEffects: false },
+    optimization: { inlineConst: { mode: 'all', pass: 3 } },
+  },
 }
 
 // Relative addresses also work under the path prefix of a proxy.
-const dashboard = await build({ ...common, base: './', build: { ...settings, outDir: out } })
+const dashboard = await build({
+  ...common,
+  base: './',
+  plugins: [...common.plugins, await compactTexts()],
+  build: { ...settings, outDir: out },
+})
 writeFileSync(join(out, 'licenses.txt'), licensesOf(dashboard.output))
 recordPackages('dashboard', dashboard.output)
 
