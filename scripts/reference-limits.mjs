@@ -9,7 +9,8 @@ import { BUILT_IN_CONTRACTS } from '../dist/src/contracts/index.js'
 import { DEFAULT_PARAMETERS } from '../dist/src/protocol/codec/genesis.js'
 import { defaultBudgets } from '../dist/src/replica/peering/peer-budgets.js'
 
-const SOURCES = new URL('../src/', import.meta.url)
+/** The folders to scan, by the prefix that their files have in `SECTIONS`. */
+const SOURCES = { '': new URL('../src/', import.meta.url), 'dashboard/': new URL('../dashboard/src/', import.meta.url) }
 
 const HEADER = `# Limits
 
@@ -31,6 +32,7 @@ const SECTIONS = [
   ['Replica', /^(replica|node(?!\/files)|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/recovery/],
   ['Names and addresses', /^(net|apps\/common\/postgres)\//],
   ['Gateway', /^apps\/gateway\//],
+  ['Dashboard', /^dashboard\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],
   ['Any contract', /^contracts\/engine\//],
   ['Code on the ledger', /^contracts\/(code|debug|sandbox)\//],
@@ -132,10 +134,13 @@ function tablesOf(rows) {
 }
 
 function sections(tag) {
-  const limits = readdirSync(SOURCES, { recursive: true })
-    .filter((file) => file.endsWith('.ts'))
-    .sort()
-    .map((file) => [file, readFileSync(new URL(file, SOURCES), 'utf8')])
+  const limits = Object.entries(SOURCES)
+    .flatMap(([prefix, folder]) =>
+      readdirSync(folder, { recursive: true })
+        .filter((file) => /\.tsx?$/.test(file))
+        .sort()
+        .map((file) => [prefix + file, readFileSync(new URL(file, folder), 'utf8')]),
+    )
     .filter(([file, text]) => file.startsWith('sealed/') || text.includes(tag))
     .flatMap(([file, text]) => limitsOf(file, text, tag))
   const rows = new Map(SECTIONS.map(([title]) => [title, []]))

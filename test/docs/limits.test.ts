@@ -42,6 +42,10 @@ describe('docs/reference/limits.md', () => {
     expect(page).toBe(limitsPage())
   })
 
+  it("lists the dashboard's limits", () => {
+    expect(page).toMatch(/^## Dashboard$[^#]*stations per region that the dashboard's search reads \| 20,000 /m)
+  })
+
   it('mentions only error codes that exist', () => {
     const catalogues = [ERRORS, RUNTIME_REFUSALS, ...BUILT_IN_CONTRACTS.map(({ refusals }) => refusals)]
     const codes = [...page.matchAll(/`([a-z]+\/[a-z-]+)`/g)].map(([, code]) => String(code))
