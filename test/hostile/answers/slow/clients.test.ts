@@ -138,7 +138,8 @@ describe("a voter that pretends to be the network's only voter", () => {
   })
 
   it('cannot get a query result confirmed if the client knows the address of only one other voter', async () => {
-    const client = stand.clientOf(network, [founder, far(0)])
+    // Answers from different heights might agree later, so the client retries until its timeout.
+    const client = stand.clientOf(network, [founder, far(0)], { timeoutMs: 5_000 })
     await expect(client.confirmedQuery(...QUERY)).rejects.toMatchObject({ code: 'client/no-quorum' })
   })
 

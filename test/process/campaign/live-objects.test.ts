@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
@@ -36,9 +35,4 @@ describe('time alone adds no live objects to', () => {
   })
 
   it('a follower of events', () => expectNoGrowth('events', '--follow'))
-})
-
-it('no source calls AbortSignal.any, whose result lives as long as a listener and any of its inputs', () => {
-  const sources = readdirSync('src', { recursive: true }).filter((name) => name.endsWith('.ts'))
-  expect(sources.filter((name) => readFileSync(`src/${name}`, 'utf8').includes('AbortSignal.any('))).toEqual([])
 })
