@@ -19,7 +19,9 @@ export function csvRows(rows: readonly (readonly CsvFields[])[]): CsvCell[][] {
   }
   const cellsOf = (row: readonly CsvFields[]): CsvCell[] =>
     titles.flatMap((names, at) => Array.from(names, (name) => row[at]?.[name] ?? ''))
-  return [titles.flatMap((names) => [...names]), ...rows.map(cellsOf)]
+  // Soft hyphens are for the page. Programs find a column by its plain title.
+  const header = titles.flatMap((names) => Array.from(names, (name) => name.replaceAll('\u00ad', '')))
+  return [header, ...rows.map(cellsOf)]
 }
 
 /** Why a file is incomplete: it reached a limit, or its source failed. */

@@ -11,6 +11,10 @@ const csvText = (rows) =>
     .trimEnd()
 
 describe('a CSV download', () => {
+  it('has no soft hyphens in its header, and keeps those in its cells', () => {
+    expect(csvRows([[{ 'Baumuster\u00adprüfung': 'a\u00adb' }]])).toEqual([['Baumusterprüfung'], ['a\u00adb']])
+  })
+
   it('quotes its cells according to RFC 4180', () => {
     expect(
       csvText([

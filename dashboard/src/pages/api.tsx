@@ -2,6 +2,7 @@ import { urlArgument } from '../command.js'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
+import { Prose } from '../parts/prose.js'
 import { Scroll } from '../parts/scroll.js'
 import { Table } from '../parts/table.js'
 import { request } from '../request.js'
@@ -84,7 +85,7 @@ function RouteView({ route }: { readonly route: Route }) {
         <code>
           {method} {path}
         </code>{' '}
-        {operation.summary}
+        <Prose text={operation.summary} />
       </summary>
       <Scroll label={t('example')}>
         <pre>{curlOf(route)}</pre>
@@ -120,18 +121,13 @@ function RouteView({ route }: { readonly route: Route }) {
   )
 }
 
-/** Renders text between backticks as code. */
-function Prose({ text }: { readonly text: string }) {
-  return <>{text.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}</>
-}
-
 /** Shows one response of a route. All error responses have the same schema, so it is omitted for them. */
 function Answer(properties: { readonly isProblem: boolean; readonly of: Operation['responses'][string] }) {
   const { isProblem, of: answer } = properties
   const schema = Object.values(answer.content ?? {})[0]?.schema
   return (
     <>
-      {answer.description}
+      <Prose text={answer.description} />
       {isProblem || schema === undefined ? null : (
         <Scroll label={t('answer')}>
           <pre>{JSON.stringify(schema, undefined, 1)}</pre>

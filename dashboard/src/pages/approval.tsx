@@ -5,7 +5,8 @@ import {
   instrumentsOfApproval,
 } from '../../../src/apps/meters/browser.js'
 import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
-import { formatNumber } from '../format.js'
+import { isoTime } from '../csv.js'
+import { formatLastDay, formatNumber } from '../format.js'
 import { InstrumentLink } from '../instrument/columns.js'
 import { InstrumentList } from '../instrument/list.js'
 import { byInstrument, readRegister } from '../instrument/register.js'
@@ -44,7 +45,7 @@ const COLUMNS: readonly Column<ApprovedInstrument>[] = [
   {
     title: 'verified-until',
     heading: t('verifiedUntil'),
-    cell: ({ verifiedUntilMs }) => (verifiedUntilMs === null ? '–' : <Time ms={verifiedUntilMs} />),
+    cell: ({ verifiedUntilMs: ms }) => (ms === null ? '–' : <time dateTime={isoTime(ms)}>{formatLastDay(ms)}</time>),
   },
 ]
 

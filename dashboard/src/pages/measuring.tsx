@@ -213,6 +213,14 @@ const resultColumn = (
   csv: ({ name, data }) => ({ [title]: name === 'measuring/measured' ? textOf(data) : '' }),
 })
 
+const LOG_EVENTS = ['registered', 'measured', 'calibrated', 'version-refused', 'retired'] as const
+
+/** An event that a later contract version adds keeps its name. */
+function eventText(name: string): string {
+  const known = LOG_EVENTS.find((it) => name === `measuring/${it}`)
+  return known === undefined ? name : t(`measuring/${known}`)
+}
+
 /** The event log of a system. */
 function Results({ system }: { readonly system: string }) {
   return (
@@ -224,7 +232,11 @@ function Results({ system }: { readonly system: string }) {
         columns={[
           { title: t('number'), cell: ({ counter }) => counter },
           { title: t('time'), cell: ({ receipt }) => <Time ms={receipt.timeMs} /> },
-          { title: t('eventName'), cell: ({ name }) => name.replace('measuring/', '') },
+          {
+            title: t('eventName'),
+            cell: ({ name }) => eventText(name),
+            csv: ({ name }) => ({ [t('eventName')]: name.replace('measuring/', '') }),
+          },
           { title: t('versionName'), cell: ({ data }) => String(data.version ?? '–') },
           {
             title: t('measuredValues'),

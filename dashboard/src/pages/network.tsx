@@ -2,6 +2,7 @@ import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import type { AbstainingMember } from '../../../src/replica/common/status-types.js'
 import type { ObserverSummary } from '../../../src/replica/ordering/observer-status.js'
+import { adviceKey } from '../advice.js'
 import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { type Live, useData } from '../live.js'
@@ -100,14 +101,12 @@ function Headline({ live, status }: { readonly live: Live; readonly status: Node
   )
 }
 
-/** The replica words its advice in English. The page translates that for a missing quorum, whose members it has named. */
-function Advice({ advice, quorum, silentMembers, replica: self }: NodeStatus) {
-  if (advice === undefined) return null
-  const hasOtherCause =
-    quorum === 'present' ||
-    silentMembers.some(({ replica, why }) => replica === self || why === 'other-network' || why === 'twin')
-  const reported = <span lang="en">{advice}</span>
-  if (hasOtherCause)
+/** The replica words its advice in English. The page translates it if it can tell the cause. */
+function Advice(status: NodeStatus) {
+  if (status.advice === undefined) return null
+  const key = adviceKey(status)
+  const reported = <span lang="en">{status.advice}</span>
+  if (key === undefined)
     return (
       <p>
         {t('replicaAdvises')} {reported}
@@ -115,7 +114,7 @@ function Advice({ advice, quorum, silentMembers, replica: self }: NodeStatus) {
     )
   return (
     <>
-      <p>{t(`advice-${quorum}`)}</p>
+      <p>{t(key)}</p>
       <details class="plain">
         <summary>{t('replicaAdvises')}</summary>
         {reported}

@@ -14,9 +14,11 @@ import { approvalFields } from './approval.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'
 import { Fields } from './fields.js'
+import { Findings } from './findings.js'
 import { KeyVerdict, statusText } from './key-verdict.js'
 import { Measured } from './measured.js'
 import { OriginFields, originText } from './origin.js'
+import { Prose } from './prose.js'
 import type { Sentence } from './verdict.js'
 
 /** Returns the sentence that states whether a batch record is valid. */
@@ -44,10 +46,13 @@ export function BatchRecord(properties: {
             [t('measuredAt'), <Measured key="measured" time={signedTimeOfRecord(verdict)} />],
             [t('anchoredAt'), <Time key="anchored" ms={anchored.timeMs} />],
             [t('counter'), 'counter' in verdict ? t('counterUnchecked', { counter }) : counter],
-            [t('signature'), [cryptographic.verdict, cryptographic.problem].filter(Boolean).join(': ')],
+            [
+              t('signature'),
+              [t(`signature-${cryptographic.verdict}`), cryptographic.problem].filter(Boolean).join(': '),
+            ],
             [t('key'), key],
             [t('keyAtThatTime'), <KeyVerdict key="key" legal={legal} />],
-            [t('findings'), quality.findings.join(', ') || '–'],
+            [t('findings'), <Findings key="findings" of={quality.findings} />],
             ...approvalFields(verdict.typeApproval),
             [t('signedText'), <code key="text">{record.message}</code>],
           ]}
@@ -61,17 +66,15 @@ export function BatchRecord(properties: {
           <li>{t('recordTruth')}</li>
           {'counter' in verdict && <li>{t('recordCounterUnchecked', { organization: verdict.organization })}</li>}
           <li>
-            {withCode(knownAtHeight === null ? t('recordKeyUnknown') : t('knownByReceipt', { height: knownAtHeight }))}
+            <Prose
+              text={knownAtHeight === null ? t('recordKeyUnknown') : t('knownByReceipt', { height: knownAtHeight })}
+            />
           </li>
         </ul>
       </Card>
     </>
   )
 }
-
-/** Renders text between backticks as code. */
-const withCode = (text: string) =>
-  text.split('`').map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))
 
 function sentenceOf(verdict: BatchRecordVerdict, place: object): Sentence {
   const { cryptographic, legal } = verdict

@@ -1,5 +1,6 @@
 import type { Computed } from '../../../src/sealed/contracts/measuring/algorithms/algorithm.js'
 import { type CsvFields, decimalField } from '../csv.js'
+import { demandText } from '../demand.js'
 import { formatDecimal } from '../format.js'
 import { formatQuantity } from '../quantity.js'
 import { t } from '../texts.js'
@@ -18,7 +19,7 @@ const amountFields = ({ amounts }: Computed) =>
 export const computedFields = (of: Computed) => [
   ...valueFields(of),
   ...of.checks.map(
-    ({ rule, demand, holds }) => [`${t('rule')} ${rule}`, <Mark isGood={holds}>{demand}</Mark>] as const,
+    ({ rule, demand, holds }) => [`${t('rule')} ${rule}`, <Mark isGood={holds}>{demandText(demand)}</Mark>] as const,
   ),
   ...amountFields(of),
 ]

@@ -5,11 +5,11 @@ import { currentLanguage } from '../texts.js'
 const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readonly pt: string }>> = {
   'counter-gap': {
     de: 'Datensätze mit Zählern vor diesem fehlen.',
-    pt: 'Faltam registos com contadores anteriores a este.',
+    pt: 'Faltam registros com contadores anteriores a este.',
   },
   'counter-not-new': {
     de: 'Der Zähler ist nicht größer als der des vorigen Datensatzes.',
-    pt: 'O contador não é maior do que o do registo anterior.',
+    pt: 'O contador não é maior do que o do registro anterior.',
   },
   'counter-not-signed': {
     de: 'Die Unterschrift deckt den Zähler nicht ab.',
@@ -22,11 +22,11 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
   },
   'time-in-future': {
     de: 'Die Zeit des Datensatzes ist der des Netzes voraus.',
-    pt: 'A hora do registo está adiantada em relação à rede.',
+    pt: 'A hora do registro está adiantada em relação à rede.',
   },
   'time-backwards': {
     de: 'Eine Zeit liegt vor einer früheren, in diesem Datensatz oder in denen davor.',
-    pt: 'Uma hora é anterior a outra já indicada, neste registo ou nos anteriores.',
+    pt: 'Uma hora é anterior a outra já indicada, neste registro ou nos anteriores.',
   },
   'clock-changed': {
     de: 'Die Uhr wurde gestellt, während sie eine Dauer maß. Die Zeiten sind daher nicht vergleichbar.',
@@ -34,19 +34,19 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
   },
   'serial-differs': {
     de: 'Der Datensatz enthält andere Seriennummern als die des Messgeräts.',
-    pt: 'O registo contém números de série diferentes do número do instrumento.',
+    pt: 'O registro contém números de série diferentes do número do instrumento.',
   },
   'serial-missing': {
     de: 'Der Datensatz enthält keine Seriennummer, obwohl für das Messgerät eine registriert ist.',
-    pt: 'O registo não contém número de série, embora o instrumento tenha um registado.',
+    pt: 'O registro não contém número de série, embora o instrumento tenha um registrado.',
   },
   'meter-not-good': {
     de: 'Der Datensatz meldet einen Fehler des Messgeräts oder nicht abrechenbare Größen.',
-    pt: 'O registo indica um erro do instrumento ou grandezas que não podem ser faturadas.',
+    pt: 'O registro indica um erro do instrumento ou grandezas que não podem ser faturadas.',
   },
   'value-decreasing': {
     de: 'Ein Zählwerk, das nur steigen kann, ist gesunken, im Datensatz oder seit dem letzten.',
-    pt: 'Um totalizador que só pode aumentar diminuiu, neste registo ou desde o último.',
+    pt: 'Um totalizador que só pode aumentar diminuiu, neste registro ou desde o último.',
   },
   'register-changed': {
     de: 'Ein Vorgang endet mit einem anderen Zählwerk oder einer anderen Einheit, als er begann.',
@@ -67,11 +67,11 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
   },
   'partly-unreadable': {
     de: 'Ein Teil des Datensatzes ist nicht lesbar. Die Unterschrift deckt ihn ab.',
-    pt: 'Uma parte do registo não pode ser interpretada. A assinatura abrange-a.',
+    pt: 'Uma parte do registro não pode ser interpretada. A assinatura a abrange.',
   },
   'version-unknown': {
     de: 'Der Datensatz nennt eine andere Hauptversion seines Formats. Seine Bedeutung kann abweichen.',
-    pt: 'O registo indica outra versão principal do seu formato. O significado pode ser diferente.',
+    pt: 'O registro indica outra versão principal do seu formato. O significado pode ser diferente.',
   },
   'signature-not-der': {
     de: 'Die Unterschrift stimmt, ist aber nicht in DER kodiert, wie das Format es verlangt.',
@@ -87,7 +87,7 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
   },
   'verification-expired': {
     de: 'Die Eichfrist des Messgeräts war zur Zeit des Datensatzes abgelaufen.',
-    pt: 'O prazo de verificação do instrumento tinha terminado à hora do registo.',
+    pt: 'O prazo de verificação do instrumento tinha terminado à hora do registro.',
   },
 }
 

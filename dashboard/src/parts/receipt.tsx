@@ -6,6 +6,7 @@ import { refusalText } from '../../../src/base/time-text.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import type { Finding } from '../../../src/contracts/measuring/evaluation.js'
 import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
+import type { CryptographicVerdict } from '../../../src/metrology/rules/pki/signed-record.js'
 import type { SoleSigners } from '../../../src/protocol/chain/index.js'
 import { measurementOf } from '../attestation.js'
 import { formatTime } from '../format.js'
@@ -119,7 +120,7 @@ function Entry({ receipt: { events, transaction } }: Pick<CheckedReceipt, 'recei
 
 interface Anchored {
   readonly counter: number
-  readonly cryptographic: { readonly verdict: string }
+  readonly cryptographic: { readonly verdict: CryptographicVerdict }
   readonly legal: Omit<LegalVerdict, 'usages' | 'invalidSinceMs'>
 }
 
@@ -151,7 +152,7 @@ function Reading({ receipt, current, typeApproval, isAlone = false }: CheckedRec
           [t('measuredAt'), <Measured key="measured" time={signedTimeOfReceipt(receipt)} />],
           [t('anchoredAt'), <Time key="anchored" ms={receipt.timeMs} />],
           [t('counter'), counter],
-          [t('signature'), cryptographic.verdict],
+          [t('signature'), t(`signature-${cryptographic.verdict}`)],
           [
             t('keyAtThatTime'),
             <KeyVerdict key="key" legal={current?.legal ?? { ...legal, usages: ['measure'], invalidSinceMs: null }} />,

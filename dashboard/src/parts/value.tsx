@@ -2,6 +2,7 @@ import { isTooDeep, SHOWN_DEPTH_MAX } from '../../../src/base/json-limits.js'
 import { fieldWords, isBinary, numberText, stringText, unitOf } from '../field-values.js'
 import { short } from '../format.js'
 import { namesOrganization, nameWithId } from '../names.js'
+import { t } from '../texts.js'
 import { typesetUnit } from '../units.js'
 import { Scroll } from './scroll.js'
 import { PlainTable } from './table.js'
@@ -24,7 +25,7 @@ export function Value({ value, name = '', unit: outer }: Named & { readonly valu
     return <>{stringText(value, name)}</>
   }
   if (typeof value !== 'object') return <>{String(value)}</>
-  if (isTooDeep(value, SHOWN_DEPTH_MAX)) return <span class="note">more than {SHOWN_DEPTH_MAX} levels</span>
+  if (isTooDeep(value, SHOWN_DEPTH_MAX)) return <span class="note">{t('tooDeep', { count: SHOWN_DEPTH_MAX })}</span>
   if (!Array.isArray(value)) return <Fields record={value as Record<string, unknown>} unit={unit} />
   if (value.length === 0) return <span class="note">–</span>
   if (value.every((item) => typeof item === 'object' && item !== null && !Array.isArray(item))) {

@@ -308,4 +308,21 @@ export const CONTRACTS = {
     '{name} muss JSON der Form {type} sein.',
     '{name} deve ser JSON na forma {type}.',
   ],
+  demandAtMost: ['at most {limit} %', 'höchstens {limit} %', 'no máximo {limit} %'],
+  demandAtLeast: ['at least {limit} %', 'mindestens {limit} %', 'no mínimo {limit} %'],
+  demandAxles: [
+    'the speed of each axle differs from their mean by at most {limit} km/h',
+    'die Geschwindigkeit jeder Achse weicht um höchstens {limit} km/h vom Mittel ab',
+    'a velocidade de cada eixo difere da média em no máximo {limit} km/h',
+  ],
+  demandReference: [
+    'the speed differs from the reference by at most {limit} km/h',
+    'die Geschwindigkeit weicht um höchstens {limit} km/h von der Referenz ab',
+    'a velocidade difere da referência em no máximo {limit} km/h',
+  ],
+  'measuring/registered': ['registered', 'registriert', 'registrado'],
+  'measuring/measured': ['measured', 'gemessen', 'medido'],
+  'measuring/calibrated': ['calibrated', 'kalibriert', 'calibrado'],
+  'measuring/version-refused': ['version refused', 'Version abgelehnt', 'versão recusada'],
+  'measuring/retired': ['retired', 'außer Betrieb genommen', 'retirado'],
 } as const

@@ -138,6 +138,11 @@ export const EVIDENCE = {
     'O registro não contém grandeza.',
   ],
   signature: ['Signature', 'Unterschrift', 'Assinatura'],
+  'signature-good': ['good', 'gültig', 'válida'],
+  'signature-bad': ['bad', 'ungültig', 'inválida'],
+  'signature-malformed': ['malformed', 'fehlerhaft kodiert', 'malformada'],
+  'signature-not-checked': ['not checked', 'nicht geprüft', 'não verificada'],
+  tooDeep: ['more than {count} levels', 'mehr als {count} Ebenen', 'mais de {count} níveis'],
   views: ['Views', 'Sichten', 'Vistas'],
   entryNotProven: [
     'The entry is not proven: {problem}',

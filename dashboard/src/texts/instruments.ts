@@ -168,7 +168,7 @@ export const INSTRUMENTS = {
     '{id} não pode assinar leituras: {status}.',
   ],
   manufacturer: ['Manufacturer', 'Hersteller', 'Fabricante'],
-  approval: ['Type approval', 'Baumusterprüfung', 'Aprovação de modelo'],
+  approval: ['Type approval', 'Baumuster\u00adprüfung', 'Aprovação de modelo'],
   typeApprovals: ['Type approvals', 'Baumusterprüfungen', 'Aprovações de modelo'],
   approvalValid: [
     'valid, granted by {by} on {time}',

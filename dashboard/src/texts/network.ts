@@ -2,8 +2,8 @@
 export const NETWORK = {
   apiNote: [
     'Any HTTP client can call these routes. In JavaScript, use etalon/client, which also verifies the proofs.',
-    'Jedes Programm kann diese Routen aufrufen. In JavaScript sollte man etalon/client verwenden, das auch die Beweise prüft.',
-    'Qualquer programa pode chamar estas rotas. Em JavaScript use etalon/client, que também verifica as provas.',
+    'Jedes Programm kann diese Routen aufrufen. In JavaScript sollte man etalon/client verwenden, das auch die Beweise prüft. Die Routen sind auf Englisch beschrieben.',
+    'Qualquer programa pode chamar estas rotas. Em JavaScript use etalon/client, que também verifica as provas. As rotas são descritas em inglês.',
   ],
   parameter: ['Parameter', 'Parameter', 'Parâmetro'],
   example: ['Example', 'Beispiel', 'Exemplo'],
@@ -342,4 +342,24 @@ export const NETWORK = {
     'Isto não se resolve sozinho. Recupere uma pasta de dados intacta, ou peça às organizações que iniciem uma nova vista com etalon recovery.',
   ],
   replicaAdvises: ['The replica reports:', 'Die Replik meldet (auf Englisch):', 'A réplica informa (em inglês):'],
+  'advice-twin': [
+    'Another process is using this replica’s key. Stop both, and start only the one whose data folder was used last.',
+    'Ein anderer Prozess verwendet den Schlüssel dieser Replik. Beenden Sie beide, und starten Sie nur den, dessen Datenordner zuletzt verwendet wurde.',
+    'Outro processo está usando a chave desta réplica. Pare os dois e inicie só aquele cuja pasta de dados foi usada por último.',
+  ],
+  'advice-strangers': [
+    'Compare the network id and the release of all replicas.',
+    'Vergleichen Sie Netzkennung und Release aller Repliken.',
+    'Compare o identificador da rede e a versão de todas as réplicas.',
+  ],
+  'advice-disk': [
+    'Check this replica’s disk, which does not respond.',
+    'Prüfen Sie den Datenträger dieser Replik. Er antwortet nicht.',
+    'Verifique o disco desta réplica, que não responde.',
+  ],
+  'advice-unheard': [
+    'This observer hears too few voters. Check that the organizations have approved it, and that it can reach the voters.',
+    'Dieser Beobachter hört zu wenige abstimmende Repliken. Prüfen Sie, ob die Organisationen ihn zugelassen haben und ob er die Repliken erreicht.',
+    'Este observador ouve poucas réplicas votantes. Verifique se as organizações o aprovaram e se ele consegue alcançá-las.',
+  ],
 } as const

@@ -127,7 +127,7 @@ export const REGISTER = {
   certificateNumber: ['Certificate', 'Bescheinigung', 'Certificado'],
   repairer: ['Repairer', 'Instandsetzer', 'Oficina'],
   entryNumber: ['Entry', 'Eintrag', 'Entrada'],
-  entryWithdrawn: ['withdrawn', 'zurückgenommen', 'anulada'],
+  entryWithdrawn: ['withdrawn', 'zurück\u00adgenommen', 'anulada'],
   withdrawsEntry: [
     'entry {entry} no longer counts',
     'Eintrag {entry} gilt nicht mehr',
@@ -155,7 +155,7 @@ export const REGISTER = {
   'event-passed': ['passed', 'Prüfung bestanden', 'aprovado'],
   'event-rejected': ['rejected', 'Prüfung nicht bestanden', 'reprovado'],
   'event-repaired': ['repaired', 'instand gesetzt', 'reparado'],
-  'event-withdrawn': ['entry withdrawn', 'Eintrag zurückgenommen', 'entrada anulada'],
+  'event-withdrawn': ['entry withdrawn', 'Eintrag zurück\u00adgenommen', 'entrada anulada'],
   printSticker: ['Print a sticker', 'Aufkleber drucken', 'Imprimir uma etiqueta'],
   scanForStatus: [
     'May this instrument be used? Scan to find out.',

@@ -1,9 +1,11 @@
 import { expect, it, vi } from 'vitest'
+import { atLeast } from '../../../src/sealed/contracts/measuring/algorithms/brake-rules.js'
 
 vi.stubGlobal('navigator', { language: 'de-DE' })
 const { isBinary, numberText, stringText, unitOf } = await import('../../../dashboard/src/field-values.js')
 const { formatQuantity } = await import('../../../dashboard/src/quantity.js')
 const { translator } = await import('../../../dashboard/src/texts.js')
+const { demandText } = await import('../../../dashboard/src/demand.js')
 
 const spaced = (text: string) => text.replaceAll('\u00a0', ' ')
 
@@ -33,4 +35,16 @@ it('versions, ids and sentences stay as they are', () => {
   expect(long.map(isBinary)).toEqual([true, false, false])
   const text = translator({ it: ['', '{count} {count|Zeile|Zeilen}, Antrag {id}', ''] })
   expect(text('it', { count: 1_519, id: 1_519 })).toBe('1.519 Zeilen, Antrag 1519')
+})
+
+it.each([
+  [atLeast('efficiency', 1n, 2n, 58).demand, 'mindestens 58 %'],
+  ['at most 25 %', 'höchstens 25 %'],
+  [
+    'the speed differs from the reference by at most 3.00 km/h',
+    'die Geschwindigkeit weicht um höchstens 3,00 km/h von der Referenz ab',
+  ],
+  ['at most 1.5 % of the load', 'at most 1.5 % of the load'],
+])('a rule that demands "%s" reads "%s"', (demand, text) => {
+  expect(demandText(demand)).toBe(text)
 })
