@@ -37,7 +37,7 @@ export const NETWORK = {
   ],
   verifyWithoutSignIn: [
     'Verify a receipt without signing in',
-    'Eine Quittung ohne Anmeldung prüfen',
+    'Einen Beleg ohne Anmeldung prüfen',
     'Verificar um recibo sem entrar',
   ],
   finalizing: [
@@ -117,7 +117,7 @@ export const NETWORK = {
   clockAhead: ['clock {ms} ms ahead', 'Uhr {ms} ms voraus', 'relógio {ms} ms adiantado'],
   clockBehind: ['clock {ms} ms behind', 'Uhr {ms} ms zurück', 'relógio {ms} ms atrasado'],
   waiting: ['Pending transactions', 'Wartend', 'Em espera'],
-  latency: ['Time to receipt', 'Zeit bis zur Quittung', 'Tempo até o recibo'],
+  latency: ['Time to receipt', 'Zeit bis zum Beleg', 'Tempo até o recibo'],
   latencyNote: ['99 % within {ms} ms', '99 % in höchstens {ms} ms', '99 % em até {ms} ms'],
   latencyNone: [
     'no submissions in the last minute',
