@@ -2,6 +2,7 @@ import type { JSX } from 'preact'
 import { useEffect, useErrorBoundary } from 'preact/hooks'
 import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
 import type { NodeStatus } from '../../src/node/api/responses.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
 import { useAddress } from './address.js'
 import { formatTime } from './format.js'
 import { type Live, needsSignIn, useCurrent, useLive } from './live.js'
@@ -28,7 +29,7 @@ import { StatePage } from './pages/state.js'
 import { TransactionPage } from './pages/transaction.js'
 import { Header } from './parts/header.js'
 import { Verdict } from './parts/verdict.js'
-import { entries } from './replica.js'
+import { entries, get } from './replica.js'
 import { t } from './texts.js'
 
 const isHeight = (text: string): boolean => /^\d{1,15}$/.test(text)
@@ -77,18 +78,21 @@ const NAMES_MS = 60_000
 /** A replica in trouble may still give its status, so the pages wait only this long for the names. */
 const NAMES_WAIT_MS = 10_000
 
+/** Somebody who has not signed in may read only the genesis, which names the founders. */
+async function loadNames(isSignedOut: boolean): Promise<void> {
+  if (isSignedOut) return setNames((await get<Genesis>('genesis')).organizations)
+  setNames((await entries<OrganizationRecord>('identity/organizations/')).map(({ value }) => value))
+}
+
 /** Loads the organizations' names. Returns whether the first attempt has ended. After a failure, pages show ids. */
 function useNames(status: NodeStatus | undefined): boolean {
-  const mayRead = status !== undefined && !needsSignIn(status)
+  const isSignedOut = status && needsSignIn(status)
   const load = async (): Promise<boolean> => {
-    if (!mayRead) return false
-    const loaded = entries<OrganizationRecord>('identity/organizations/').then((all) =>
-      setNames(all.map(({ value }) => value)),
-    )
-    await Promise.race([loaded, new Promise((resolve) => setTimeout(resolve, NAMES_WAIT_MS))])
+    if (isSignedOut === undefined) return false
+    await Promise.race([loadNames(isSignedOut), new Promise((resolve) => setTimeout(resolve, NAMES_WAIT_MS))])
     return true
   }
-  const { data, error } = useCurrent(load, mayRead, NAMES_MS)
+  const { data, error } = useCurrent(load, isSignedOut, NAMES_MS)
   return data === true || error !== undefined
 }
 
@@ -114,7 +118,7 @@ function Page(properties: {
   if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
   const isSignedOut = needsSignIn(status)
   if (isSignedOut && page !== 'instrument') return <SignInPage />
-  if (!isSignedOut && !hasNames && isReachable) return <p class="note">{t('loading')}</p>
+  if (!hasNames && isReachable) return <p class="note">{t('loading')}</p>
   // An instrument's page begins with its answer, which includes the notices below.
   if (page === 'instrument') return PAGES[page]?.(live, argument, status)
   return (

@@ -75,6 +75,7 @@ describe.skipIf(!isInstalled)("without signing in, an instrument's page", () => 
     ])
     expect(await history.locator('s').last().textContent()).toContain('Repairer nmi::R; Seals R-7')
     expect(await history.textContent()).toMatch(/Error -2\.10\s%/)
+    expect(await history.textContent()).toContain(network.genesis.organizations[0].name)
     expect(await page.locator('h2').allTextContents()).toEqual(['Instrument', 'Open cases', 'History'])
     expect([await overflowing(page), await violations(page)]).toEqual([[], []])
   })
