@@ -1,6 +1,6 @@
 import cors from '@fastify/cors'
 import rateLimit from '@fastify/rate-limit'
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import { PROBES } from './health.js'
 import { type ApiModules, type ApiOptions, clientNamed } from './modules.js'
@@ -13,20 +13,40 @@ import { RequestCounts } from './request-counts.js'
  */
 export const REQUESTS_PER_SECOND_MAX = 2_000
 
+const WINDOW_MS = 1_000
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Counts further requests against this client's rate limit. Returns whether it is still below the limit. */
+    charge(requests: number): boolean
+  }
+}
+
 /** Sets up per-client rate limiting and CORS. */
 export async function registerAccess(app: FastifyInstance, options: ApiOptions, modules: ApiModules): Promise<void> {
   const { origins = [], requestsPerSecond = REQUESTS_PER_SECOND_MAX } = options
   // Without CORS headers, browsers do not let pages from other origins read a response.
   if (origins.length > 0)
     await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after', STALE_HEADER, STALE_CODE_HEADER] })
+  const counts = new RequestCounts()
+  const nameOf = (request: FastifyRequest): string | undefined => clientNamed(modules, request.headers.authorization)
+  const max = (request: FastifyRequest): number => modules.quotaOf?.(nameOf(request) ?? '') ?? requestsPerSecond
+  const keyGenerator = (request: FastifyRequest): string => nameOf(request) ?? `address ${request.ip}`
+  app.decorateRequest('charge', function (requests: number) {
+    return counts.add(keyGenerator(this), requests, WINDOW_MS).current < max(this)
+  })
   await app.register(rateLimit, {
-    timeWindow: 1_000,
-    store: RequestCounts,
+    timeWindow: WINDOW_MS,
+    // The library instantiates the store itself.
+    store: class {
+      incr = counts.incr.bind(counts)
+      child = () => counts.child()
+    },
     // Exempt health probes, or a supervisor would restart the replica whenever clients at its address used up the
     // limit.
     allowList: (request) => PROBES.includes(request.routeOptions.url ?? ''),
-    max: (request) => modules.quotaOf?.(clientNamed(modules, request.headers.authorization) ?? '') ?? requestsPerSecond,
-    keyGenerator: (request) => clientNamed(modules, request.headers.authorization) ?? `address ${request.ip}`,
+    max,
+    keyGenerator,
     errorResponseBuilder: (_request, { max, ttl }) =>
       new ProblemError('api/too-many-requests', `more than ${max} requests per second`, ttl),
   })

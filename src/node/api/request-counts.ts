@@ -14,15 +14,20 @@ export class RequestCounts implements FastifyRateLimitStore {
   readonly #windows = new Map<string, Window>()
 
   incr(client: string, done: (error: null, state: { current: number; ttl: number }) => void, windowMs: number): void {
+    done(null, this.add(client, 1, windowMs))
+  }
+
+  /** Counts requests. Returns the client's count in its current window, and the time until that ends. */
+  add(client: string, requests: number, windowMs: number): { current: number; ttl: number } {
     const nowMs = performance.now()
     for (const [key, { endMs }] of this.#windows) {
       if (endMs > nowMs) break
       this.#windows.delete(key)
     }
     const window = this.#windows.get(client) ?? { endMs: nowMs + windowMs, count: 0 }
-    window.count += 1
+    window.count += requests
     this.#windows.set(client, window)
-    done(null, { current: window.count, ttl: Math.ceil(window.endMs - nowMs) })
+    return { current: window.count, ttl: Math.ceil(window.endMs - nowMs) }
   }
 
   child(): RequestCounts {
