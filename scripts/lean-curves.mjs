@@ -35,6 +35,8 @@ const MESSAGES =
 /** A plugin for the client's browser build, which only signs and verifies. The removed functions throw if called. */
 export const leanCurves = {
   name: 'lean-curves',
+  /** base/crypto/ecdsa.ts parses DER itself, and passes only r || s to the curves. @param {string} id */
+  load: (id) => (id.endsWith('/@noble/curves/abstract/der.js') ? 'export let DER, DERErr' : undefined),
   /** @type {(code: string, id: string) => string | undefined} */
   transform(code, id) {
     if (!id.includes('/@noble/')) return undefined

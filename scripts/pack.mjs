@@ -121,7 +121,11 @@ async function client() {
     await onlyErrorsOf(draft),
     onlyMessagesOf(draft),
   ]
-  const browser = await bundle('browser.js', 'browser.js', { minify: true, plugins })
+  const browser = await bundle('browser.js', 'browser.js', {
+    minify: true,
+    plugins,
+    optimization: { inlineConst: { mode: 'all', pass: 3 } },
+  })
   // Each module of a package repeats its notice.
   const path = join(out, 'browser.js')
   const code = readFileSync(path, 'utf8')
