@@ -72,4 +72,23 @@ describe('byApproval', () => {
     expect(pages.map((it) => it.instruments.length)).toEqual(limit === 1 ? [0, 0, 1, 1, 0] : [0, 0, 2])
     expect(pages.reduce((sum, it) => sum + it.withoutApproval, 0)).toBe(count / kinds.length + 1)
   })
+
+  it('returns 20,000 instruments in three pages from 2.4.0 on', async () => {
+    const chain = switched()
+    chain.switchTo('2.4.0')
+    const record = chain.stored()
+    const ids = Array.from({ length: 20_000 }, (_, i) => `a-${String(i).padStart(5, '0')}`)
+    for (const instrument of ids) {
+      const value = canonicalBytes({ ...record, instrument, approval, serial: `1ESY11${instrument}` })
+      chain.state.apply([{ key: `pki/instruments/${instrument}`, value }])
+    }
+    const pages = await pagesOf(chain)
+    expect(pages.length).toBe(3)
+    expect(pages.flatMap((it) => it.instruments.map(({ instrument }) => instrument))).toEqual([
+      ...ids,
+      'old-1',
+      'old-2',
+    ])
+    expect((await pagesOf(chain, 9_000)).map((it) => it.instruments.length)).toEqual([9_000, 9_000, 2_002])
+  })
 })

@@ -7,6 +7,7 @@ import {
 } from '../../../src/apps/records/index.js'
 import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
 import { formatTime } from '../format.js'
+import { nameWithId } from '../names.js'
 import type { Origin } from '../origin.js'
 import { formatQuantity } from '../quantity.js'
 import { t } from '../verify-texts.js'
@@ -64,7 +65,9 @@ export function BatchRecord(properties: {
       <Card title={t('notProvenTitle')}>
         <ul>
           <li>{t('recordTruth')}</li>
-          {'counter' in verdict && <li>{t('recordCounterUnchecked', { organization: verdict.organization })}</li>}
+          {'counter' in verdict && (
+            <li>{t('recordCounterUnchecked', { organization: nameWithId(verdict.organization) })}</li>
+          )}
           <li>
             <Prose
               text={knownAtHeight === null ? t('recordKeyUnknown') : t('knownByReceipt', { height: knownAtHeight })}

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
+import type { CoreClient, VerifiedReceipt } from '../../client/index.js'
 import {
   changesInSignedOrder,
   FIRMWARE_FORMATS,
@@ -9,7 +9,7 @@ import {
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
 import type { JudgedRecord } from '../records/index.js'
-import { readCorrectedRecord } from '../records/index.js'
+import { readCorrectedRecord, recordChain } from '../records/index.js'
 
 /** Compares the firmware versions in anchored records. Only a transaction's content has them, not its receipt. */
 
@@ -34,32 +34,63 @@ export async function anchoredFirmware(
   if (wanted.length < 2) return { changes: [], notCompared: 0 }
   const read: Anchored[] = []
   for (let start = 0; start < wanted.length; start += READS_AT_ONCE) {
-    const part = wanted.slice(start, start + READS_AT_ONCE).map((it) => readAnchored(client, instrument, it))
+    const part = wanted
+      .slice(start, start + READS_AT_ONCE)
+      .map(({ receipt }) => readAnchored(client, instrument, receipt.transaction))
     read.push(...(await Promise.all(part)).filter((it) => it !== undefined))
     // The newest records are the last to be pruned. If none of them can be read, the older ones cannot be either.
     if (read.length === 0) break
   }
-  const changes = changesInSignedOrder(read.toReversed()).map(([{ transaction }, change]) => ({
-    ...change,
-    transaction,
-  }))
-  return { changes, notCompared: wanted.length - read.length }
+  return { changes: changesOf(read.toReversed()), notCompared: wanted.length - read.length }
+}
+
+/** A record that the caller has just anchored. */
+export interface SentRecord {
+  readonly record: FirmwareRecord['record']
+  readonly receipt: VerifiedReceipt
+}
+
+/** Compares new records with each other, and with the one before them, if the caller may read that. */
+export async function newFirmware(
+  client: CoreClient,
+  instrument: string,
+  sent: readonly SentRecord[],
+): Promise<AnchoredFirmware> {
+  const own = sent.flatMap(({ record, receipt }) => parsed(instrument, record, receipt.transaction) ?? [])
+  const [place] = sent[0]?.receipt.events.flatMap((it) => placeIn(instrument, it) ?? []) ?? []
+  const before = own.length > 0 && place?.previous ? await readAnchored(client, instrument, place.previous) : undefined
+  return { changes: changesOf(before === undefined ? own : [before, ...own]), notCompared: 0 }
+}
+
+const placeIn = (instrument: string, { name, data }: VerifiedReceipt['events'][number]) =>
+  recordChain(instrument).place(name, data as Readonly<Record<string, unknown>>)
+
+/** @param records oldest first */
+const changesOf = (records: readonly Anchored[]): AnchoredFirmware['changes'] =>
+  changesInSignedOrder(records).map(([{ transaction }, change]) => ({ ...change, transaction }))
+
+function parsed(
+  instrument: string,
+  { format, message }: SentRecord['record'],
+  transaction: string,
+): Anchored | undefined {
+  if (!FIRMWARE_FORMATS.includes(format)) return undefined
+  // Any curve will do, because the contract has already verified the signature.
+  const signed = readCorrectedRecord('p256', { format: format as RecordFormat, message, instrument })
+  return isProblem(signed) ? undefined : { record: { format, message }, signed, transaction }
 }
 
 async function readAnchored(
   client: CoreClient,
   instrument: string,
-  { data, receipt: { transaction } }: JudgedRecord,
+  transaction: string,
 ): Promise<Anchored | undefined> {
   try {
-    const { message } = (await client.content(transaction)).args as { readonly message?: unknown }
-    if (typeof message !== 'string') return undefined
-    const record = { format: data.format as RecordFormat, message }
-    // Any curve will do, because the contract has already verified the signature.
-    const signed = readCorrectedRecord('p256', { ...record, instrument })
-    return isProblem(signed) ? undefined : { record, signed, transaction }
+    const { args } = await client.content(transaction)
+    const { format, message } = (args ?? {}) as { readonly format: string; readonly message?: unknown }
+    return typeof message === 'string' ? parsed(instrument, { format, message }, transaction) : undefined
   } catch (error) {
-    // The content may be pruned, or closed to this reader. The records are listed anyway.
+    // The content may be pruned, or closed to this reader. The records are listed or anchored anyway.
     if (error instanceof EtalonError) return undefined
     throw error
   }

@@ -1,4 +1,3 @@
-import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CoreClient } from '../../client/index.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
@@ -6,6 +5,7 @@ import type { ApprovalRecord } from '../../contracts/pki/records.js'
 import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.js'
 import { verifiedUntilMs } from '../../metrology/rules/pki/legal-life.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { instrumentPages } from './instrument-pages.js'
 import { Registry } from './lists/registry.js'
 import { listRegister } from './register-list.js'
 
@@ -30,7 +30,7 @@ interface Page extends ApprovedInstruments {
   readonly next: string | null
 }
 
-type PageReader = (after: string | undefined) => Promise<Page>
+type PageReader = (position: { readonly after?: string }) => Promise<Page>
 
 /** @param minHeight minimum height of every read, so that a lagging replica cannot leave out instruments */
 export async function instrumentsOfApproval(
@@ -69,9 +69,7 @@ async function withoutKeys(client: CoreClient, approval: string, minHeight: Heig
 async function withKeys(client: CoreClient, record: ApprovalRecord, minHeight: Height): Promise<ApprovedInstruments> {
   const { approval } = record
   try {
-    return await allPages((after) =>
-      client.query('pki', 'byApproval', { approval, ...defined({ after }) }, { minHeight }),
-    )
+    return await allPages((position) => client.query('pki', 'byApproval', { approval, ...position }, { minHeight }))
   } catch (error) {
     if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
     return await allPages(scanning(client, record, minHeight))
@@ -81,21 +79,18 @@ async function withKeys(client: CoreClient, record: ApprovalRecord, minHeight: H
 async function allPages(read: PageReader): Promise<ApprovedInstruments> {
   const instruments: ApprovedInstrument[] = []
   let withoutApproval = 0
-  let after: string | undefined
-  do {
-    const page = await read(after)
+  for await (const page of instrumentPages(read)) {
     instruments.push(...page.instruments)
     withoutApproval += page.withoutApproval
-    after = page.next ?? undefined
-  } while (after !== undefined)
+  }
   return { instruments, withoutApproval }
 }
 
 /** Builds the pages from older queries, because versions before 2.3.0 lack `byApproval`. */
 function scanning(client: CoreClient, { approval, type, manufacturer }: ApprovalRecord, minHeight: Height): PageReader {
   const registry = new Registry(client, minHeight, new AbortController().signal)
-  return async (after) => {
-    const page = await client.query('pki', 'instruments', { limit: PAGE_MAX, ...defined({ after }) }, { minHeight })
+  return async (position) => {
+    const page = await client.query('pki', 'instruments', { limit: PAGE_MAX, ...position }, { minHeight })
     // An instrument can name an approval only if its type and manufacturer match.
     const candidates = page.filter((it) => it.type === type && it.organization === manufacturer)
     const records = (await registry.records(candidates.map((it) => it.instrument))).filter((it) => it !== null)

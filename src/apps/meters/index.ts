@@ -1,6 +1,6 @@
 /** Reads and submits lists of instruments, reads interval data, and checks billing runs. */
 
-export { type AnchoredFirmware, anchoredFirmware } from './anchored-firmware.js'
+export { type AnchoredFirmware, anchoredFirmware, newFirmware, type SentRecord } from './anchored-firmware.js'
 export { instrumentsOfApproval } from './approval-instruments.js'
 export { demandAnchored, demandSigned, provenReceipt, readRecords } from './batch-file.js'
 export { BILL_RESULTS } from './billing/check.js'

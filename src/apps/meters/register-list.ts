@@ -6,6 +6,7 @@ import type { CoreClient } from '../../client/index.js'
 import { LEGAL_STATUSES, type StatusCounts } from '../../metrology/rules/pki/legal-status.js'
 import type { RegisterRow } from '../../metrology/rules/pki/register-row.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { instrumentPages } from './instrument-pages.js'
 
 /** Lists instruments by their legal status, through all pages of the `register` query. */
 
@@ -49,17 +50,18 @@ export async function listRegister(
   const instruments: RegisterRow[] = []
   const counts = Object.fromEntries(LEGAL_STATUSES.map((it) => [it, 0])) as StatusCounts
   let due = 0
-  for (let position = {}; ;) {
+  const pages = instrumentPages((position) => {
     const room = { limit: Math.min(limit - instruments.length, PAGE_ROWS_MAX), countAll: true }
-    const page = await client
+    return client
       .query('pki', 'register', { ...selection, ...room, ...position }, { minHeight })
       .catch(explainOlderVersion)
+  })
+  for await (const page of pages) {
     instruments.push(...page.instruments)
     for (const status of LEGAL_STATUSES) counts[status] += page.counts[status]
     due += page.due
-    if (page.next === null) return { instruments, counts, due }
-    position = { after: page.next }
   }
+  return { instruments, counts, due }
 }
 
 function explainOlderVersion(error: unknown): never {

@@ -16,13 +16,11 @@ import { type Deployment, deployments, type Takeover, takeovers } from '../../co
 import { type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.js'
 import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.js'
 import type { Height } from '../../protocol/types/index.js'
+import { readEach } from '../common/read-each.js'
 import type { ContractFacts, Facts } from './facts.js'
 import { isKnownChange } from './summary.js'
 
 type Client = Pick<CoreClient, 'height' | 'light' | 'state'>
-
-/** Number of proposals that are requested at once. */
-const READS_AT_ONCE = 8
 
 /**
  * Reads proposals, and the state that they would change, with proofs. No answer may be older than the newest block that
@@ -50,9 +48,7 @@ export class ProvenProposals {
   async list(which: 'all' | 'open'): Promise<readonly ProposalRecord[]> {
     const { open, proposals } = await this.#register()
     const ids = which === 'open' ? open.map(({ id }) => id) : Array.from({ length: proposals }, (_, id) => id)
-    const found: (ProposalRecord | undefined)[] = []
-    for (let at = 0; at < ids.length; at += READS_AT_ONCE)
-      found.push(...(await Promise.all(ids.slice(at, at + READS_AT_ONCE).map((id) => this.proposal(id)))))
+    const found = await readEach(ids, (id) => this.proposal(id))
     return found.filter((it) => it !== undefined)
   }
 

@@ -36,6 +36,6 @@ export {
   statedKey,
 } from './offline/signatures.js'
 export { entitlementOf, instrumentStateKey } from './pki.js'
-export { anchoredRecords } from './records.js'
+export { anchoredRecords, recordChain } from './records.js'
 export { canBeWithin, isDated, type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.js'
 export { type ApprovalNotice, approvalNotice, type UncheckedApproval } from './type-approval.js'

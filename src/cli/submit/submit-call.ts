@@ -83,7 +83,16 @@ export async function submitCall(
 ): Promise<void> {
   const { client, submit } = journallingSubmitter(options)
   refuseExisting(options.out)
-  const receipt = await submit(contract, method, args)
+  await printOutcome(client, await submit(contract, method, args), options, text)
+}
+
+/** Like `printReceipt`, but also looks up why a contract failed. */
+export async function printOutcome(
+  client: EtalonClient,
+  receipt: VerifiedReceipt,
+  options: SubmitOptions & OwnFields,
+  text?: (receipt: VerifiedReceipt) => string | undefined,
+): Promise<void> {
   const isFault = receipt.code === 'runtime/contract-fault'
   const cause = isFault ? await causeOfFault(options.up ?? UP_FOLDER, receipt.transaction) : undefined
   printReceipt(client, receipt, { ...options, cause }, text)
@@ -91,25 +100,29 @@ export async function submitCall(
 
 /**
  * Returns a client and a `submit` function. If an identical earlier command was interrupted, `submit` resumes its
- * transaction instead of sending a new one.
+ * transaction instead of sending a new one. `submitEarlier` is for a call that another one follows, so it saves the
+ * round trip in which later commands are guaranteed to see the call.
  */
 export function journallingSubmitter(options: SubmitOptions) {
   const { client, endpoints, submitter, urls } = submittingClient(options)
   const { identity } = submitter
   const member = 'signer' in identity ? identity.signer.publicKey : identity.client
-  const submit = async (contract: string, method: string, args: unknown, intent = args): Promise<VerifiedReceipt> => {
+  const submitEarlier = (contract: string, method: string, args: unknown, intent = args): Promise<VerifiedReceipt> => {
     const encode = async (): Promise<EncodedTransaction> => {
       const transaction = await client.encode(contract, method, args)
       sayClock(client.clockAheadMs)
       return transaction
     }
     const caller = [toHex(client.light.networkId), identity.organization, member]
-    const receipt = await submitOnce(client, [...caller, contract, method, intent], encode, say)
+    return submitOnce(client, [...caller, contract, method, intent], encode, say)
+  }
+  const submit: typeof submitEarlier = async (...call) => {
+    const receipt = await submitEarlier(...call)
     const [read] = endpoints
     if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
     return receipt
   }
-  return { client, submit }
+  return { client, submit, submitEarlier }
 }
 
 /**

@@ -2195,7 +2195,7 @@ export interface PkiQueries {
     readonly status: KeyStatus
   }[]
 
-  /** The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval. */
+  /** undefined */
   byApproval(args: { readonly approval: string; readonly limit?: number; readonly after?: string }): {
     readonly instruments: readonly {
       readonly instrument: string

@@ -503,6 +503,22 @@ describe('records', () => {
       coverage: { firmwareNotCompared: 0 },
     })
   })
+  it("get that notice within one file, without reading the file's records back", async () => {
+    const path = instrumentKey('firmwares', 'P-256')
+    await alive('m-fws', path)
+    const records = ['1.0', '1.0', '2.0', '2.0'].map((MF, i) => {
+      const payload = JSON.stringify({ FV: '1.0', PG: `F${i + 1}`, MF, RD: [] })
+      const SD = sign('sha256', Buffer.from(payload), readFileSync(path)).toString('hex')
+      return `OCMF|${payload}|${JSON.stringify({ SD })}`
+    })
+    writeFileSync(at('m-fws.txt'), records.join('\n'))
+    const requests = vi.spyOn(globalThis, 'fetch')
+    const { exit, stderr } = await by('nmi', 'anchor', 'm-fws', `@${at('m-fws.txt')}`)
+    const paths = requests.mock.calls.map(([url]) => new URL(url).pathname)
+    requests.mockRestore()
+    expect([exit, stderr]).toEqual([0, expect.stringContaining('changed from "1.0" to "2.0" at counter 3')])
+    expect(paths.filter((it) => it.startsWith('/v1/transactions'))).toEqual(records.map(() => '/v1/transactions'))
+  })
   it('get a valid receipt, which becomes invalid once a newer proof shows a backdated revocation', async () => {
     const key = instrumentKey('late', 'P-256')
     await alive('m-7', key)

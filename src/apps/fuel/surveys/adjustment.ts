@@ -55,13 +55,15 @@ export function adjust(all: readonly Series[]): Adjusted {
     { weight: number; deviation: number; variance: number; slope: number; exposure: number }
   >()
   for (const alike of Map.groupBy(all, ({ observations }) => observations[0]?.isSaturated).values()) {
-    const samples = alike.map(sampleOf)
-    const width = samples[0]?.features[0]?.length ?? 0
+    // The other parts of a sample take far more memory, so they are computed again for one vehicle at a time.
+    const samples = alike.values().map(sampleOf).map(forRegression).toArray()
+    const width = featuresOf(alike[0]?.observations ?? [])[0]?.length ?? 0
     const { fleet, vehicles, spread } = regress(samples, width)
     const byMember = Map.groupBy(samples, ({ member }) => member)
     // Sensitivity of each station's correction to the fleet-wide coefficients.
     const gradients = new Map<Place, number[]>()
-    for (const [i, { vehicle, observations, features, visits, member }] of samples.entries()) {
+    for (const [i, series] of alike.entries()) {
+      const { vehicle, observations, features, visits, member } = sampleOf(series)
       const { coefficients, covariance, noise } = vehicles[i] as VehicleFit
       const cars = member === undefined ? 1 : (byMember.get(member)?.length ?? 1)
       const unmatched = new Map<Place, number>()
@@ -101,6 +103,8 @@ export function adjust(all: readonly Series[]): Adjusted {
   }
   return { series: adjusted, corrections }
 }
+
+const forRegression = ({ rows, freedom, member }: Sample): Sample => ({ rows, freedom, member })
 
 function meanOf(vectors: readonly Vector[]): Vector {
   const mean = zeros(vectors[0]?.length ?? 0)

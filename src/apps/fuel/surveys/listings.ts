@@ -1,3 +1,4 @@
+import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { CoreClient, VerifiedReceipt } from '../../../client/index.js'
 import { LISTED_STATIONS_MAX } from '../../../contracts/fuel/v1-1/list.js'
@@ -30,17 +31,35 @@ export async function featuresOf(client: CoreClient, station: string) {
   return { hasDates: 'failedInspection' in answer, hasPumps: 'pumps' in answer }
 }
 
-/** @throws EtalonError `fuel/unknown-register` */
-export async function readListings(client: CoreClient, region: string): Promise<StationListing[]> {
+/** Number of parts of a region's list that are read at the same time. */
+const PARTS = 8
+
+/**
+ * Returns a region's list, in the ledger's order.
+ * @param known stations that are probably listed. The list is split at some of them, and its parts are read together
+ * @throws EtalonError `fuel/unknown-register`
+ */
+export async function readListings(
+  client: CoreClient,
+  region: string,
+  known: readonly string[] = [],
+): Promise<StationListing[]> {
+  const sorted = [...new Set(known)].filter((it) => it.startsWith(`${region}/`)).sort()
+  const step = Math.ceil(sorted.length / PARTS)
+  const ends = sorted.filter((_, at) => at > 0 && at % step === 0)
+  const parts = await Promise.all([undefined, ...ends].map((after, at) => readPart(client, region, after, ends[at])))
+  // A part whose last station is not listed has continued to the end of the list.
+  const last = parts.findIndex((part, at) => at === ends.length || part.at(-1)?.station !== ends[at])
+  return parts.slice(0, last + 1).flat()
+}
+
+async function readPart(client: CoreClient, region: string, first?: string, end?: string): Promise<StationListing[]> {
   const listings: StationListing[] = []
   for (;;) {
-    const after = listings.at(-1)?.station
-    const { stations } = await client.query(
-      'fuel',
-      'listedStations',
-      after === undefined ? { region } : { region, after },
-    )
-    if (stations.length === 0) return listings
+    const after = listings.at(-1)?.station ?? first
+    const { stations } = await client.query('fuel', 'listedStations', { region, ...defined({ after }) })
+    const count = stations.findIndex(({ station }) => station === end) + 1
+    if (count > 0 || stations.length === 0) return [...listings, ...stations.slice(0, count)]
     listings.push(...stations)
   }
 }

@@ -16,6 +16,7 @@ import { digestAfter } from '../../../contracts/fuel/v1-1/report.js'
 import { sinceMsOf } from '../../../contracts/fuel/v1-2/standing.js'
 import { unreadable } from '../../../node/files/bounded-file.js'
 import type { Say } from '../../common/progress.js'
+import { readEach } from '../../common/read-each.js'
 import { logNameOf } from '../readers/logs/level-log.js'
 import type { Place } from '../readers/places.js'
 import { READING } from '../readers/reading.js'
@@ -59,8 +60,10 @@ export interface Computed {
   readonly unmatched: readonly StationResult[]
 }
 
-function compute({ refuels }: Statement, report: ReportFile, listings: readonly StationListing[]): Computed {
-  const { results, placesOf, unmatched } = resultsOf(refuels, report)
+function withListings(
+  { results, placesOf, unmatched }: ReturnType<typeof resultsOf>,
+  listings: readonly StationListing[],
+): Computed {
   const listed = new Map(listings.map((listing) => [listing.station, listing]))
   const matcher = new Matcher(listings)
   const published = results.map((result) => {
@@ -165,7 +168,7 @@ export async function prepareReport(client: CoreClient, given: readonly string[]
     ...(pumpsSince.length > 0 && { pumpsSince }),
     salt: '',
   }
-  const { published, unmatched } = compute(statement, report, listings)
+  const { published, unmatched } = withListings(resultsOf(statement.refuels, report), listings)
   matches.write(new Set([...published.flatMap(({ places }) => places), ...unmatched.map(({ place }) => place)]))
   const replace = hasDates && options.replace === true
   const warnings = warningsOf(
@@ -241,13 +244,17 @@ export async function repeatReport(
   const statement = await readStatement(ordered, optionsOf(report, given))
   if (!calculationsFor(statement.refuels).includes(report.calculation))
     return failed('the report names a calculation that does not apply to its files')
-  const computed = compute(statement, report, await readListings(client, report.region))
-  const results = computed.published.map(({ result }) => result)
+  const found = resultsOf(statement.refuels, report)
+  const { results } = found
   const isSameHead = (['region', 'from', 'to', 'calculation'] as const).every(
     (field) => record[field] === report[field],
   )
   const digest = digestAfter(nativeSuite, record.survey, results.slice(0, record.received))
-  if (!isSameHead || record.digest !== digest) {
+  const isSame = isSameHead && record.digest === digest
+  // The contract has accepted the stations of the published results, so they are valid arguments.
+  const accepted = isSame ? results.slice(0, record.received).map(({ station }) => station) : []
+  const computed = withListings(found, await readListings(client, report.region, accepted))
+  if (!isSame) {
     return {
       ...computed,
       problem: 'the results or the period that the fleet published differ from what its statement gives',
@@ -282,13 +289,13 @@ async function replacedOf(
   record: SurveyRecord,
   results: readonly ReportedResult[],
 ): Promise<string[]> {
-  const replaced = new Set<string>()
-  for (const { station, product } of results) {
+  const replaced = await readEach([...Map.groupBy(results, ({ station }) => station)], async ([station, own]) => {
     const { value } = await client.state(`fuel/${stationEvidence.key(station)}`)
-    const current = (value as StationEvidence | undefined)?.results.find(
-      (it) => it.organization === record.organization && it.product === product,
+    const ofFleet = (value as StationEvidence | undefined)?.results.filter(
+      (it) => it.organization === record.organization,
     )
-    if (current !== undefined && current.survey !== record.survey) replaced.add(station)
-  }
-  return [...replaced]
+    const current = own.flatMap(({ product }) => ofFleet?.find((it) => it.product === product) ?? [])
+    return current.some(({ survey }) => survey !== record.survey) ? [station] : []
+  })
+  return replaced.flat()
 }

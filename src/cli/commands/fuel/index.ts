@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8'
 import { group } from '../../command.js'
 import { importRegister } from './import.js'
 import { pool } from './pool.js'
@@ -9,7 +10,14 @@ import { inspect, withdraw } from './stations.js'
 import { survey } from './survey.js'
 import { verdict } from './verdicts.js'
 
+/**
+ * A survey holds all its rows in memory. By default, the heap would grow to four times their size between two full
+ * collections.
+ */
+const HEAP_GROWTH = '--heap-growing-percent=20'
+
 export const fuel = group('fuel')
+  .hook('preAction', () => setFlagsFromString(HEAP_GROWTH))
   .addCommand(survey)
   .addCommand(pool)
   .addCommand(report)

@@ -1,9 +1,8 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
-import { fieldRecords, readInstrumentSigner } from '../../../apps/meters/index.js'
+import { fieldRecords, newFirmware, readInstrumentSigner, type SentRecord } from '../../../apps/meters/index.js'
 import { formatOf, isContainer } from '../../../apps/records/index.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
-import { FIRMWARE_FORMATS } from '../../../metrology/formats/firmware.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../metrology/formats/frozen/reading.js'
 import { RECORD_FORMATS } from '../../../metrology/rules/pki/any-record.js'
@@ -14,6 +13,7 @@ import {
   type RecordInput,
 } from '../../../metrology/rules/pki/signed-record.js'
 import { recordStatement, timedRecordStatement } from '../../../metrology/rules/pki/statements.js'
+import { refuseExisting } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { addingOptions, collect, command, reading, submitting } from '../../command.js'
 import { recordText } from '../../files/record-file.js'
@@ -21,10 +21,10 @@ import { PART } from '../../files/wrapped-file.js'
 import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
 import { optionalTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
+import { journallingSubmitter, printOutcome, readerOf } from '../../submit/submit-call.js'
 import { READABLE_MESSAGE } from '../../text/receipt-text.js'
 import { approvalOfInstrument, warnOfWithdrawal } from './approval-warnings.js'
-import { sayNewFirmware } from './firmware-notices.js'
+import { sayFirmware } from './firmware-notices.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 import { printOfflineVerdict } from './verify-offline.js'
 
@@ -117,20 +117,21 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
     }
     const named = { instrument, ...defined({ key: keyNumber(options.number) }) }
     for (const args of records) checkPersonalData({ contract: 'pki', method: 'anchor', args }, options)
-    let refused = 0
+    const { client, submit, submitEarlier } = journallingSubmitter(options)
+    refuseExisting(options.out)
+    const anchored: SentRecord[] = []
     for (const record of records) {
+      const send = record === records.at(-1) ? submit : submitEarlier
+      const receipt = await explainingFormat(record.format, () => send('pki', 'anchor', { ...named, ...record }))
+      if (receipt.status === 'done') anchored.push({ record, receipt })
       // Continue with the other records if one is refused, for example because it is already anchored.
-      await explainingFormat(record.format, () => submitCall('pki', 'anchor', { ...named, ...record }, options)).catch(
-        (error: unknown) => {
-          if (!(error instanceof CheckFailed)) throw error
-          refused += 1
-        },
-      )
+      await printOutcome(client, receipt, options).catch((error: unknown) => {
+        if (!(error instanceof CheckFailed)) throw error
+      })
     }
-    if (records.length > 1) say(`${records.length - refused} of ${records.length} records anchored`)
-    if (refused < records.length && records.some(({ format }) => FIRMWARE_FORMATS.includes(format)))
-      await sayNewFirmware(readerOf(options), instrument, records.length - refused)
-    failUnless(refused === 0)
+    if (records.length > 1) say(`${anchored.length} of ${records.length} records anchored`)
+    sayFirmware(await newFirmware(client, instrument, anchored))
+    failUnless(anchored.length === records.length)
   })
 
 /** Signs a record, and prints it as one line for a records file. */

@@ -1,7 +1,7 @@
 import { defaultKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
 import { Limit, PAGE_MAX } from '../../engine/argument-types.js'
-import { defineQuery, type Json, type Method } from '../../engine/contract.js'
+import { defineQuery, type Json, type Method, type QueryContext } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'
 import { object, Type } from '../../engine/type.js'
 import { Approval, Instrument } from '../arguments.js'
@@ -10,7 +10,7 @@ import { approvals, instruments } from '../records.js'
 /** Links instruments to their type approvals, and finds the instruments of an approval. */
 
 /**
- * Maximum number of instruments that one `byApproval` query examines.
+ * Maximum number of instruments that one `byApproval` query of pki 2.3.0 examines.
  * @limit instruments. Beyond the limit: Request the next page.
  */
 export const SCANNED_INSTRUMENTS_MAX = 500
@@ -43,28 +43,53 @@ const rowOf = (record: InstrumentRecord) => ({
   verifiedUntilMs: verifiedUntilMs(record, Number.MAX_SAFE_INTEGER) ?? null,
 })
 
-/** Scans the instruments, because an index would miss those that have had no event since the switch to 2.3.0. */
-export const byApproval = defineQuery({
+export type ApprovalRow = ReturnType<typeof rowOf>
+
+export const BY_APPROVAL = {
   summary:
     'The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval.',
-  args: object({ approval: Approval, limit: Type.Optional(Limit), after: Type.Optional(Instrument) }),
   refusals: ['pki/unknown-approval'],
-  async handler(ctx, { approval, limit = PAGE_MAX, after }) {
-    const { type, manufacturer } = approvals.need(ctx, approval, 'pki/unknown-approval')
-    const rows: ReturnType<typeof rowOf>[] = []
-    let withoutApproval = 0
-    let last = after
-    const pageUpTo = (next: string | null) => ({ instruments: rows, withoutApproval, next })
-    for (let scanned = 0; scanned < SCANNED_INSTRUMENTS_MAX; scanned += PAGE_MAX) {
-      const records = await instruments.list(ctx, { limit: PAGE_MAX, after: last })
-      for (const record of records) {
-        last = record.instrument
-        if (record.approval === null && record.type === type && record.organization === manufacturer) withoutApproval++
-        if (record.approval === approval) rows.push(rowOf(record))
-        if (rows.length === limit) return pageUpTo(last)
-      }
-      if (records.length < PAGE_MAX) return pageUpTo(null)
+} as const
+
+/** The bounds of one page. `isFull` is called once for each row, with the number of rows up to that one. */
+interface PageBounds {
+  readonly scannedMax: number
+  isFull(row: ApprovalRow, count: number): boolean
+}
+
+/** Scans the instruments, because an index would miss those that have had no event since the switch to 2.3.0. */
+export async function pageOfApproval(
+  ctx: QueryContext<'pki/unknown-approval'>,
+  approval: string,
+  after: string | undefined,
+  { scannedMax, isFull }: PageBounds,
+) {
+  const { type, manufacturer } = approvals.need(ctx, approval, 'pki/unknown-approval')
+  const rows: ApprovalRow[] = []
+  let withoutApproval = 0
+  let last = after
+  const pageUpTo = (next: string | null) => ({ instruments: rows, withoutApproval, next })
+  for (let scanned = 0; scanned < scannedMax; scanned += PAGE_MAX) {
+    const records = await instruments.list(ctx, { limit: PAGE_MAX, after: last })
+    for (const record of records) {
+      last = record.instrument
+      if (record.approval === null && record.type === type && record.organization === manufacturer) withoutApproval++
+      if (record.approval !== approval) continue
+      const row = rowOf(record)
+      rows.push(row)
+      if (isFull(row, rows.length)) return pageUpTo(last)
     }
-    return pageUpTo(last ?? null)
-  },
+    if (records.length < PAGE_MAX) return pageUpTo(null)
+  }
+  return pageUpTo(last ?? null)
+}
+
+export const byApproval = defineQuery({
+  ...BY_APPROVAL,
+  args: object({ approval: Approval, limit: Type.Optional(Limit), after: Type.Optional(Instrument) }),
+  handler: (ctx, { approval, limit = PAGE_MAX, after }) =>
+    pageOfApproval(ctx, approval, after, {
+      scannedMax: SCANNED_INSTRUMENTS_MAX,
+      isFull: (_, count) => count === limit,
+    }),
 })

@@ -12,7 +12,7 @@ import { enter, onlyWithKeys, outsideRegisters, retire, transfer } from './entri
 import { storeRevocation } from './history.js'
 import { inspect, repair, withdrawEntry } from './inspections.js'
 import { licenceQueries, license, revokeLicence } from './licences.js'
-import { legalStatus, register } from './queries.js'
+import { byApproval, legalStatus, register } from './queries.js'
 import { refusals } from './refusals.js'
 import { breakSeal, renewSeal, setVerification } from './seals.js'
 import { announcingStatus } from './status.js'
@@ -47,7 +47,7 @@ export const changes = {
     license,
     revokeLicence,
   },
-  queries: { legalStatus, register, ...licenceQueries },
+  queries: { byApproval, legalStatus, register, ...licenceQueries },
   events: {
     'pki/case-closed': 'The suspensions for the `case` of `imposedBy` ended at `sinceMs`.',
     'pki/entered': 'An authority entered an instrument without keys in its register.',

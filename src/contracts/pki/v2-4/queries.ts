@@ -7,14 +7,15 @@ import { encodeCanonical } from '../../engine/canonical.js'
 import { defineQuery } from '../../engine/contract.js'
 import { ANSWER_LENGTH_MAX } from '../../engine/run-query.js'
 import { type ObjectOf, object, Type } from '../../engine/type.js'
-import { Instrument, InstrumentType } from '../arguments.js'
+import { Approval, Instrument, InstrumentType } from '../arguments.js'
 import { instruments } from '../records.js'
+import { type ApprovalRow, BY_APPROVAL, pageOfApproval } from '../v2-3/approvals.js'
 import { Place, Pump, RegisterText } from './arguments.js'
 
 /** Queries for the legal status of one instrument, and of all. */
 
 /**
- * Maximum number of instruments that one `register` query examines.
+ * Maximum number of instruments that one `register` or `byApproval` query examines.
  * @limit instruments. Beyond the limit: Request the next page.
  */
 export const REGISTER_SCAN_MAX = 10_000
@@ -35,6 +36,24 @@ export const legalStatus = defineQuery({
   handler(ctx, { instrument, timeMs, knownAtHeight }) {
     const record = instruments.need(ctx, instrument, 'pki/unknown-instrument')
     return { instrument, timeMs, ...legalStatusAt(record, timeMs, knownAtHeight) }
+  },
+})
+
+export const byApproval = defineQuery({
+  ...BY_APPROVAL,
+  args: object({
+    approval: Approval,
+    limit: Type.Optional(Type.Integer({ minimum: 1, maximum: REGISTER_SCAN_MAX })),
+    after: Type.Optional(Instrument),
+  }),
+  hasLongAnswers: true,
+  handler(ctx, { approval, limit = REGISTER_SCAN_MAX, after }) {
+    let length = 0
+    const isFull = (row: ApprovalRow, count: number): boolean => {
+      length += encodeCanonical(row).length + 1
+      return count === limit || length > ROWS_LENGTH_MAX
+    }
+    return pageOfApproval(ctx, approval, after, { scannedMax: REGISTER_SCAN_MAX, isFull })
   },
 })
 
