@@ -26,14 +26,15 @@ function clientOf(changes: Readonly<Record<string, readonly Event[]>> = {}, end:
   }
   const client: Pick<EtalonClient, 'state' | 'receipt'> = {
     state: async () => ({ height: 9, value: end ?? undefined }),
-    receipt: async (id) => ({ transaction: id, events: receipts[id] ?? [] }) as never,
+    receipt: async (id) => ({ transaction: id, timeMs: 1, events: receipts[id] ?? [] }) as never,
   }
   return client as EtalonClient
 }
 
 async function read(client: EtalonClient): Promise<readonly string[]> {
   const ids: string[] = []
-  for await (const { receipt } of eventsOfChain(client, measuringLog('s'))) ids.push(receipt.transaction)
+  const { key, place } = measuringLog('s')
+  for await (const { receipt } of eventsOfChain(client, { key, place })) ids.push(receipt.transaction)
   return ids
 }
 
@@ -41,6 +42,10 @@ describe('eventsOfChain', () => {
   it("walks back from the chain's head in the state to the first event", async () => {
     expect(await read(clientOf())).toEqual(['c', 'b', 'a'])
     expect(await read(clientOf({}, null))).toEqual([])
+  })
+
+  it('finds several events in one transaction', async () => {
+    expect(await read(clientOf({ c: [event(3, 'b'), event(4, 'c')] }, { counter: 4, last: 'c' }))).toEqual([...'ccba'])
   })
 
   it.each<[string, EtalonClient]>([

@@ -10,8 +10,10 @@ import { verifiedReceipt } from '../../client/calls/verified-receipt.js'
 import type { CoreClient } from '../../client/client.js'
 import type { LightClient } from '../../client/light-client.js'
 import {
+  borderedEvents,
   type ChainEnd,
   type ChainedEvent,
+  type ChainFilter,
   chainedEvent,
   type EventChain,
   eventsOfChain,
@@ -58,6 +60,7 @@ export function logChain(chain: LogChain): EventChain {
     by === 'subject' ? [`logbook/subjects/${name}`, 'inSubject'] : [`logbook/categories/${name}`, 'inCategory']
   return {
     key,
+    links: { event: 'logbook/recorded', field: by, value: name, place: field },
     place(event, data) {
       if (event !== 'logbook/recorded' || data[by] !== name) return undefined
       const { counter, previous } = (data[field] ?? {}) as Readonly<Record<string, unknown>>
@@ -68,8 +71,7 @@ export function logChain(chain: LogChain): EventChain {
 }
 
 /**
- * Iterates over the log entries in a period, newest first, each with its proven receipt. Block times never decrease, so
- * iteration stops at the first entry before the period.
+ * Iterates over the log entries in a period, newest first, each with its proven receipt.
  * @throws EtalonError `client/bad-arguments` if `chain` is not a valid subject or category selector, and the errors of
  * `client.receipt`
  * @example
@@ -80,12 +82,9 @@ export function logChain(chain: LogChain): EventChain {
 export async function* listLog(
   client: CoreClient,
   chain: LogChain,
-  { fromMs = 0, toMs = Number.POSITIVE_INFINITY }: LogFilter = {},
+  filter: ChainFilter = {},
 ): AsyncGenerator<ChainedEvent> {
-  for await (const event of eventsOfChain(client, logChain(chain))) {
-    if (event.receipt.timeMs < fromMs) return
-    if (event.receipt.timeMs <= toMs) yield event
-  }
+  yield* eventsOfChain(client, logChain(chain), undefined, filter)
 }
 
 const FORMAT = 'etalon-log-export-1'
@@ -129,7 +128,7 @@ export async function exportLog(
   const kept: ChainedEvent[] = []
   let newer: ChainedEvent | undefined
   let entries = 0
-  for await (const event of eventsOfChain(client, spec, readChainEnd(value))) {
+  for await (const event of borderedEvents(client, spec, readChainEnd(value), { ...filter, expected: Infinity })) {
     const { timeMs } = event.receipt
     if (timeMs > toMs) {
       newer = event

@@ -1,5 +1,5 @@
 import type { CoreClient } from '../../client/client.js'
-import { type ChainedEvent, type EventChain, eventsOfChain } from '../../client/reads/event-chain.js'
+import { type ChainedEvent, type ChainFilter, type EventChain, eventsOfChain } from '../../client/reads/event-chain.js'
 
 const EVENTS = ['pki/anchored', 'pki/batch-anchored']
 
@@ -9,6 +9,7 @@ const EVENTS = ['pki/anchored', 'pki/batch-anchored']
 export function recordChain(instrument: string): EventChain {
   return {
     key: `pki/records/${instrument}`,
+    links: { event: 'pki/', field: 'instrument', value: instrument, place: 'inInstrument' },
     place(event, data) {
       if (!EVENTS.includes(event) || data.instrument !== instrument) return undefined
       const { counter, previous } = (data.inInstrument ?? {}) as Readonly<Record<string, unknown>>
@@ -19,10 +20,7 @@ export function recordChain(instrument: string): EventChain {
 }
 
 /** Selects anchored records. */
-export interface RecordFilter {
-  /** A range of block times, inclusive at both ends. */
-  readonly fromMs?: number
-  readonly toMs?: number
+export interface RecordFilter extends ChainFilter {
   /** A full OBIS code. Batches are never filtered out, because the network does not know their readings. */
   readonly register?: string
 }
@@ -37,13 +35,10 @@ export interface RecordFilter {
 export async function* anchoredRecords(
   client: CoreClient,
   instrument: string,
-  { fromMs = 0, toMs = Number.POSITIVE_INFINITY, register }: RecordFilter = {},
+  { register, ...filter }: RecordFilter = {},
 ): AsyncGenerator<ChainedEvent> {
-  for await (const record of eventsOfChain(client, recordChain(instrument))) {
-    const { timeMs } = record.receipt
-    // Block times never decrease, so all remaining records are before the period too.
-    if (timeMs < fromMs) return
-    if (timeMs <= toMs && (register === undefined || isOfRegister(record, register))) yield record
+  for await (const record of eventsOfChain(client, recordChain(instrument), undefined, filter)) {
+    if (register === undefined || isOfRegister(record, register)) yield record
   }
 }
 

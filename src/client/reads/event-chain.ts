@@ -1,6 +1,8 @@
+import { CHAIN_PAGE_RECEIPTS_MAX, type ChainLinks } from '../../protocol/codec/chain-page.js'
 import type { Digest } from '../../protocol/types/index.js'
 import type { VerifiedReceipt } from '../calls/verified-receipt.js'
-import type { CoreClient } from '../client.js'
+import { CoreClient } from '../client.js'
+import { fetchPage } from './chain-pages.js'
 import { unproven } from './state-answer.js'
 
 /**
@@ -13,6 +15,17 @@ export interface EventChain {
   readonly key: string
   /** Returns the position of an event in this chain, or `undefined` for other events. */
   place(name: string, data: Readonly<Record<string, unknown>>): EventPlace | undefined
+  /** Lets a replica follow the chain and send it in pages. Without it, each event takes a request. */
+  readonly links?: ChainLinks
+}
+
+/** Selects events of a chain. */
+export interface ChainFilter {
+  /** A range of block times, inclusive at both ends. The replica skips the events after it. */
+  readonly fromMs?: number
+  readonly toMs?: number
+  /** How many events the caller expects to take, which sizes the requests. It may take more. Defaults to 20. */
+  readonly expected?: number
 }
 
 /** Position of an event in its chain. */
@@ -53,7 +66,8 @@ export function readChainEnd(value: unknown): ChainEnd {
 }
 
 /**
- * Iterates over the events of a chain, newest first, each with its proven receipt.
+ * Iterates over the events of a chain, newest first, each with its proven receipt. The links between them prove that
+ * none is missing.
  * @throws EtalonError `client/unproven` if a receipt does not contain the expected event, and the errors of
  *   `client.receipt`
  * @param from the chain end to start from. Defaults to the current one.
@@ -64,17 +78,94 @@ export async function* eventsOfChain(
   client: CoreClient,
   chain: EventChain,
   from?: ChainEnd,
+  filter: ChainFilter = {},
 ): AsyncGenerator<ChainedEvent> {
-  const end = from ?? (await endOfChain(client, chain))
-  let { counter, last } = end
-  while (last !== null) {
-    const event = chainedEvent(chain, await client.receipt(last), counter)
-    if (event === undefined) throw unproven(`transaction ${last} is not event ${counter} of ${chain.key}`)
-    yield event
-    last = event.previous
-    counter -= 1
+  const { fromMs = 0, toMs = Infinity } = filter
+  for await (const event of borderedEvents(client, chain, from ?? (await endOfChain(client, chain)), filter)) {
+    if (event.receipt.timeMs >= fromMs && event.receipt.timeMs <= toMs) yield event
   }
-  if (counter !== 0) throw unproven(`the chain ${chain.key} ends before its first event`)
+}
+
+/**
+ * Like `eventsOfChain`, but includes the events that prove the period complete: the one before it, and at least the
+ * oldest one after it.
+ */
+export async function* borderedEvents(
+  client: CoreClient,
+  chain: EventChain,
+  end: ChainEnd,
+  { fromMs = 0, toMs = Infinity, expected = 20 }: ChainFilter,
+): AsyncGenerator<ChainedEvent> {
+  let { links } = chain
+  let next = end
+  let wanted = Math.ceil(expected)
+  while (next.last !== null) {
+    const limit = wanted > 0 && wanted < CHAIN_PAGE_RECEIPTS_MAX ? wanted : CHAIN_PAGE_RECEIPTS_MAX
+    const follow = (receipts: readonly VerifiedReceipt[]): Page =>
+      followed(chain, next, receipts, { fromMs, toMs, expected: limit })
+    const query = new URLSearchParams({ ...links, limit: `${limit}` })
+    if (fromMs > 0) query.set('fromMs', timeParameter(Math.ceil(fromMs)))
+    if (toMs < Infinity) query.set('toMs', timeParameter(Math.floor(toMs)))
+    let page = links && (await fetchPage(CoreClient.partsOf(client), `/v1/chains/${next.last}?${query}`, follow))
+    if (page === undefined) links = undefined
+    page ??= follow([await client.receipt(next.last)])
+    for (const event of page.events) {
+      yield event
+      // Block times never decrease, so all remaining events are before the period too.
+      if (event.receipt.timeMs < fromMs) return
+      if (event.receipt.timeMs <= toMs) wanted -= 1
+    }
+    next = page.next
+  }
+  if (next.counter !== 0) throw unproven(`the chain ${chain.key} ends before its first event`)
+}
+
+const timeParameter = (timeMs: number): string => `${Math.min(Math.max(timeMs, 0), 1e15 - 1)}`
+
+/** A search that ends after fewer events than this counts as cut off. */
+const SKIPPED_MIN = 1_000
+
+interface Page {
+  readonly events: readonly ChainedEvent[]
+  /** Where the chain continues. */
+  readonly next: ChainEnd
+  /** Whether it has all that was asked for. */
+  readonly isWhole: boolean
+}
+
+/** Checks that proven receipts continue a chain from `start`, without a gap in the period. */
+function followed(
+  chain: EventChain,
+  start: ChainEnd,
+  receipts: readonly VerifiedReceipt[],
+  { fromMs, toMs, expected }: Required<ChainFilter>,
+): Page {
+  let { counter, last } = start
+  const [first] = receipts
+  if (first === undefined) throw unproven(`the page of ${chain.key} is empty`)
+  // An older event of this chain that is itself after the period proves that the events in between are too.
+  if (first.transaction !== last && first.timeMs > toMs) {
+    const border = first.events
+      .map(({ name, data }) => chain.place(name, data as ChainedEvent['data']))
+      .findLast(Boolean)
+    if (border !== undefined && border.counter < counter) [counter, last] = [border.counter, first.transaction]
+  }
+  const events: ChainedEvent[] = []
+  for (const receipt of receipts) {
+    // A transaction can have several events of one chain.
+    do {
+      const event = receipt.transaction === last ? chainedEvent(chain, receipt, counter) : undefined
+      if (event === undefined)
+        throw unproven(`transaction ${receipt.transaction} is not event ${counter} of ${chain.key}`)
+      events.push(event)
+      last = event.previous
+      counter -= 1
+    } while (last === receipt.transaction)
+  }
+  const within = receipts.filter(({ timeMs }) => timeMs <= toMs).length
+  const isEnd = last === null || receipts.some(({ timeMs }) => timeMs < fromMs)
+  const isWhole = isEnd || (within > 0 ? within >= expected : start.counter - counter >= SKIPPED_MIN)
+  return { events, next: { counter, last }, isWhole }
 }
 
 /**

@@ -17,8 +17,11 @@ const WINDOW_MS = 1_000
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Counts further requests against this client's rate limit. Returns whether it is still below the limit. */
-    charge(requests: number): boolean
+    /**
+     * Counts further requests against this client's rate limit. Once half of it is used, returns the time until it is
+     * renewed, in ms, and otherwise 0. The other half is left for the client's short requests.
+     */
+    charge(requests: number): number
   }
 }
 
@@ -33,7 +36,8 @@ export async function registerAccess(app: FastifyInstance, options: ApiOptions, 
   const max = (request: FastifyRequest): number => modules.quotaOf?.(nameOf(request) ?? '') ?? requestsPerSecond
   const keyGenerator = (request: FastifyRequest): string => nameOf(request) ?? `address ${request.ip}`
   app.decorateRequest('charge', function (requests: number) {
-    return counts.add(keyGenerator(this), requests, WINDOW_MS).current < max(this)
+    const { current, ttl } = counts.add(keyGenerator(this), requests, WINDOW_MS)
+    return current < max(this) / 2 ? 0 : ttl
   })
   await app.register(rateLimit, {
     timeWindow: WINDOW_MS,

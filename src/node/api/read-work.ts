@@ -1,10 +1,11 @@
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 
 /**
  * Amount of a long read's work that counts as one more request against its reader's rate limit. Reading a block or
  * proving a receipt is one step, and each 32 KiB of a block's receipts is another.
- * @limit steps. Beyond the limit: A reader that has used up its rate gets shorter pages.
+ * @limit steps. Beyond the limit: Once a reader has used half of its rate, a page waits for the next second, and may
+ * be shorter.
  */
 const STEPS_PER_REQUEST = 5
 const STEP_BYTES = 32 * 1024
@@ -20,6 +21,7 @@ export class ReadWork {
   #steps = 0
   #charged = 0
   #isAllowed = true
+  #hasWaited = false
 
   constructor(request: FastifyRequest) {
     this.#request = request
@@ -37,8 +39,15 @@ export class ReadWork {
   /** Charges the steps so far and lets other work run. Resolves to `false` if the reader is over its rate, or gone. */
   async mayContinue(): Promise<boolean> {
     if (this.#steps - this.#charged < STEPS_PER_TURN) return this.#isAllowed
-    this.#isAllowed &&= this.#request.charge((this.#steps - this.#charged) / STEPS_PER_REQUEST)
+    const waitMs = this.#request.charge((this.#steps - this.#charged) / STEPS_PER_REQUEST)
     this.#charged = this.#steps
+    if (waitMs > 0) {
+      // It waits only once, so that the answer arrives before the client's timeout.
+      this.#isAllowed &&= !this.#hasWaited
+      this.#hasWaited = true
+      // A timer can fire a little early.
+      if (this.#isAllowed) await setTimeout(waitMs + 2)
+    }
     lastTurn = lastTurn.then(() => setImmediate())
     await lastTurn
     this.#isAllowed &&= !this.#request.socket.destroyed

@@ -2,6 +2,7 @@ import swagger from '@fastify/swagger'
 import type { FastifyInstance } from 'fastify'
 import { attestationRoutes } from './attestations.js'
 import { callRoutes } from './calls.js'
+import { chainRoutes } from './chains/route.js'
 import { dashboardRoutes } from './dashboard.js'
 import { headOf } from './description.js'
 import { eventRoutes } from './events.js'
@@ -27,6 +28,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   callRoutes(app, modules)
   attestationRoutes(app, modules)
   readRoutes(app, modules)
+  chainRoutes(app, modules)
   replyRoutes(app, modules)
   eventRoutes(app, modules)
   operationRoutes(app, modules)

@@ -9,6 +9,7 @@ import type { EventChain } from '../../../client/reads/event-chain.js'
 export function measuringLog(system: string): EventChain {
   return {
     key: `measuring/logs/${system}`,
+    links: { event: 'measuring/', field: 'system', value: system },
     place(name, data) {
       if (!name.startsWith('measuring/') || data.system !== system) return undefined
       const { counter, previous } = data

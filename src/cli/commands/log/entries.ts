@@ -79,7 +79,7 @@ export const list = chained('list')
     const chain = chainOf(options)
     const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
     const entries: ChainedEvent[] = []
-    for await (const entry of listLog(readerOf(options), chain, readPeriod(options))) {
+    for await (const entry of listLog(readerOf(options), chain, { ...readPeriod(options), expected: limit })) {
       entries.push(entry)
       if (entries.length >= limit) break
     }

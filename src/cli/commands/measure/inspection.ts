@@ -56,7 +56,8 @@ export const showLog = reading('log')
     const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
     const client = readerOf(options)
     const events = []
-    for await (const { counter, name, data, receipt } of eventsOfChain(client, measuringLog(system))) {
+    const log = eventsOfChain(client, measuringLog(system), undefined, { expected: limit })
+    for await (const { counter, name, data, receipt } of log) {
       const time = new Date(receipt.timeMs).toISOString()
       events.push({ counter, time, height: receipt.height, name, transaction: receipt.transaction, data })
       if (events.length >= limit) break

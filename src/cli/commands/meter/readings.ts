@@ -51,7 +51,7 @@ export const readings = reading('readings')
   .addHelpText('after', HELP)
   .action(async (instrument, options) => {
     const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
-    const filter = { ...readPeriod(options), ...readRegister(options.register) }
+    const filter = { ...readPeriod(options), ...readRegister(options.register), expected: limit }
     const period = readPeriod({ from: options.signedFrom, to: options.signedTo }, '--signed-')
     const client = readerOf(options)
     const found = await select(judgedRecords(client, instrument, filter), period, limit)

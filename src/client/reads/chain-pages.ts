@@ -1,0 +1,68 @@
+import { CHAIN_PAGE_BYTES_MAX, type ChainPage } from '../../protocol/codec/chain-page.js'
+import { readReceiptProof } from '../../protocol/codec/proven-receipt.js'
+import { type VerifiedReceipt, verifiedReceipt } from '../calls/verified-receipt.js'
+import type { ClientParts } from '../parts.js'
+import type { FailedAttempt } from '../transport/attempts.js'
+import { waitToRetry } from '../transport/busy-retry.js'
+import { UnknownView, unproven } from './state-answer.js'
+
+/** How long a replica that lacks the route is not asked for pages again, in ms. It may be upgraded meanwhile. */
+const LACKING_MS = 600_000
+
+/** For each client, the monotonic time until which an address is taken to lack the route. */
+const lacking = new WeakMap<ClientParts, Map<string, number>>()
+
+/**
+ * Asks the replicas in turn for a page of a chain. A page that was cut off is used as far as it goes, because its
+ * replica may have pruned the rest, but the next one is asked of another replica.
+ * @param follow checks that the proven receipts continue the chain, or throws
+ * @param endMs the monotonic time until which it waits for a busy replica
+ * @returns `undefined` if no replica gave a page, and one serves only single receipts
+ */
+export async function fetchPage<Page extends { readonly isWhole: boolean }>(
+  parts: ClientParts,
+  path: string,
+  follow: (receipts: readonly VerifiedReceipt[]) => Page,
+  endMs = parts.requests.clock.monotonicMs() + parts.requests.timeoutMs,
+): Promise<Page | undefined> {
+  const { requests } = parts
+  const old = lacking.get(parts) ?? new Map<string, number>()
+  lacking.set(parts, old)
+  const isOld = (url: string): boolean => requests.clock.monotonicMs() < (old.get(url) ?? -Infinity)
+  const attempts: FailedAttempt[] = []
+  for (const url of await requests.ordered()) {
+    if (isOld(url)) continue
+    const answer = await requests.askOne(url, path, {}, (text) => {
+      const page = follow(readPage(parts, text))
+      if (!page.isWhole && text.length < CHAIN_PAGE_BYTES_MAX) requests.avoid(url)
+      return page
+    })
+    if ('value' in answer) {
+      for (const attempt of attempts) requests.avoid(attempt.url)
+      return answer.value
+    }
+    // A proxy that lets only known paths through does not answer with a problem document.
+    const isLacking = !answer.elsewhere && /^(api\/not-found|client\/unexpected-answer)$/.test(answer.error.code)
+    if (isLacking) old.set(url, requests.clock.monotonicMs() + LACKING_MS)
+    else attempts.push(answer)
+  }
+  if (requests.urls.some(isOld)) return undefined
+  const pauseMs = Math.min(...attempts.map(({ retryAfterMs = Infinity }) => retryAfterMs))
+  if (await waitToRetry(pauseMs, { clock: requests.clock, endMs })) return fetchPage(parts, path, follow, endMs)
+  throw requests.errorOf(attempts)
+}
+
+function readPage({ light, suite }: ClientParts, text: string): readonly VerifiedReceipt[] {
+  return (JSON.parse(text) as ChainPage).blocks.flatMap(({ receipts, ...block }) =>
+    receipts.map((receipt) => {
+      const read = readReceiptProof(suite.sha256, { ...block, ...receipt })
+      if (read === undefined) throw unproven('a receipt of the page cannot be read')
+      const { view } = read.finality.certificate
+      if (view > light.newestView) throw new UnknownView()
+      const proven = { ...read, views: light.links.slice(0, view) }
+      const problem = light.receiptProblem(proven)
+      if (problem !== undefined) throw unproven(problem)
+      return verifiedReceipt(light.networkId, proven)
+    }),
+  )
+}
