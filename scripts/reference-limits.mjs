@@ -27,7 +27,7 @@ const SECTIONS = [
   ['Transactions and networks', /^protocol\/(types\/|codec\/commands)/],
   [
     'API and SDK',
-    /^(node\/api|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(channel|idempotency|receipt-code|view-links)/,
+    /^(node\/api|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(block-page|chain-page|channel|idempotency|receipt-code|view-links)/,
   ],
   ['Replica', /^(replica|node(?!\/files)|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/recovery/],
   ['Names and addresses', /^(net|apps\/common\/postgres)\//],
