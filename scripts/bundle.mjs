@@ -97,7 +97,7 @@ function libraryEntries() {
 
 const libraryLicenses = await writeBundle(
   'library',
-  { ...libraryEntries(), ...SIGNATURE_WORKER },
+  { ...libraryEntries(), 'client-node': 'dist/src/entries/client-node.js', ...SIGNATURE_WORKER },
   // Programs can read the names of exported classes and functions.
   { plugins: [hostChoosesOutside], keepNames: true, polyfillRequire: false, intro: REQUIRE_BUILT_IN },
 )

@@ -27,7 +27,7 @@ const WIRE = join(compiled, 'protocol/codec/generated/wire.js')
 
 const { version, license, engines, dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
-/** Bundles an entry point of the client with everything but the WebSocket. The result runs in Node and in browsers. */
+/** Bundles an entry point of the client with everything but the WebSocket. By default, it also runs in browsers. */
 async function bundle(entry, file, { minify = false, plugins = [], ...options } = {}) {
   const input = join(compiled, 'entries', entry)
   // protobufjs requires `long`, but codec/protobuf.ts turns it off.
@@ -109,12 +109,31 @@ const withoutNodeShortcuts = {
       : undefined,
 }
 
+/**
+ * Verifying a block's receipts together saves microseconds each, which matters only beside native signatures. A web page
+ * takes far longer to sign each transaction, so it checks their proofs one by one.
+ */
+const withoutBulkProofs = {
+  name: 'without-bulk-proofs',
+  /** @type {(id: string) => string | undefined} */
+  load(id) {
+    if (id === join(compiled, 'protocol/codec/hash-sharing-reader.js'))
+      return "import protobuf from 'protobufjs/minimal.js'\nexport const HashSharingReader = protobuf.Reader"
+    if (id !== join(compiled, 'base/crypto/inclusion-verifier.js')) return undefined
+    return `import { leafHash, verifyInclusion } from './merkle.js'
+      export const verifyInclusions = (sha256, claims, size, root) =>
+        claims.every(({ data, index, path }) => verifyInclusion(sha256, leafHash(sha256, data), index, size, path, root))`
+  },
+}
+
 async function client() {
   const output = await bundle('client.js', 'index.js', { external: ['#web-socket'] })
+  const forNode = await bundle('client-node.js', 'node.js', { external: ['#web-socket'], platform: 'node' })
   const draft = await bundle('browser.js', 'browser.js', { plugins: [withoutRecordParsers] })
   const plugins = [
     leanCurves,
     leanProtobuf,
+    withoutBulkProofs,
     withoutLookups,
     withoutNodeShortcuts,
     withoutRecordParsers,
@@ -138,15 +157,16 @@ async function client() {
     output,
     parts: [
       { path: 'index.js', description: 'The client', packages: packagesOf(output) },
+      { path: 'node.js', description: 'The client with native cryptography', packages: packagesOf(forNode) },
       { path: 'browser.js', description: 'The single file for web pages', packages: packagesOf(browser) },
     ],
-    programFiles: ['browser.js', 'index.js', 'web-socket.js'],
+    programFiles: ['browser.js', 'index.js', 'node.js', 'web-socket.js'],
     external: 'ws',
     readme: 'src/client/README.md',
     description: 'Client of etalon networks: submits transactions, and verifies receipts and state',
     sideEffects: false,
     exports: {
-      '.': { types: './types/entries/client.d.ts', default: './index.js' },
+      '.': { types: './types/entries/client.d.ts', node: './node.js', default: './index.js' },
       './browser': { types: './types/entries/browser.d.ts', default: './browser.js' },
     },
     imports: { '#web-socket': { browser: './web-socket.js', default: 'ws' } },

@@ -27,7 +27,7 @@ export interface ClientOptions extends Environment {
   readonly tokenUrls?: readonly string[]
   /** The default for the `CallOptions` member of this name, which also applies to `encode`. */
   readonly publishPersonalData?: boolean | undefined
-  /** The cryptographic primitives. Default: `nobleSuite`. */
+  /** The cryptographic primitives. Default: `defaultSuite`. */
   readonly suite?: CryptoSuite
   /** How long to wait for a replica before trying the next one, in ms. */
   readonly timeoutMs?: number

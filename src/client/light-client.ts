@@ -1,5 +1,5 @@
 import { fromHex, toHex } from '../base/bytes.js'
-import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../base/crypto/index.js'
+import { type CryptoSuite, defaultSuite, leafHash, verifyInclusion } from '../base/crypto/index.js'
 import { verifyStateProof } from '../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../base/errors.js'
 import { evictOldest } from '../base/evict-oldest.js'
@@ -105,12 +105,12 @@ export class LightClient {
   readonly #checked = new Map<Digest, string>()
 
   /**
-   * @param suite the cryptographic primitives. Defaults to `nobleSuite`; the native suite is faster in Node.
+   * @param suite the cryptographic primitives. Defaults to `defaultSuite`.
    * @param genesisHash hash of the header at height 0, derived from the genesis document and the contracts (see
    *   `genesisHashOf` in `etalon`). Without it, the client rejects all state proofs from before the first block.
    * @throws EtalonError `client/bad-arguments` if the genesis is not a parsed document
    */
-  constructor(genesis: Genesis, suite: CryptoSuite = nobleSuite, genesisHash?: Digest) {
+  constructor(genesis: Genesis, suite: CryptoSuite = defaultSuite, genesisHash?: Digest) {
     if (!Array.isArray((genesis as Partial<Genesis> | undefined)?.replicas)) {
       const remedy = 'Pass the result of parseGenesis(text).'
       throw new EtalonError('client/bad-arguments', 'the genesis is not a parsed genesis document', { remedy })

@@ -1,4 +1,4 @@
-import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
+import { type CryptoSuite, defaultSuite } from '../base/crypto/index.js'
 import { OwnReceipts } from './calls/own-receipts.js'
 import { Submissions } from './calls/submissions.js'
 import type { ClientOptions } from './client-options.js'
@@ -22,7 +22,7 @@ export interface ClientParts {
 }
 
 export function createParts(options: ClientOptions): ClientParts {
-  const suite = options.suite ?? nobleSuite
+  const suite = options.suite ?? defaultSuite
   const light = new LightClient(options.genesis, suite, options.genesisHash)
   const requests = new Requests(options, light, suite.sha256)
   const blocks = new Blocks(requests, light, suite.sha256)

@@ -21,7 +21,7 @@ const INSTANTIATIONS_MAX = 20_000
 
 /** Arguments: URL of a replica, genesis document, key of a member. */
 const PROGRAM = `
-import { EtalonClient, LightClient, parseGenesis, readMemberKey } from 'etalon-client'
+import { defaultSuite, EtalonClient, LightClient, nobleSuite, parseGenesis, readMemberKey } from 'etalon-client'
 
 declare const process: { readonly argv: readonly string[] }
 
@@ -38,13 +38,18 @@ const verdicts = [file, file.replace('done', 'refused')].map((text) => 'proven' 
 const channel = await client.channel()
 const { kind } = await channel.submit(await client.encode('logbook', 'append', entry))
 channel.close()
-console.log(...verdicts, kind)
+console.log(...verdicts, kind, defaultSuite === nobleSuite ? 'portable' : 'native')
 `
 
 describe('the package etalon-client', () => {
   const project = mkdtempSync(join(tmpdir(), 'etalon-client-'))
   const built = join(project, 'built')
   const node = soleNode()
+  let started: Promise<{ readonly url: string }> | undefined
+  async function served(): Promise<string> {
+    started ??= (await node).start()
+    return (await started).url
+  }
 
   beforeAll(() => installPackage('client', project))
 
@@ -77,12 +82,12 @@ describe('the package etalon-client', () => {
     expect(ts.getPreEmitDiagnostics(program).map(({ messageText }) => messageText)).toEqual([])
     expect(program.getInstantiationCount()).toBeLessThan(INSTANTIATIONS_MAX)
     program.emit()
-    const { url } = await (await node).start()
+    const url = await served()
     const files = [(await node).network.genesisPath, (await node).path('admin.key.json')].map((file) =>
       readFileSync(file, 'utf8'),
     )
     const { stdout } = await run(process.execPath, [join(project, 'program.js'), url, ...files])
-    expect(stdout).toBe('true false final\n')
+    expect(stdout).toBe('true false final native\n')
   })
 
   it('depends only on ws, the WebSocket library for Node', () => {
@@ -117,6 +122,22 @@ describe('the package etalon-client', () => {
     }
     const secret = new Uint8Array(32).fill(7)
     expect(browser.p256Signer(secret).sign(secret)).toEqual(p256Signer(secret).sign(secret))
+  })
+
+  it('has a browser build that verifies the receipts of a channel', async () => {
+    const browser: typeof import('../../src/entries/browser.js') = await import(
+      pathToFileURL(join(built, 'browser.js')).href
+    )
+    const { network, path } = await node
+    const genesis = browser.parseGenesis(readFileSync(network.genesisPath, 'utf8'))
+    const identity = browser.readMemberKey(readFileSync(path('admin.key.json'), 'utf8'))
+    const client = new browser.EtalonClient({ genesis, identity, urls: [await served()] })
+    const entry = { category: 'note', subject: 'meter-17', payload: 'seal checked' }
+    const calls = await Promise.all(Array.from({ length: 5 }, () => client.encode('logbook', 'append', entry)))
+    const channel = await client.channel()
+    const answers = await Promise.all(calls.map((it) => channel.submit(it)))
+    channel.close()
+    expect(answers.map(({ kind }) => kind)).toEqual(Array(5).fill('final'))
   })
 
   it('has a small browser build, which imports nothing and includes the remedy text in its errors', async () => {

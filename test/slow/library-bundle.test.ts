@@ -48,8 +48,14 @@ describe('the library bundle', () => {
         urls: ${JSON.stringify(ENTRIES)}.map(({ name }) => import.meta.resolve(name)),
         recognized: errors.map((error) => error instanceof EtalonError && error instanceof client.EtalonError),
       }`)
-    for (const url of urls) expect(relative(FOLDER, fileURLToPath(url))).toMatch(/^\w+\.js$/)
+    for (const url of urls) expect(relative(FOLDER, fileURLToPath(url))).toMatch(/^[\w-]+\.js$/)
     expect(recognized).toEqual([true, true, true])
+  })
+
+  it('checks signatures natively in Node, even if a program imports only the client', () => {
+    const isNoble = (specifier: string) =>
+      evaluate(`const { defaultSuite, nobleSuite } = await import('${specifier}'); return defaultSuite === nobleSuite`)
+    expect([isNoble('etalon/client'), isNoble(exports['./client'].default)]).toEqual([false, true])
   })
 
   it('excludes the sealed sources, the sandbox guest, and host-provided packages', () => {

@@ -3,6 +3,7 @@ import { createRequire } from 'node:module'
 import type sodiumNative from 'sodium-native'
 import type { EcdsaCurve } from './curve-names.js'
 import { CURVES } from './curves.js'
+import { setDefaultSuite } from './default-suite.js'
 import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.js'
 import { passesGate } from './ed25519-gate.js'
 import { KeyCache } from './key-cache.js'
@@ -135,3 +136,4 @@ export function suiteOf(native: SodiumNative | undefined): CryptoSuite {
  * ECDSA uses OpenSSL, or noble for a curve that OpenSSL lacks.
  */
 export const nativeSuite: CryptoSuite = suiteOf(sodium)
+setDefaultSuite(nativeSuite)

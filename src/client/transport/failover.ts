@@ -1,4 +1,4 @@
-import { type CryptoSuite, nobleSuite } from '../../base/crypto/index.js'
+import { type CryptoSuite, defaultSuite } from '../../base/crypto/index.js'
 import type { EtalonError } from '../../base/errors.js'
 import { USER_AGENT_HEADER } from '../../base/release.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
@@ -24,7 +24,7 @@ export function dialersOf(
 ): readonly (() => Promise<Channel>)[] {
   // Refuse format-2 networks, because their channel encoded certificates differently.
   refuseFormat2(light.genesis)
-  const { sha256 } = options.suite ?? nobleSuite
+  const { sha256 } = options.suite ?? defaultSuite
   const requests = known ?? new Requests(options, light, sha256)
   const { clock, timeoutMs, urls, token } = requests
   const bases = token?.urls ?? urls
