@@ -52,7 +52,7 @@ describe('client.blocks', () => {
   ])('prefetches only final blocks within the requested range: %j', async (options, expected) => {
     const asked: number[] = []
     const counting: Replica = (url) => {
-      if (url.includes('/blocks/')) asked.push(Number(url.split('=')[1]))
+      if (url.includes('/blocks/')) asked.push(Number(new URL(url).searchParams.get('minHeight')))
       return recordedAnswer(url, 1, 66)
     }
     expect(await read(clientOf(counting).blocks(options), 1)).toEqual([options.from])

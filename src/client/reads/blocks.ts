@@ -1,6 +1,7 @@
 import { fromBase64 } from '../../base/bytes.js'
 import type { EtalonError } from '../../base/errors.js'
 import { decodeHeader } from '../../protocol/codec/block.js'
+import type { BlockPage } from '../../protocol/codec/block-page.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import type { Digest, Height } from '../../protocol/types/index.js'
@@ -9,7 +10,7 @@ import type { LightClient } from '../light-client.js'
 import type { FailedAttempt, Round } from '../transport/attempts.js'
 import { pause } from '../transport/environment.js'
 import { gather } from '../transport/gather.js'
-import { type Requests, readJson } from '../transport/requests.js'
+import { type Question, type Requests, readJson } from '../transport/requests.js'
 import { STALE_RETRY_MS, type StaleMark, staleError, staleIn, staleWaitMs } from '../transport/stale.js'
 import { readBlockAnswer } from './block-document.js'
 import { unproven } from './state-answer.js'
@@ -51,9 +52,19 @@ export class Blocks {
     return this.#requests.ask(pathOf(height), {}, this.#reader(height))
   }
 
-  /** Like `at`, but returns the failures instead of throwing. */
-  ask(height: Height, signal: AbortSignal): Promise<BlockAnswer> {
-    return this.#requests.askAll(pathOf(height), { signal }, this.#reader(height))
+  /** Returns 1 to `count` consecutive blocks from any replica. One without `hasPages` serves only single blocks. */
+  page(
+    height: Height,
+    count: number,
+    question: Question,
+  ): Promise<BlockAnswer<{ url: string; blocks: readonly ProvenBlockDocument[]; hasPages: boolean }>> {
+    return this.#requests.askAll(`${pathOf(height)}&following=${count - 1}`, question, (text, url) => {
+      const { following, ...first } = readJson(text) as Partial<BlockPage>
+      if (following !== undefined && !(Array.isArray(following) && following.length < count))
+        throw unproven(`${url} returned no page of at most ${count} blocks`)
+      const read = (block: unknown, i: number) => readBlockAnswer(this.#light, this.#sha256, height + i, block)
+      return { url, blocks: [first, ...(following ?? [])].map(read), hasPages: following !== undefined }
+    })
   }
 
   previousHashOf({ proof }: ProvenBlockDocument): Digest | undefined {

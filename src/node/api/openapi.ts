@@ -136,7 +136,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'get /v1/blocks/{height}/receipts': {
     id: 'getBlockReceipts',
     tag: 'Reads',
-    schema: ref('ProvenBlockDocument'),
+    schema: ref('BlockPage'),
     problems: [...READ, 'block/unknown', 'block/pruned'],
     kept: true,
   },

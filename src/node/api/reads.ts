@@ -4,11 +4,10 @@ import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
 import { defined } from '../../base/defined.js'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
-import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { finalityDocument } from '../../protocol/codec/view-links.js'
 import type { Genesis } from '../../protocol/types/index.js'
-import { hasHeight, nextHeight } from '../../protocol/types/index.js'
 import { loadFinalBlock } from '../../replica/index.js'
+import { blockPageRoute, refusePruned } from './block-pages.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { recentBlocks } from './recent-block.js'
@@ -33,7 +32,7 @@ const RETRY_AFTER_MS = 1_000
 export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, ledger, replica, runtime } = modules
   blockRoute(app, modules)
-  provenBlockRoute(app, modules)
+  blockPageRoute(app, modules)
   entriesRoute(app, modules)
   const recentBlock = recentBlocks(modules)
 
@@ -165,31 +164,6 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
   )
 }
 
-/** Registers the route for a block with all its receipts, which `etalon events` and `etalon export` use. */
-function provenBlockRoute(app: FastifyInstance, modules: RouteModules): void {
-  const { context, ledger } = modules
-  app.get<{ Params: { height: string }; Querystring: MinHeightQuery }>(
-    '/v1/blocks/:height/receipts',
-    {
-      schema: {
-        summary: 'Returns a final block with all its receipts, their events, and a proof',
-        params: Type.Object({ height: Type.String({ pattern: '^[0-9]{1,15}$', description: 'block height' }) }),
-        querystring: MinHeight,
-      },
-    },
-    async (request, reply): Promise<responses.ProvenBlockDocument> => {
-      await atLeast(modules, request.query)
-      const height = Number(request.params.height)
-      refusePruned(modules, height)
-      const block = loadFinalBlock(ledger, context.sha256, height)
-      if (block === undefined) throw new ProblemError('block/unknown', `no final block at height ${height}`)
-      markUnchanging(reply, block.sealed.hash)
-      if (clientHas(request, block.sealed.hash)) return reply.code(304).send()
-      return provenBlockDocument(context.networkId, block)
-    },
-  )
-}
-
 interface EntriesQuery extends MinHeightQuery {
   readonly prefix: string
   readonly after?: string
@@ -232,14 +206,6 @@ function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
       }
     },
   )
-}
-
-/** @throws ProblemError `block/pruned` */
-export function refusePruned({ ledger }: RouteModules, height: number): void {
-  if (height === 0 || hasHeight(ledger.held(), height)) return
-  const next = nextHeight(ledger.held(), height)
-  const kept = next === nextHeight(ledger.held(), 1) ? 'oldest' : 'next'
-  throw new ProblemError('block/pruned', `block ${height} was pruned here; the ${kept} one kept is ${next}`)
 }
 
 function stateDocument(modules: RouteModules, key: string): responses.ProvenValue {

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ._agreement import Trust
+from ._block_pages import BlockPages
 from ._commands import Commands
 from ._fresh import FreshHeights
 from ._programs import Programs
@@ -29,6 +30,7 @@ class Core:
     ) -> None:
         replicas = Replicas(genesis, urls, identity, timeout)
         self.urls = replicas.urls
+        self._replicas = replicas
         self._fresh = FreshHeights(replicas)
         self._queries = Queries(replicas)
         self._reject_stale = reject_stale
@@ -71,6 +73,9 @@ class Core:
         least = yield from self._least(min_height, fresh)
         rejects = self._rejects_stale(reject_stale, fresh)
         return (yield from self._queries.run(contract, query, args, trust, least, rejects))
+
+    def block_pages(self, start: int, last: int | None) -> BlockPages:
+        return BlockPages(self._replicas, self.reads, start, last)
 
     def height(self, reject_stale: bool | None) -> Steps[int]:
         block = yield from self.reads.newest_block(of_network=True, reject_stale=self._rejects_stale(reject_stale))

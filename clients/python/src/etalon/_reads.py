@@ -1,6 +1,5 @@
 """Reads. docs/explanation/reads.md says whom each of them trusts."""
 
-import logging
 import re
 import time
 from collections.abc import Mapping
@@ -8,15 +7,13 @@ from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
-from ._replicas import TRANSIENT, Replicas, most_telling, unproven
+from ._replicas import Replicas, most_telling, unproven
 from ._stale import STALE_RETRY_SECONDS, BehindError, stale_wait
 from ._steps import Answer, Sleep, Steps
 from .content import TransactionContent, _read_content
 from .errors import EtalonError
 from .values import to_json, with_decimals
 from .verify import Block, Receipt, State
-
-_log = logging.getLogger("etalon")
 
 
 def from_height(height: int) -> str:
@@ -72,15 +69,15 @@ class Reads:
 
         return replicas.first(f"/v1/transactions/{transaction}/content", accept)
 
-    def block(self, height: int, *, wait: bool = False) -> Steps[Block]:
-        def verify(answer: Answer) -> Block:
-            block = self._verifier.block(answer.document)
-            if block.height != height:
-                raise EtalonError("client/unproven", f"it is block {block.height}, not {height}")
-            return replace(block, transactions=tuple(map(_measured, block.transactions)))
+    def block_in(self, document: Any, height: int) -> Block:
+        block = self._verifier.block(document)
+        if block.height != height:
+            raise EtalonError("client/unproven", f"it is block {block.height}, not {height}")
+        return replace(block, transactions=tuple(map(_measured, block.transactions)))
 
-        path = f"/v1/blocks/{height}/receipts{from_height(height if wait else 0)}"
-        return self._replicas.first(path, lambda it: self._replicas.proven(it, lambda: verify(it)))
+    def block(self, height: int) -> Steps[Block]:
+        replicas, path = self._replicas, f"/v1/blocks/{height}/receipts"
+        return replicas.first(path, lambda it: replicas.proven(it, lambda: self.block_in(it.document, height)))
 
     def newest_block(self, *, of_network: bool = False, reject_stale: bool = True) -> Steps[Block | None]:
         """Returns the newest proven block of the first quorum that answers, or `None` before the first block.
@@ -118,26 +115,6 @@ class Reads:
             except EtalonError as error:
                 errors.append(error)
         raise most_telling(errors or [it.error or unproven(it, "it names no height") for it in answers])
-
-    def next_block(self, height: int) -> Steps[Block]:
-        """Waits for a block, also while no replica answers. Raises an error only if all replicas refuse the read."""
-        replicas, pause, has_warned = self._replicas, 0.1, False
-
-        def may_come(answers: list[Answer]) -> bool:
-            return any(it.code in {"", "block/unknown", *TRANSIENT} for it in answers)
-
-        while True:
-            try:
-                return (yield from self.block(height, wait=True))
-            except EtalonError as error:
-                answers = yield from replicas.ask(replicas.urls, f"/v1/blocks/{height}/receipts", enough=may_come)
-                if not may_come(answers):
-                    raise most_telling([it.error for it in answers if it.error]) from None
-                if error.code != "read/behind" and not has_warned:
-                    _log.warning("waiting for block %d: %s: %s", height, error.code, error.message)
-                    has_warned = True
-            yield Sleep(pause)
-            pause = min(2 * pause, 2)
 
     def state(self, key: str, min_height: int, reject_stale: bool = True) -> Steps[State]:
         def accept(answer: Answer) -> Steps[State]:

@@ -10,6 +10,7 @@ import httpx
 
 from ._answer_sizes import LONG_ANSWER_BYTES_MAX, plausibly_long
 from ._names import is_unresolved
+from ._shared_rounds import SharedRounds
 from ._stale import BehindError
 from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, TokenWithheldError
 from ._view_discovery import ViewDiscovery
@@ -98,13 +99,19 @@ class Replicas:
         self._ahead_ms = 0.0
         self._time_valid_until = float("-inf")
         self._clock_base = 0.0
+        self._time_rounds = SharedRounds(self._time_round)
 
     @property
     def urls(self) -> list[str]:
         """The addresses in the order in which to try them."""
+        return self.ranked(lambda _: False)
+
+    def ranked(self, is_demoted: Callable[[str], bool]) -> list[str]:
+        """Like `urls`, with some addresses after the others, but before those that failed or were behind."""
         forgiven = time.monotonic() - FAILED_SECONDS
         faults = (self._failed_at, self._behind_at)
-        ranked = sorted(self._urls, key=lambda url: [max(at.get(url, forgiven), forgiven) for at in faults])
+        preferred = sorted(self._urls, key=is_demoted)
+        ranked = sorted(preferred, key=lambda url: [max(at.get(url, forgiven), forgiven) for at in faults])
         return sorted(ranked, key=lambda url: is_unresolved(self._hosts[url]))
 
     @property
@@ -202,10 +209,11 @@ class Replicas:
         self,
         path: str,
         accept: Callable[[Answer], Steps[T]],
+        urls: Sequence[str] = (),
         *,
         reject_stale: bool = False,
     ) -> Steps[T]:
-        """Asks one replica after the other, until `accept` takes an answer.
+        """Asks one replica after the other, until `accept` takes an answer. `urls` overrides the usual order.
 
         The answer of a replica that is behind or cut off is used only if no other has one. With `reject_stale`, that
         raises `BehindError` instead.
@@ -213,7 +221,7 @@ class Replicas:
         errors: dict[str, EtalonError] = {}
         stale: list[Answer] = []
         latest: dict[str, Answer] = {}
-        urls, pause = self.urls, 0.0
+        urls, pause = urls or self.urls, 0.0
         for attempt in range(BUSY_ROUNDS_MAX):
             if attempt > 0 and urls:
                 yield Sleep(pause)
@@ -264,10 +272,19 @@ class Replicas:
 
     def now_ms(self) -> Steps[int]:
         """Returns the time of the network: the one on which f + 1 voters agree, or else that of this machine."""
-        # The two clocks part if the machine was suspended, or if its time was set.
-        if time.monotonic() > self._time_valid_until or abs(time.time() - time.monotonic() - self._clock_base) > 1:
-            yield from self._learn_time()
+        if self._is_time_old():
+            yield from self._time_rounds.join()
         return int(time.time() * 1_000 + self._ahead_ms)
+
+    def _is_time_old(self) -> bool:
+        # The two clocks part if the machine was suspended, or if its time was set.
+        return time.monotonic() > self._time_valid_until or abs(time.time() - time.monotonic() - self._clock_base) > 1
+
+    def _time_round(self) -> Steps[int]:
+        # Callers that arrived during a measurement get a round of their own, which then has nothing to ask.
+        if self._is_time_old():
+            yield from self._learn_time()
+        return 0
 
     def _learn_time(self) -> Steps[None]:
         ahead: dict[str, float] = {}

@@ -95,6 +95,9 @@ class Ledger:
                 return ok(height=height, value=["truth"])
             case ["blocks", "latest"]:
                 return ok(height=height)
+            case ["blocks", number, "receipts"] if "following" in params:
+                first, *following = self.blocks[int(number) - 1 :][: int(params["following"]) + 1]
+                return ok(**first, following=following)
             case ["blocks", number, "receipts"]:
                 return ok(**self.blocks[int(number) - 1]) if int(number) <= height else problem("block/unknown", 404)
             case ["transactions"]:

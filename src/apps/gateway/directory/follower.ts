@@ -11,8 +11,6 @@ import { KEYS, RANGES } from '../store/keys.js'
 import type { Store } from '../store/store.js'
 import { idName, namesOf, putInstrument } from './names.js'
 
-/** Number of blocks requested concurrently. */
-const BLOCKS_AT_ONCE = 8
 /** The follower saves its position whenever the height is a multiple of this number, and at the newest block. */
 const BLOCKS_PER_WRITE = 32
 /**
@@ -117,7 +115,7 @@ export class Follower {
     const from = (this.#store.counts.height ?? tip) + 1
     if (from > tip) return
     let events: DatedEvent[] = []
-    for await (const { height, transactions } of client.blocks({ from, to: tip, ahead: BLOCKS_AT_ONCE })) {
+    for await (const { height, transactions } of client.blocks({ from, to: tip })) {
       for (const event of transactions.flatMap((it) => it.events)) events.push({ ...event, height })
       if (height < tip && height % BLOCKS_PER_WRITE !== 0) continue
       const changed = [...new Set(changedIn(events))]
