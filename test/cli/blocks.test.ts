@@ -46,17 +46,16 @@ describe('etalon events', () => {
   it('follows new blocks, resumes after a lost connection, and exits on Ctrl-C', async () => {
     const others = process.listeners('SIGINT')
     const real = globalThis.fetch
-    let lost = 0
-    globalThis.fetch = (...request) => {
-      if (!String(request[0]).includes('/v1/blocks/5/') || lost > 0) return real(...request)
-      lost += 1
-      return Promise.reject(new TypeError('fetch failed'))
-    }
+    const isReported = () => said(process.stderr.write).includes('retrying')
+    globalThis.fetch = (...request) =>
+      String(request[0]).includes('/v1/blocks/5/') && !isReported()
+        ? Promise.reject(new TypeError('fetch failed'))
+        : real(...request)
     try {
       const following = inProcess('events', ...where, '--from', '3', '--follow', '--json')
       await network.append(0, 'four')
+      await until(isReported, 'a lost connection')
       await network.append(0, 'five')
-      await until(() => lost > 0 && network.get(0).replica.status().finalized >= 5, 'a lost connection')
       await until(() => said(process.stdout.write).includes('"height":5'), 'the event of block 5')
       // Listeners of libraries that other tests have loaded would end this process.
       for (const listener of process.listeners('SIGINT')) if (!others.includes(listener)) listener('SIGINT')

@@ -128,9 +128,9 @@ describe('the package etalon-client', () => {
     const browser: typeof import('../../src/entries/browser.js') = await import(
       pathToFileURL(join(built, 'browser.js')).href
     )
-    const { network, path } = await node
-    const genesis = browser.parseGenesis(readFileSync(network.genesisPath, 'utf8'))
-    const identity = browser.readMemberKey(readFileSync(path('admin.key.json'), 'utf8'))
+    const replica = await node
+    const genesis = browser.parseGenesis(readFileSync(replica.network.genesisPath, 'utf8'))
+    const identity = browser.readMemberKey(readFileSync(replica.path('admin.key.json'), 'utf8'))
     const client = new browser.EtalonClient({ genesis, identity, urls: [await served()] })
     const entry = { category: 'note', subject: 'meter-17', payload: 'seal checked' }
     const calls = await Promise.all(Array.from({ length: 5 }, () => client.encode('logbook', 'append', entry)))
