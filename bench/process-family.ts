@@ -1,6 +1,13 @@
-import { execFileSync } from 'node:child_process'
+import { type ChildProcess, execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { fieldsOf, ticksOf, ticksOfSecond } from '../src/apps/benchmark/process-usage.js'
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  fieldsOf,
+  type ProcessUsage,
+  processUsage,
+  ticksOf,
+  ticksOfSecond,
+} from '../src/apps/benchmark/process-usage.js'
 
 /** Returns the CPU time of the children of this process that have ended, in µs. */
 export function endedChildrenMicros(): number {
@@ -20,6 +27,16 @@ export function familyMicros(pid: number): number {
     }
   }
   return ticksOf(stat, 13) === ended ? (ticks * 1_000_000) / ticksOfSecond() : familyMicros(pid)
+}
+
+/** Samples a child's usage until it has ended. */
+export async function sampleUntilExit(child: ChildProcess, everyMs: number): Promise<readonly ProcessUsage[]> {
+  const samples: ProcessUsage[] = []
+  while (child.exitCode === null && child.signalCode === null) {
+    samples.push(processUsage(child.pid ?? 0))
+    await sleep(everyMs)
+  }
+  return samples
 }
 
 /** Returns the last core that this process may use. */

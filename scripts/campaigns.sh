@@ -109,6 +109,7 @@ invoices() {
   local -x PYTHON="$work/payer/bin/python"
   expect 'paidOnce === 1000 && Object.values(attempts).every((it) => it.killed > 0 && it["transaction/expired"] > 0)' \
     dist/bench/chaos/main.js invoices --json
+  expect 'operations.length === 5' dist/bench/main.js distance python --size 50 --only-large --json
 
   step 'the same without idempotency keys, which must pay twice'
   node dist/bench/chaos/main.js invoices --no-keys --json | tee "$work/no-keys.json" || true
@@ -168,6 +169,7 @@ cpu() {
   expect 'finalizedTransactions > 0 && divergent === 0' \
     dist/bench/main.js cluster --auth vouched --clients 20 --workers 1 --warm-up 2 --seconds 2 --json
   node dist/bench/main.js gateway --meters 200 --wait 0s --json
+  node dist/bench/main.js distance --size 50 --only-large
 
   step 'alternating bursts against this same build'
   expect 'loads.length === 2 && loads.every(({ cpuMicros }) => cpuMicros.ratio > 0)' \

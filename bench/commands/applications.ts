@@ -1,12 +1,13 @@
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
-import { printJson, say } from '../../src/cli/output.js'
+import { printJson, printResult, say } from '../../src/cli/output.js'
+import type { DistanceOptions } from '../distance/main.js'
 import type { BackfillOptions } from '../feed/backfill.js'
 import type { GatewayBenchOptions } from '../gateway.js'
 import { restrictToCores } from '../process-family.js'
 import { BenchError } from '../report/bench-error.js'
 
-import { number } from './arguments.js'
+import { integer, number } from './arguments.js'
 
 interface GatewayFlags
   extends GatewayBenchOptions,
@@ -80,6 +81,21 @@ export function addApplicationCommands(program: Command): void {
       const result = await benchGateway(options, say)
       print(result)
       if (!isExact(result)) process.exitCode = 1
+    })
+
+  program
+    .command('distance')
+    .description('round trips, CPU time and memory of the reading and bulk commands and of both SDKs, from afar')
+    .argument('[names...]', 'only the operations whose names begin with one of these, such as "meter list" or python')
+    .option('--size <n>', 'the larger size; the smaller one is a tenth', integer(50, 1_000_000), 1_000)
+    .option('--only-large', 'leave out the smaller size')
+    .option('--round-trip <ms>', 'time of a round trip', number(2, 1_000), 30)
+    .option('--json', 'the result as one line of JSON')
+    .action(async (names: readonly string[], flags: DistanceOptions & { readonly json?: boolean }) => {
+      const { benchDistance, tableOf } = await import('../distance/main.js')
+      const result = await benchDistance(names, flags, say)
+      printResult(flags.json, result, tableOf(result))
+      if (result.failed.length > 0) process.exitCode = 1
     })
 
   program

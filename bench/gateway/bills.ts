@@ -1,13 +1,11 @@
 import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { processUsage } from '../../src/apps/benchmark/process-usage.js'
 import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { DAY_MS } from '../../src/base/units.js'
 import { LightClient, readSeries } from '../../src/entries/client.js'
-import { endedChildrenMicros } from '../process-family.js'
+import { endedChildrenMicros, sampleUntilExit } from '../process-family.js'
 import { BenchError } from '../report/bench-error.js'
 import { closeNow, enrol, fill, rounded } from './archive.js'
 import { Households } from './meters.js'
@@ -20,30 +18,37 @@ const READINGS = 32
 const SINGLE_RUNS = 5
 const SAMPLE_MS = 250
 
-/** @param bills rows of the table, which name the meters in turn */
-export function benchBills(meters: number, bills: number, say: Say): Promise<object> {
+/**
+ * Starts a gateway whose archive has a closed month of some meters, and writes a table of correct bills.
+ * @param bills rows of the table, which name the meters in turn
+ */
+export async function prepareBills(site: Site, meters: number, bills: number, say: Say) {
   const households = new Households(meters, READINGS, DAY_MS)
   const [from = '', to = ''] = [1, READINGS].map((it) => new Date(households.timeOf(it)).toISOString())
   const idOf = (meter: number): string => households.listed(meter).instrument
+  say('filling the archive')
+  await fill(site.data, site.cluster, households, meters, READINGS, () => true)
+  await enrol(site.cluster, households, say)
+  const gateway = site.addGateway()
+  await gateway.startHealthy()
+  await closeNow(gateway)
+
+  say('computing the amounts')
+  const light = new LightClient(site.cluster.genesis, nativeSuite)
+  const rows: string[] = []
+  for (let meter = 0; meter < meters; meter++) {
+    const answer = await gateway.fetch(`/v1/instruments/${idOf(meter)}/series?from=${from}&to=${to}`)
+    const { energy } = await readSeries(light, nativeSuite, await answer.text())
+    rows.push(`${idOf(meter)},${from},${to},${energy?.kWh}\n`)
+  }
+  const table = join(site.folder, 'bills.csv')
+  writeFileSync(table, `meter,from,to,billed\n${Array.from({ length: bills }, (_, i) => rows[i % meters]).join('')}`)
+  return { gateway, table, from, to, idOf }
+}
+
+export function benchBills(meters: number, bills: number, say: Say): Promise<object> {
   return Site.run({}, say, async (site) => {
-    say('filling the archive')
-    await fill(site.data, site.cluster, households, meters, READINGS, () => true)
-    await enrol(site.cluster, households, say)
-    const gateway = site.addGateway()
-    await gateway.startHealthy()
-    await closeNow(gateway)
-
-    say('computing the amounts')
-    const light = new LightClient(site.cluster.genesis, nativeSuite)
-    const rows: string[] = []
-    for (let meter = 0; meter < meters; meter++) {
-      const answer = await gateway.fetch(`/v1/instruments/${idOf(meter)}/series?from=${from}&to=${to}`)
-      const { energy } = await readSeries(light, nativeSuite, await answer.text())
-      rows.push(`${idOf(meter)},${from},${to},${energy?.kWh}\n`)
-    }
-    const table = join(site.folder, 'bills.csv')
-    writeFileSync(table, `meter,from,to,billed\n${Array.from({ length: bills }, (_, i) => rows[i % meters]).join('')}`)
-
+    const { gateway, table, from, to, idOf } = await prepareBills(site, meters, bills, say)
     const probe = new VerifyProbe()
     const network = ['--up', site.cluster.folder, '--gateway', gateway.url, '--token-file', gateway.tokenFile, '--json']
     const single = await cpuMicrosOf(gateway, async () => {
@@ -81,9 +86,6 @@ async function cpuMicrosOf(gateway: GatewayProcess, task: () => Promise<void>): 
 
 async function runSampled(args: readonly string[], rssMiB: number[]): Promise<void> {
   const child = spawn(process.execPath, [ETALON, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
-  while (child.exitCode === null && child.signalCode === null) {
-    rssMiB.push(processUsage(child.pid ?? 0).rssMiB)
-    await sleep(SAMPLE_MS)
-  }
+  for (const usage of await sampleUntilExit(child, SAMPLE_MS)) rssMiB.push(usage.rssMiB)
   if (child.exitCode !== 0) throw new BenchError('not all bills match')
 }

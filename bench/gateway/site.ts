@@ -2,6 +2,7 @@ import { cpSync, existsSync, mkdtempSync, openSync, readFileSync, renameSync, rm
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { nativeSuite } from '../../src/base/crypto/native.js'
+import { defined } from '../../src/base/defined.js'
 import { EtalonClient } from '../../src/entries/client.js'
 import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
 import { BenchError } from '../report/bench-error.js'
@@ -19,6 +20,8 @@ export interface SiteOptions {
   readonly single?: boolean | undefined
   readonly wait?: string | undefined
   readonly workers?: number | undefined
+  /** Paths of modules with further contracts. */
+  readonly modules?: readonly string[]
   /** Folder with a copy of what `prepare` made. */
   readonly keep?: string | undefined
 }
@@ -48,7 +51,8 @@ export class Site {
     const state = join(folder, 'state')
     if (options.keep !== undefined && existsSync(options.keep)) cpSync(options.keep, state, { recursive: true })
     const logTo = openSync(join(folder, 'replicas.log'), 'a')
-    const cluster = await LocalCluster.prepare({ folder: join(state, 'network'), replicas: REPLICAS, logTo })
+    const network = { folder: join(state, 'network'), replicas: REPLICAS, logTo }
+    const cluster = await LocalCluster.prepare({ ...network, ...defined({ modules: options.modules }) })
     const site = new Site(options, folder, cluster)
     let removed = folder
     try {
