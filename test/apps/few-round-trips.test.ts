@@ -2,23 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { readEach } from '../../src/apps/common/read-each.js'
 import { readListings } from '../../src/apps/fuel/surveys/listings.js'
 import { instrumentPages } from '../../src/apps/meters/instrument-pages.js'
-
-/** Answers all waiting requests together, and counts how often it has. */
-class Distance {
-  trips = 0
-  requests = 0
-  #trip
-
-  async answer(value) {
-    this.requests += 1
-    this.#trip ??= new Promise((resolve) => setImmediate(resolve)).then(() => {
-      this.#trip = undefined
-      this.trips += 1
-    })
-    await this.#trip
-    return value
-  }
-}
+import { Distance } from '../support/distance.js'
 
 describe('readEach', () => {
   const items = Array.from({ length: 500 }, (_, i) => i)

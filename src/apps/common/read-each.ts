@@ -1,5 +1,5 @@
 /** Number of independent reads that a command keeps in flight. */
-const READS_AT_ONCE = 32
+export const READS_AT_ONCE = 32
 
 /** Runs a read for each item, several at a time, and returns the results in order. No read starts after one has failed. */
 export async function readEach<Item, Result>(

@@ -4,6 +4,7 @@ import type { CoreClient } from '../../client/client.js'
 import { type CohortRecord, type PaillierKeyRecord, privacyKeys } from '../../contracts/index.js'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
 import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
+import { readEach } from '../common/read-each.js'
 import { instrumentStateKey } from '../records/index.js'
 import { openProduct } from './paillier.js'
 
@@ -57,22 +58,26 @@ export async function membersOf(
 ): Promise<readonly CohortMember[]> {
   const prefix = `privacy/contributions/${cohort}/`
   const count = Math.min(contributions, MEMBERS_NAMED_MAX)
-  const members: CohortMember[] = []
-  let page: string[] = []
-  let last: string | undefined
-  while (members.length < count) {
-    if (page.length === 0) page = [...(await client.keys(prefix, last))]
-    const key = page.shift() ?? ''
-    const isNext = key.startsWith(prefix) && key > (last ?? '')
-    if (!isNext || (await client.state(key, { minHeight })).value === undefined) {
-      throw new EtalonError('client/unproven', `the replica does not list the ${contributions} members of ${cohort}`)
+  const unproven = (): EtalonError =>
+    new EtalonError('client/unproven', `the replica does not list the ${contributions} members of ${cohort}`)
+  const keys: string[] = []
+  while (keys.length < count) {
+    const page = (await client.keys(prefix, keys.at(-1))).slice(0, count - keys.length)
+    if (page.length === 0) throw unproven()
+    for (const key of page) {
+      if (!key.startsWith(prefix) || key <= (keys.at(-1) ?? '')) throw unproven()
+      keys.push(key)
     }
-    last = key
-    const { value } = await client.state(instrumentStateKey(key.slice(prefix.length)), { minHeight })
-    const { instrument, type, operator } = value as InstrumentRecord
-    members.push({ instrument, type, operator })
   }
-  return members
+  return await readEach(keys, async (key) => {
+    const [contribution, { value }] = await Promise.all([
+      client.state(key, { minHeight }),
+      client.state(instrumentStateKey(key.slice(prefix.length)), { minHeight }),
+    ])
+    if (contribution.value === undefined) throw unproven()
+    const { instrument, type, operator } = value as InstrumentRecord
+    return { instrument, type, operator }
+  })
 }
 
 /** Decrypts the sum of a cohort with the key in a file. @throws EtalonError `keys/invalid`, `sums/unknown-cohort` */

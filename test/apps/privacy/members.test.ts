@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { membersOf } from '../../../src/apps/privacy/sums.js'
 import type { CohortRecord } from '../../../src/contracts/index.js'
 import type { EtalonClient } from '../../../src/entries/client.js'
+import { Distance } from '../../support/distance.js'
 
 const keyOf = (meter: string): string => `privacy/contributions/c/${meter}`
 const STATE = new Map<string, object>([
@@ -20,9 +21,22 @@ it('the client lists the members of a cohort', async () => {
   expect((await membersBy(['a', 'b'])).map(({ instrument }) => instrument)).toEqual(['a', 'b'])
 })
 
-it.each(['a', 'a a', 'a x'])(
+it.each(['a', 'a a', 'a x', 'b a'])(
   "the client rejects the member list '%s' from a replica if the cohort's real members are a and b",
   async (listed) => {
     await expect(membersBy(listed.split(' '))).rejects.toMatchObject({ code: 'client/unproven' })
   },
 )
+
+it('the client proves 250 members in 11 round trips, and keeps their order', async () => {
+  const distance = new Distance()
+  const meters = Array.from({ length: 250 }, (_, i) => `m-${1_000 + i}`)
+  const all = meters.map(keyOf)
+  const client = {
+    keys: (_: string, after = '') => distance.answer(all.filter((it) => it > after).slice(0, 100)),
+    state: (key: string) => distance.answer({ value: { instrument: key.split('/').at(-1) } }),
+  } as unknown as EtalonClient
+  const members = await membersOf(client, { cohort: 'c', contributions: 250 } as CohortRecord, 1)
+  expect(members.map(({ instrument }) => instrument)).toEqual(meters)
+  expect(distance).toMatchObject({ trips: 11, requests: 503 })
+})

@@ -3,8 +3,18 @@ import { type CheckedBill, checkBill } from './check.js'
 import type { BillFolder } from './folder.js'
 import type { Checker } from './nearby.js'
 
-/** Check two bills at a time, so that the gateway can write the next series while the current one is being verified. */
-const BILLS_AT_ONCE = 2
+/**
+ * Maximum number of bills that are checked at a time, which hides the distance to the gateway.
+ * @bound bills. Beyond the limit: The next one waits.
+ */
+const BILLS_AT_ONCE_MAX = 16
+/** With two, the gateway can write the next series while the current one is being verified. */
+const BILLS_AT_ONCE_MIN = 2
+/**
+ * Size of the series that are fetched at a time, if each is as large as the largest so far.
+ * @bound characters. Beyond the limit: Fewer bills are checked at a time, but at least two.
+ */
+const SERIES_AT_ONCE_LENGTH_MAX = 8_388_608
 const CHECKPOINT_MS = 1_000
 
 /**
@@ -20,6 +30,15 @@ export async function runBills(
   const running: (readonly [BillRow, Promise<CheckedBill>])[] = []
   let added = 0
   let savedMs = performance.now()
+  let largest = 0
+  const seriesOf: Checker['seriesOf'] = async (...selection) => {
+    const text = await checker.seriesOf(...selection)
+    largest = Math.max(largest, text.length)
+    return text
+  }
+  // It grows with each finished bill, because the first ones show how large the series are.
+  const atOnce = (): number =>
+    Math.max(BILLS_AT_ONCE_MIN, Math.min(BILLS_AT_ONCE_MAX, added, SERIES_AT_ONCE_LENGTH_MAX / largest))
   const addOldest = async (): Promise<void> => {
     const [row, checked] = running.shift() as (typeof running)[number]
     folder.add(row, await checked)
@@ -31,11 +50,11 @@ export async function runBills(
   }
   for await (const row of table.rows()) {
     if (row.line <= folder.line) continue
-    const checked = checkBill(row, checker)
+    const checked = checkBill(row, { ...checker, seriesOf })
     // A failure surfaces later, when `addOldest` awaits this promise.
     checked.catch(() => undefined)
     running.push([row, checked])
-    if (running.length === BILLS_AT_ONCE) await addOldest()
+    while (running.length >= atOnce()) await addOldest()
   }
   while (running.length > 0) await addOldest()
   folder.checkpoint()

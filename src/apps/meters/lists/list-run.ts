@@ -1,6 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 import { refusalText, timeText } from '../../../base/time-text.js'
 import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/calls/sender.js'
+import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
 import { remedyOf } from '../../../contracts/remedies.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Row } from '../../common/table/records.js'
@@ -16,8 +17,13 @@ import { type Outcome, type Tally, UNKNOWN } from './tally.js'
 
 /** Number of rows that are looked up together. Their instruments usually fit in one response. */
 const GROUP_ROWS = 64
-/** Maximum number of groups in progress: enough to fill the sender's window while the next ones are looked up. */
-const GROUPS_MAX = (1.5 * IN_FLIGHT_MAX) / GROUP_ROWS
+/**
+ * A history has several rows per subject, so its group grows until it has this many subjects, each of which may take
+ * two ids in the lookup, or else this many rows.
+ */
+const HISTORY_GROUP = { subjects: PAGE_MAX / 2, rows: 256 } as const
+/** Maximum number of rows in progress: enough to fill the sender's window while the next ones are looked up. */
+const ROWS_IN_PROGRESS_MAX = 1.5 * IN_FLIGHT_MAX
 
 /** Refusals that concern the submitter, so every further row would get them too. */
 const OF_SUBMITTER =
@@ -56,30 +62,38 @@ export interface RunModules {
 /** Resolves when every row has its outcome, or the run has stopped and nothing is in flight. Never rejects. */
 export async function runList(rows: AsyncIterable<ReadRow>, modules: RunModules): Promise<void> {
   const { stop, onRefused } = modules
-  const groups: Promise<readonly (readonly [Row, Refusal])[]>[] = []
+  const groups: { readonly rows: number; readonly refused: Promise<readonly (readonly [Row, Refusal])[]> }[] = []
   const fail = (error: unknown): void => stop.abort(error)
-  const finishOldest = () => groups.shift()?.then(onRefused).catch(fail)
+  const finishOldest = () => groups.shift()?.refused.then(onRefused).catch(fail)
   let group: ReadRow[] = []
+  let subjects = 0
+  const start = (): void => {
+    groups.push({ rows: group.length, refused: runGroup(group, modules) })
+    group = []
+    subjects = 0
+  }
   try {
     for await (const row of rows) {
       if (stop.signal.aborted) break
       // A subject's rows stay in one group, which can then tell their joint result.
-      if (group.length >= GROUP_ROWS && !isSameSubject(row, group.at(-1) as ReadRow)) {
-        groups.push(runGroup(group, modules))
-        group = []
-        if (groups.length >= GROUPS_MAX) await finishOldest()
+      if (!isSameSubject(row, group.at(-1))) {
+        if (group.length >= GROUP_ROWS && (subjects >= HISTORY_GROUP.subjects || group.length >= HISTORY_GROUP.rows)) {
+          start()
+          while (groups.reduce((sum, { rows }) => sum + rows, 0) >= ROWS_IN_PROGRESS_MAX) await finishOldest()
+        }
+        subjects += 1
       }
       group.push(row)
     }
-    groups.push(runGroup(group, modules))
+    start()
   } catch (error) {
     fail(error)
   }
   while (groups.length > 0) await finishOldest()
 }
 
-const isSameSubject = ({ read: a }: ReadRow, { read: b }: ReadRow): boolean =>
-  'args' in a && 'args' in b && subjectOf(a) === subjectOf(b)
+const isSameSubject = ({ read }: ReadRow, other: ReadRow | undefined): boolean =>
+  other !== undefined && 'args' in read && 'args' in other.read && subjectOf(read) === subjectOf(other.read)
 
 type AnyLocated = Located<object, AnyRequest['args']>
 

@@ -23,6 +23,8 @@ import type { Registry } from './registry.js'
  * @limit days. Beyond the limit: Only the instrument's inspection is recorded.
  */
 const PUMP_INSPECTION_DAYS_MAX = 30
+/** Number of stations whose pumps are read, and then recorded, together. */
+const STATIONS_AT_ONCE = 32
 
 export interface Pump {
   readonly station: string
@@ -108,7 +110,7 @@ export const evidenceOn = async (station: string, registry: Registry) =>
   (await registry.value(`fuel/${stationEvidence.key(station)}`, registry.latestHeight)) as StationEvidence | undefined
 
 /**
- * Yields the plans for the pumps of one listed station at a time. Other places are skipped.
+ * Yields the plans for the pumps of several listed stations at a time. Other places are skipped.
  * @param recordsOf returns instruments' records with the changes of this run
  */
 export async function* planPumps(
@@ -117,21 +119,33 @@ export async function* planPumps(
   recordsOf: (ids: readonly string[]) => Promise<readonly (InstrumentRecord | null)[]>,
 ): AsyncGenerator<readonly PumpPlan[]> {
   for (const [region, ofRegion] of Map.groupBy(pumps, ({ station }) => regionOf(station))) {
-    const stations = Map.groupBy(ofRegion, ({ station }) => station)
+    const stations = [...Map.groupBy(ofRegion, ({ station }) => station)]
     let instruments: ReadonlyMap<string, readonly string[]> | undefined
-    for (const [station, ofStation] of stations) {
-      const listing = (await registry.value(`fuel/${listings.key(station)}`)) as StationListing | undefined
-      if (listing === undefined || listing.closed) continue
+    for (let first = 0; first < stations.length; first += STATIONS_AT_ONCE) {
+      const some = stations.slice(first, first + STATIONS_AT_ONCE)
+      const areListed = await Promise.all(some.map(([station]) => isListed(station, registry)))
+      const listed = some.filter((_, i) => areListed[i])
+      if (listed.length === 0) continue
       instruments ??= await instrumentsAt(region, ofRegion, registry)
-      const evidence = await evidenceOn(station, registry)
-      const plans: PumpPlan[] = []
-      for (const pump of ofStation) {
-        const records = (await recordsOf(instruments.get(keyOf(pump)) ?? [])).filter((it) => it !== null)
-        plans.push(planPump(pump, records, evidence, Math.max(Date.now(), ...records.map(nowFor))))
-      }
-      yield plans
+      const idsOf = (pump: Pump): readonly string[] => instruments?.get(keyOf(pump)) ?? []
+      const [evidence, found] = await Promise.all([
+        Promise.all(listed.map(([station]) => evidenceOn(station, registry))),
+        recordsOf(listed.flatMap(([, ofStation]) => ofStation.flatMap(idsOf))),
+      ])
+      const byId = new Map(found.map((it) => [it?.instrument, it]))
+      yield listed.flatMap(([, ofStation], i) =>
+        ofStation.map((pump) => {
+          const records = idsOf(pump).flatMap((id) => byId.get(id) ?? [])
+          return planPump(pump, records, evidence[i], Math.max(Date.now(), ...records.map(nowFor)))
+        }),
+      )
     }
   }
+}
+
+async function isListed(station: string, registry: Registry): Promise<boolean> {
+  const listing = (await registry.value(`fuel/${listings.key(station)}`)) as StationListing | undefined
+  return listing !== undefined && !listing.closed
 }
 
 export const keyOf = ({ station, pump }: Pump): string => `${station} ${pump}`

@@ -1,4 +1,5 @@
 import { EtalonError } from '../../../base/errors.js'
+import { SerialQueue } from '../../../base/serial-queue.js'
 import { DAY_MS } from '../../../base/units.js'
 import type { CoreClient } from '../../../client/index.js'
 import { isPassing, waitToRetry } from '../../../client/transport/busy-retry.js'
@@ -8,6 +9,7 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.j
 import type { LicenceRecord } from '../../../metrology/rules/pki/licences.js'
 import type { RegisterRow } from '../../../metrology/rules/pki/register-row.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
+import { READS_AT_ONCE } from '../../common/read-each.js'
 import { instrumentStateKey } from '../../records/index.js'
 import { approvalStateKey } from '../type-approval.js'
 import type { Refusal } from './action.js'
@@ -18,6 +20,11 @@ const RETRY_MS = 250
  * check.
  */
 const REMEMBERED_MAX = 1_024
+/**
+ * Number of licences that a list of repairs or licences remembers.
+ * @bound licences. Beyond the limit: Any other licence is read again for each row.
+ */
+const LICENCES_MAX = 16_384
 
 /** Reads the ledger state that a list's rows refer to. */
 export class Registry {
@@ -29,7 +36,9 @@ export class Registry {
   #hasLookUp = true
   #latestHeight: Height
   readonly #licences = new Map<string, Promise<LicenceRecord | undefined>>()
-  #lastLicence: Promise<LicenceRecord | undefined> = Promise.resolve(undefined)
+  /** Over a thousand rows are in progress at a time, and must not all read at once. */
+  readonly #licenceQueues = Array.from({ length: READS_AT_ONCE }, () => new SerialQueue())
+  #licenceReads = 0
   /** The number of reads that the network has answered. */
   answers = 0
 
@@ -69,14 +78,14 @@ export class Registry {
     }
   }
 
-  /** Returns a repairer's licence. Licences are read one after the other, and the first ones are remembered. */
+  /** Returns a repairer's licence. The first ones are remembered. */
   licence(repairer: string): Promise<LicenceRecord | undefined> {
     const known = this.#licences.get(repairer)
     if (known !== undefined) return known
-    const read = this.#lastLicence.then(() => this.value(`pki/${licences.key(repairer)}`))
-    this.#lastLicence = read as Promise<LicenceRecord | undefined>
-    if (this.#licences.size < REMEMBERED_MAX) this.#licences.set(repairer, this.#lastLicence)
-    return this.#lastLicence
+    const queue = this.#licenceQueues[this.#licenceReads++ % READS_AT_ONCE] as SerialQueue
+    const read = queue.run(() => this.value(`pki/${licences.key(repairer)}`) as Promise<LicenceRecord | undefined>)
+    if (this.#licences.size < LICENCES_MAX) this.#licences.set(repairer, read)
+    return read
   }
 
   /** Returns the record of each instrument, or `null` for one that is not registered. */

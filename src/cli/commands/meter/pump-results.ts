@@ -44,8 +44,11 @@ export async function recordPumps(
   }
   const results: PumpResult[] = []
   try {
-    for await (const plans of planPumps(pumps, session.registry, recordsOf))
-      results.push(...(await Promise.all(plans.map(record))))
+    for await (const plans of planPumps(pumps, session.registry, recordsOf)) {
+      const outcomes = await Promise.allSettled(plans.map(record))
+      results.push(...outcomes.flatMap((it) => (it.status === 'fulfilled' ? it.value : [])))
+      for (const it of outcomes) if (it.status === 'rejected') throw it.reason
+    }
   } catch (error) {
     // The instruments' inspections are recorded by now, so their result must still be shown.
     if (!(error instanceof EtalonError)) throw error
