@@ -37,8 +37,11 @@ export interface ClientOptions extends Environment {
    * through a channel, or those that a network recovery abandoned.
    */
   readonly readYourWrites?: boolean
-  /** Hash of the header at height 0. Required to read state from a network that has no blocks yet. */
-  readonly genesisHash?: Digest
+  /**
+   * Hash of the header at height 0, or a function that computes it on demand. Required to read state from a network
+   * that has no blocks yet.
+   */
+  readonly genesisHash?: Digest | (() => Digest)
   /**
    * Whether state reads, queries and `height` throw `read/behind` if only replicas that are behind or cut off answer.
    * Pass `false` to read their old state, as in an audit. Default: `true`.

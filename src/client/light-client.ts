@@ -99,7 +99,7 @@ export class LightClient {
   readonly #suite: CryptoSuite
   /** Ascending by id, starting with the genesis view. */
   readonly #views: KnownView[]
-  readonly #genesisHash: Digest | undefined
+  #genesisHash: Digest | (() => Digest) | undefined
   /** Whether the network was created by release 138621a, which used the old ledger format 2. */
   readonly #isFormat2: boolean
   readonly #checked = new Map<Digest, string>()
@@ -107,10 +107,11 @@ export class LightClient {
   /**
    * @param suite the cryptographic primitives. Defaults to `defaultSuite`.
    * @param genesisHash hash of the header at height 0, derived from the genesis document and the contracts (see
-   *   `genesisHashOf` in `etalon`). Without it, the client rejects all state proofs from before the first block.
+   *   `genesisHashOf` in `etalon`). Without it, the client rejects all state proofs from before the first block. A
+   *   function is called only for such a proof.
    * @throws EtalonError `client/bad-arguments` if the genesis is not a parsed document
    */
-  constructor(genesis: Genesis, suite: CryptoSuite = defaultSuite, genesisHash?: Digest) {
+  constructor(genesis: Genesis, suite: CryptoSuite = defaultSuite, genesisHash?: Digest | (() => Digest)) {
     if (!Array.isArray((genesis as Partial<Genesis> | undefined)?.replicas)) {
       const remedy = 'Pass the result of parseGenesis(text).'
       throw new EtalonError('client/bad-arguments', 'the genesis is not a parsed genesis document', { remedy })
@@ -296,6 +297,7 @@ export class LightClient {
     if (header.height !== 0) return 'the block has no certificate'
     if (this.#genesisHash === undefined)
       return 'nothing is final yet, and the hash of the genesis header is not known here'
+    if (typeof this.#genesisHash === 'function') this.#genesisHash = this.#genesisHash()
     return hash === this.#genesisHash ? undefined : 'the header is not the genesis header'
   }
 

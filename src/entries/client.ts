@@ -117,6 +117,7 @@ export type { BlocksOptions } from '../client/reads/block-stream.js'
 export {
   type ChainEnd,
   type ChainedEvent,
+  type ChainFilter,
   chainedEvent,
   type EventChain,
   type EventPlace,

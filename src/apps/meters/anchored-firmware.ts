@@ -13,7 +13,9 @@ import { readCorrectedRecord, recordChain } from '../records/index.js'
 
 /** Compares the firmware versions in anchored records. Only a transaction's content has them, not its receipt. */
 
-const READS_AT_ONCE = 16
+/** The first round is small, because it also finds out whether the caller may read any content. */
+const FIRST_READS = 16
+const READS_AT_ONCE = 100
 
 export interface AnchoredFirmware {
   /** Oldest first, each with the transaction of the first record that has the new version. */
@@ -33,10 +35,8 @@ export async function anchoredFirmware(
   const wanted = records.filter(({ data }) => FIRMWARE_FORMATS.includes(String(data.format)))
   if (wanted.length < 2) return { changes: [], notCompared: 0 }
   const read: Anchored[] = []
-  for (let start = 0; start < wanted.length; start += READS_AT_ONCE) {
-    const part = wanted
-      .slice(start, start + READS_AT_ONCE)
-      .map(({ receipt }) => readAnchored(client, instrument, receipt.transaction))
+  for (let start = 0, end = FIRST_READS; start < wanted.length; start = end, end += READS_AT_ONCE) {
+    const part = wanted.slice(start, end).map(({ receipt }) => readAnchored(client, instrument, receipt.transaction))
     read.push(...(await Promise.all(part)).filter((it) => it !== undefined))
     // The newest records are the last to be pruned. If none of them can be read, the older ones cannot be either.
     if (read.length === 0) break

@@ -140,6 +140,12 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     problems: [...READ, 'block/unknown', 'block/pruned'],
     kept: true,
   },
+  'get /v1/chains/{id}': {
+    id: 'getChainPage',
+    tag: 'Reads',
+    schema: ref('ChainPage'),
+    problems: [...READ, 'transaction/unknown', 'transaction/not-held'],
+  },
   'get /v1/events': {
     id: 'getEvents',
     tag: 'Reads',

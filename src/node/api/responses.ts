@@ -11,6 +11,7 @@ import type { LogsStatus } from './service-status.js'
 
 export type { Description } from '../../contracts/engine/interface.js'
 export type { BlockPage } from '../../protocol/codec/block-page.js'
+export type { ChainPage } from '../../protocol/codec/chain-page.js'
 export type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 export type { ReceiptDocument } from '../../protocol/codec/proven-receipt.js'
 export type { Genesis } from '../../protocol/types/index.js'

@@ -1,5 +1,4 @@
 import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
 import { BUILT_IN_CONTRACTS, type Contract, createRuntime, type Runtime } from '../../contracts/index.js'
 import type { LedgerGenesis } from '../../ledger/index.js'
 import { stateRootOf } from '../../ledger/state/state-tree.js'
@@ -30,13 +29,11 @@ export function genesisHashOf(genesis: Genesis, contracts: readonly Contract[] =
 
 /**
  * Returns the client's `genesisHash` option, or an empty object if the genesis names a contract that this release
- * lacks. The option is only needed for a network with no blocks yet.
+ * lacks. Only a network with no blocks needs the hash, so the contract runtime is not built until then.
  */
-export function genesisHashOption(genesis: Genesis): { readonly genesisHash?: Digest } {
-  try {
-    return { genesisHash: genesisHashOf(genesis) }
-  } catch (error) {
-    if (error instanceof EtalonError && error.code === 'runtime/contract-missing') return {}
-    throw error
-  }
+export function genesisHashOption(genesis: Genesis): { readonly genesisHash?: () => Digest } {
+  const isKnown = Object.entries(genesis.contracts ?? {}).every(([name, version]) =>
+    BUILT_IN_CONTRACTS.some((it) => it.name === name && it.version === version),
+  )
+  return isKnown ? { genesisHash: () => genesisHashOf(genesis) } : {}
 }

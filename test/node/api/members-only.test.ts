@@ -106,8 +106,13 @@ describe('a client with a hardware key', () => {
 
 it("every route except the public routes and the submission routes needs a token or a member's signature", async () => {
   const { paths } = (await (await get('/openapi.json')).json()) as { paths: Record<string, object> }
+  const recorded = await network.client(url).submit('logbook', 'record', ENTRY)
+  const queries: Record<string, string> = {
+    '/v1/entries': '?prefix=logbook%2F',
+    '/v1/chains/{id}': `?event=logbook%2F&field=subject&value=${SECRET}&place=inSubject`,
+  }
   const values: Record<string, string> = {
-    id: transaction,
+    id: recorded.transaction,
     height: '1',
     key: 'identity%2Forganizations%2Forg0',
     contract: 'pki',
@@ -118,7 +123,7 @@ it("every route except the public routes and the submission routes needs a token
   for (const [route, methods] of closed) {
     const isReply = route.includes('/replies/')
     const ofReply = isReply ? `?minHeight=1&recipient=${'9'.repeat(64)}` : ''
-    const query = route === '/v1/entries' ? '?prefix=logbook%2F' : ofReply
+    const query = queries[route] ?? ofReply
     const path =
       route.replace(/\{(\w+)\}/g, (_, name: string) => (name === 'log' ? 'orders' : (values[name] ?? ''))) + query
     const status = async (headers: Record<string, string>) => {

@@ -38,6 +38,7 @@ const ROUTES = [
   'GET /metrics',
   'GET /v1/blocks/{height}',
   'GET /v1/blocks/{height}/receipts',
+  'GET /v1/chains/{id}',
   'GET /v1/contracts',
   'GET /v1/entries',
   'GET /v1/events',

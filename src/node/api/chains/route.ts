@@ -53,7 +53,6 @@ export function chainRoutes(app: FastifyInstance, modules: RouteModules): void {
     '/v1/chains/:id',
     {
       schema: {
-        hide: true,
         summary: 'Returns receipts of an event chain with their proofs, from a transaction backwards',
         params: Type.Object({ id: Id }),
         querystring: Query,
