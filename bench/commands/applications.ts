@@ -87,7 +87,7 @@ export function addApplicationCommands(program: Command): void {
     .command('distance')
     .description('round trips, CPU time and memory of the reading and bulk commands and of both SDKs, from afar')
     .argument('[names...]', 'only the operations whose names begin with one of these, such as "meter list" or python')
-    .option('--size <n>', 'the larger size; the smaller one is a tenth', integer(50, 1_000_000), 1_000)
+    .option('--size <n>', 'the larger size; the smaller one is a tenth, but at least 50', integer(50, 1_000_000), 1_000)
     .option('--only-large', 'leave out the smaller size')
     .option('--round-trip <ms>', 'time of a round trip', number(2, 1_000), 30)
     .option('--json', 'the result as one line of JSON')

@@ -18,6 +18,8 @@ import { type Operation, World } from './world.js'
 
 const OPERATIONS = [METER_OPERATIONS, REGISTER_OPERATIONS, LEDGER_OPERATIONS, SDK_OPERATIONS, FOLDER_OPERATIONS].flat()
 const LOG_MODULE = fileURLToPath(new URL('../peers/log-contract.js', import.meta.url))
+/** A smaller size has too few contributions for a cohort. */
+const SIZE_MIN = 50
 
 export interface DistanceOptions {
   readonly size: number
@@ -122,7 +124,7 @@ export async function benchDistance(
 ): Promise<DistanceResult> {
   const selected = select(names, say)
   const sizes: ReadonlyMap<Operation, Figures>[] = []
-  for (const size of options.onlyLarge ? [options.size] : [options.size / 10, options.size])
+  for (const size of options.onlyLarge ? [options.size] : [Math.max(SIZE_MIN, options.size / 10), options.size])
     sizes.push(await measureAll(selected, size, options, say))
   const failed = selected.filter((it) => sizes.some((results) => !results.has(it)))
   const operations = selected
