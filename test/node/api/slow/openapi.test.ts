@@ -196,12 +196,16 @@ describe('the OpenAPI document', () => {
     await command('nmi', 'org', 'vote', '2', '--approve')
     const append = () => clientOf('nmi').submit('logbook', 'append', ENTRY)
     await vi.waitFor(async () => expect((await append()).proven.views).toHaveLength(1), PATIENT)
+    const recorded = await clientOf('nmi').submit('logbook', 'record', ENTRY)
+    const chain = `?event=logbook%2F&field=subject&value=${ENTRY.subject}&place=inSubject`
     const { transaction, height } = await append()
     for (const node of [voter, observer]) {
       for (const path of [`/v1/transactions/${transaction}`, `/v1/blocks/${height}/receipts`, `/v1/blocks/${height}`]) {
         const { headers } = await validated(`${node.url}${path}?minHeight=${height}`)
         await call(node, path, 304, { headers: { 'if-none-match': headers.get('etag') ?? '' } })
       }
+      await call(node, `/v1/chains/${recorded.transaction}${chain}`)
+      await call(node, `/v1/blocks/1/receipts?following=3`)
       await call(node, '/v1/blocks/latest')
       await call(node, '/v1/blocks/99999', 404)
       await call(node, '/v1/blocks/x/receipts', 400)
