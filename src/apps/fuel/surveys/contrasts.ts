@@ -31,10 +31,10 @@ export interface Contrast {
 /** A refuel's residual from its vehicle's baseline. */
 interface Point {
   readonly place: Place
-  readonly vehicle: string
+  /** What the points of one series share. */
+  readonly source: { readonly vehicle: string; readonly variance: number }
   readonly month: number
   readonly isWeekend: boolean
-  readonly variance: number
   value: number
 }
 
@@ -91,15 +91,14 @@ function pointsOf(series: readonly Series[]): Point[] {
   const fleetNoise = Math.max(NOISE_MIN, noiseOf(residuals.flat()))
   const points = series.flatMap(({ vehicle, observations }, i) => {
     const values = residuals[i] ?? []
-    const variance = Math.max(fleetNoise, noiseOf(values)) ** 2
+    const source = { vehicle, variance: Math.max(fleetNoise, noiseOf(values)) ** 2 }
     return observations.map((it, k): Point => {
       const { place, refuel } = it
       return {
         place,
-        vehicle,
+        source,
         month: monthNumberOf(it),
         isWeekend: isWeekend(refuel.timeMs),
-        variance,
         value: values[k] ?? 0,
       }
     })
@@ -122,9 +121,9 @@ function sidesOf(points: readonly Point[], isFirst: (point: Point) => boolean, h
 
 /** Averages over the vehicles, and gives outliers less weight. Returns `undefined` if there are too few vehicles. */
 function estimateOf(points: readonly Point[], habit: number): Estimate | undefined {
-  const means = [...Map.groupBy(points, ({ vehicle }) => vehicle).values()].map((own) => ({
+  const means = [...Map.groupBy(points, ({ source }) => source.vehicle).values()].map((own) => ({
     value: sumOf(own, ({ value }) => value) / own.length,
-    variance: (own[0]?.variance ?? 0) / own.length + habit ** 2,
+    variance: (own[0]?.source.variance ?? 0) / own.length + habit ** 2,
   }))
   if (means.length < RESULT_VEHICLES_MIN) return undefined
   const middle = median(means.map(({ value }) => value))

@@ -2,12 +2,13 @@ import { median } from '../../../base/median.js'
 import type { SurveyMethod } from '../../../contracts/fuel/v1-1/records.js'
 import { RESULT_VEHICLES_MIN } from '../../../contracts/fuel/v1-1/report.js'
 import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.js'
+import type { Place } from '../readers/places.js'
 import type { Refuel } from '../readers/refuel.js'
 import { adjust, doubtOf, published } from './adjustment.js'
-import { allowancesIn, withAllowances } from './allowances.js'
+import { type Allowances, allowancesIn, withAllowances } from './allowances.js'
 import { balanceChecker, type MethodResult } from './balance/check.js'
 import { CALCULATIONS } from './calculations.js'
-import { compareStations, type Series } from './comparison.js'
+import { type Comparison, compareStations, type Series } from './comparison.js'
 import { contrastsOf } from './contrasts.js'
 import { METHODS } from './methods.js'
 import { type LeaveOut, type Observation, observe, sensorRange, trustedRange } from './observations.js'
@@ -127,8 +128,9 @@ function compareWith(
       .filter(({ vehicles }) => vehicles >= RESULT_VEHICLES_MIN)
       .map((it) => ({ ...it, variance: it.variance + doubtOf(adjusted?.corrections.get(it.place)) }))
     const centre = centreOf(known, usual)
-    const allowancesOf = isBalanced ? allowancesIn(used, corrected) : undefined
-    const allowances = new Map(known.map((it) => [it.place, allowancesOf?.(it, unseenFuel(it.place, product))]))
+    const allowances = isBalanced
+      ? allowancesAt(known, allowancesIn(used, corrected), (place) => unseenFuel(place, product))
+      : new Map<Place, Allowances>()
     const contrastsIn = (some: readonly Series[]) =>
       contrastsOf(
         withContrasts ? some : [],
@@ -172,6 +174,13 @@ function compareWith(
   })
   return { scatter, results }
 }
+
+/** `allowancesOf` holds much memory, which is freed when this returns. */
+const allowancesAt = (
+  stations: readonly Comparison[],
+  allowancesOf: ReturnType<typeof allowancesIn>,
+  unseenFuel: (place: Place) => ReturnType<UnseenFuel>,
+): Map<Place, Allowances> => new Map(stations.map((it) => [it.place, allowancesOf(it, unseenFuel(it.place))]))
 
 const byStationAndProduct = (results: readonly MethodResult[]): MethodResult[][] =>
   [...Map.groupBy(results, ({ place }) => place).values()].flatMap((ofPlace) => [

@@ -14,7 +14,7 @@ import { verdict } from './verdicts.js'
  * A survey holds all its rows in memory. By default, the heap would grow to four times their size between two full
  * collections.
  */
-const HEAP_GROWTH = '--heap-growing-percent=20'
+const HEAP_GROWTH = '--heap-growing-percent=12'
 
 export const fuel = group('fuel')
   .hook('preAction', () => setFlagsFromString(HEAP_GROWTH))

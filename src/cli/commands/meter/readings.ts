@@ -56,9 +56,11 @@ export const readings = reading('readings')
     const client = readerOf(options)
     const found = await select(judgedRecords(client, instrument, filter), period, limit)
     const { records, undated } = found
-    const firmware = await anchoredFirmware(client, instrument, records)
     const knownAtHeight = records[0]?.knownAtHeight ?? null
-    const typeApproval = await approvalOfInstrument(client, instrument, { minHeight: knownAtHeight ?? 0 })
+    const [firmware, typeApproval] = await Promise.all([
+      anchoredFirmware(client, instrument, records),
+      approvalOfInstrument(client, instrument, { minHeight: knownAtHeight ?? 0 }),
+    ])
     const batches = records.filter(isBatch)
     const coverage = {
       single: records.length - batches.length,
