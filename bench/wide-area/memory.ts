@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os'
+import { READING_BYTES } from '../../src/base/payloads.js'
 import { limitOf } from '../../src/sim/wide-area/figures.js'
 import type { Settings } from '../../src/sim/wide-area/settings.js'
 
@@ -10,8 +11,8 @@ const OVERHEAD_BYTES = 300
  * known in advance.
  */
 export function memoryProblem(settings: Settings): string | undefined {
-  const { rate, replicas, payloadBytes, warmUpSeconds, seconds } = settings
-  const transactionBytes = payloadBytes + OVERHEAD_BYTES
+  const { rate, replicas, content, payloadBytes, warmUpSeconds, seconds } = settings
+  const transactionBytes = (content === 'readings' ? READING_BYTES : payloadBytes) + OVERHEAD_BYTES
   const tps = Math.min(rate, limitOf(settings, transactionBytes))
   const bytes = (warmUpSeconds + seconds) * (rate * OVERHEAD_BYTES + tps * transactionBytes * replicas)
   if (bytes <= totalmem()) return undefined

@@ -1,3 +1,4 @@
+import { CONTENTS } from '../../src/base/payloads.js'
 import { PAYLOAD_LENGTH_MAX } from '../../src/contracts/logbook/methods/entries.js'
 import { LIMITS, type ReplicaId } from '../../src/protocol/types/index.js'
 import { STRATEGIES } from '../../src/sim/adversary/strategies.js'
@@ -71,7 +72,8 @@ export const OPTIONS: { readonly [Name in keyof Settings]: Option<Settings[Name]
   rate: option('rate', numberIn(0, 100_000, 'N'), 'open loop: transactions per second'),
   clients: option('clients', integerIn(0, 100_000), 'closed loop: clients that wait for each receipt'),
   at: option('at', IDS, 'replicas that take this load (default all but the faulty and late ones)'),
-  payloadBytes: option('payload', integerIn(0, PAYLOAD_LENGTH_MAX), 'bytes per logbook entry'),
+  content: option('content', oneOf(CONTENTS), 'random base64, or readings: OCMF records of many meters'),
+  payloadBytes: option('payload', integerIn(0, PAYLOAD_LENGTH_MAX), 'bytes per random logbook entry'),
   bulk: option('bulk', integerIn(0, 10_000), 'extra clients at each of --bulk-at that upload 4 kB entries'),
   bulkAt: option('bulk-at', IDS, 'replicas that take the upload'),
   attack: option(
@@ -117,9 +119,13 @@ export function sweepOf(flags: Readonly<Record<string, unknown>>): readonly Part
 }
 
 /** Reports a flag that would silently have no effect. */
-export function unusedFlagProblem(flags: object, { slow, bulk }: Settings): string | undefined {
+export function unusedFlagProblem(
+  flags: Readonly<Record<string, unknown>>,
+  { slow, bulk }: Settings,
+): string | undefined {
   const slowFlag = ['slow-uplink', 'slow-downlink'].find((flag) => flag in flags)
   if (slowFlag !== undefined && slow.length === 0) return `--${slowFlag} needs --slow`
+  if ('payload' in flags && flags.content === 'readings') return '--payload needs --content random'
   if ('bulk-at' in flags && !('bulk' in flags) && bulk === 0) return '--bulk-at needs --bulk'
   return undefined
 }

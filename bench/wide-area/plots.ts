@@ -26,7 +26,15 @@ const AXES = {
 type Axis = keyof typeof AXES
 
 /** Notes give these settings even if they have their default. */
-const ALWAYS_NOTED: readonly Name[] = ['replicas', 'sites', 'uplinkMbit', 'payloadBytes', 'warmUpSeconds', 'seconds']
+const ALWAYS_NOTED: readonly Name[] = [
+  'replicas',
+  'sites',
+  'uplinkMbit',
+  'content',
+  'payloadBytes',
+  'warmUpSeconds',
+  'seconds',
+]
 
 function groupBy(runs: readonly Run[], keyOf: (run: Run) => string): readonly (readonly [string, readonly Run[]])[] {
   return [...Map.groupBy(runs, keyOf)]

@@ -29,12 +29,14 @@ export const varyingIn = (runs: readonly Pick<Run, 'settings'>[]): readonly (key
 
 /** Describes some settings, such as "4 replicas, uplink 10 Mbit/s". */
 export function labelOf(settings: Settings, names: readonly (keyof Settings)[]): string {
-  return names.map((name) => phraseOf(settings, name)).join(', ')
+  const applying = names.filter((name) => name !== 'payloadBytes' || settings.content === 'random')
+  return applying.map((name) => phraseOf(settings, name)).join(', ')
 }
 
 function phraseOf(settings: Settings, name: keyof Settings): string {
   if (name === 'replicas') return `${settings.replicas} replicas`
   if (name === 'sites') return SITES[settings.sites]
+  if (name === 'content') return settings.content === 'random' ? 'random base64' : 'readings'
   if (name === 'seconds') return `measured for ${settings.seconds} s`
   const unit = Object.entries(UNITS).find(([suffix]) => name.endsWith(suffix))?.[1] ?? ''
   return `${OPTIONS[name].flag} ${settingText(settings[name])}${unit}`

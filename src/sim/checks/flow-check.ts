@@ -1,3 +1,4 @@
+import { Payloads } from '../../base/payloads.js'
 import { BYTES_PER_MS_PER_MBIT } from '../adapters/bandwidth.js'
 import type { Workload } from '../clients/workload.js'
 import type { Loaded } from '../faults/fault.js'
@@ -5,7 +6,7 @@ import type { Machine } from '../machine.js'
 import type { World } from '../world.js'
 import { newestOf } from './newest.js'
 
-const PAYLOAD = 'x'.repeat(4_000)
+const PAYLOAD_BYTES = 4_000
 /** Time for the replicas to forget the round's faults, in ms. Their round-trip samples last 30 s. */
 const SETTLE_MS = 40_000
 /**
@@ -25,8 +26,9 @@ const SAMPLE_MS = 200
 
 /** Puts a load on limited links, and checks the flow control (rule L9). The caller heals the network afterwards. */
 export async function checkFlow(world: World, workload: Workload, loaded: Loaded): Promise<void> {
+  const payloads = new Payloads(loaded.target)
   const submit = ({ address, organization }: Machine): void => {
-    const args = { category: 'sim', subject: 'load', payload: PAYLOAD }
+    const args = { category: 'sim', subject: 'load', payload: payloads.text('random', PAYLOAD_BYTES) }
     workload.submit({ organization, who: 'vouched', contract: 'logbook', method: 'append', args }, [address])
   }
   await world.scheduler.runUntil(world.scheduler.nowMs + SETTLE_MS, world.failed)
@@ -41,7 +43,7 @@ async function checkRestart(world: World, submit: (machine: Machine) => void, { 
   const { scheduler, failed } = world
   const voter = world.machine(target)
   const others = world.correct().filter((machine) => machine !== voter)
-  const pauseMs = Math.ceil(PAYLOAD.length / (LOAD_SHARE * mbit * BYTES_PER_MS_PER_MBIT))
+  const pauseMs = Math.ceil(PAYLOAD_BYTES / (LOAD_SHARE * mbit * BYTES_PER_MS_PER_MBIT))
   const newestHeight = (): number => newestOf(world)?.replica.finalHeight ?? 0
   const loadFor = async (ms: number, isDone: () => boolean): Promise<void> => {
     const untilMs = scheduler.nowMs + ms
@@ -76,7 +78,7 @@ async function checkUpload(world: World, submit: (machine: Machine) => void, { t
   const windowBytes = (): number => voter.running?.replica.status().uplink?.windowBytes ?? 0
   const bytesMax = Math.max(windowBytes(), WINDOW_MS_MAX * bytesPerMs)
   world.network.bandwidth.limit(target, { upMbit: mbit })
-  const copyBytes = PAYLOAD.length * (world.genesis.replicas.length - 1)
+  const copyBytes = PAYLOAD_BYTES * (world.genesis.replicas.length - 1)
   for (let bytes = 0; bytes < UPLOAD_MS * bytesPerMs; bytes += copyBytes) submit(voter)
   const untilMs = scheduler.nowMs + UPLOAD_MS
   while (scheduler.nowMs < untilMs && !failed()) {

@@ -1,3 +1,4 @@
+import { Payloads } from '../../base/payloads.js'
 import { Random } from '../../base/random.js'
 import { DEFAULT_TIMINGS } from '../../consensus/index.js'
 import type { Height, ReplicaId } from '../../protocol/types/index.js'
@@ -40,7 +41,7 @@ export async function runExperiment(given: Partial<Settings>): Promise<Figures> 
   const settings = settingsOf(given)
   const problem = settingsProblem(settings)
   if (problem !== undefined) throw new RangeError(problem)
-  const { rate, clients, payloadBytes, late, warmUpSeconds, seconds } = settings
+  const { rate, clients, content, payloadBytes, late, warmUpSeconds, seconds } = settings
   const world = createWorld(settings)
   const { scheduler } = world
   for (const machine of world.machines) if (!late.includes(machine.id)) world.start(machine)
@@ -49,7 +50,9 @@ export async function runExperiment(given: Partial<Settings>): Promise<Figures> 
   await scheduler.runUntil(SETTLE_MS)
 
   const random = new Random(settings.seed + 1)
-  const load = new Load(world, random, payloadBytes)
+  const payloads = new Payloads(settings.seed + 2)
+  const payload = (): string => payloads.text(content, payloadBytes)
+  const load = new Load(world, random, payload)
   const loaded = loadedOf(settings)
   const loadMs = 1_000 * (warmUpSeconds + seconds)
   for (let i = 0; i < clients; i++) {
@@ -57,14 +60,14 @@ export async function runExperiment(given: Partial<Settings>): Promise<Figures> 
   }
   load.openLoop(loaded, rate, loadMs)
   const attackers = settings.attack === undefined ? [] : faultyOf(settings)
-  const attackLoads = attackers.map((id) => ({ id, own: new Load(world, random, payloadBytes) }))
+  const attackLoads = attackers.map((id) => ({ id, own: new Load(world, random, payload) }))
   for (const { id, own } of attackLoads) own.openLoop([id], ATTACKER_RATE, loadMs)
   await scheduler.runUntil(SETTLE_MS + 1_000 * warmUpSeconds)
 
   const before = totalsOf(world)
   if (settings.dead > 0) for (const id of faultyOf(settings)) world.kill(world.machine(id))
   for (const id of late) world.start(world.machine(id))
-  const upload = new Load(world, random, BULK_PAYLOAD_BYTES)
+  const upload = new Load(world, random, () => payloads.text('random', BULK_PAYLOAD_BYTES))
   for (const id of settings.bulkAt) for (let i = 0; i < settings.bulk; i++) upload.closedLoop(id)
   await scheduler.runUntil(SETTLE_MS + loadMs)
   const { tps, servedShare, ...others } = figuresOf(settings, world, before, load, upload)

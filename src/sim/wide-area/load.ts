@@ -28,21 +28,26 @@ function stateOf(outcome: Outcome): Call['state'] {
   return EXPIRY_CODES.includes(outcome.code) ? 'expired' : 'refused'
 }
 
-/** Clients that append logbook entries of one size. They are local to their replica, and use none of its bandwidth. */
+/** Clients that append logbook entries. They are local to their replica, and use none of its bandwidth. */
 export class Load {
   readonly calls: Call[] = []
-  /** Encoded size of the first transaction. The others differ by a byte at most. */
-  transactionBytes = 0
   readonly #world: World
   readonly #random: Random
   readonly #maker: TransactionMaker
-  readonly #payload: string
+  readonly #payload: () => string
+  #sentBytes = 0
 
-  constructor(world: World, random: Random, payloadBytes: number) {
+  /** @param payload returns the next entry's payload */
+  constructor(world: World, random: Random, payload: () => string) {
     this.#world = world
     this.#random = random
     this.#maker = new TransactionMaker(world.crypto, world.genesis, random)
-    this.#payload = 'x'.repeat(payloadBytes)
+    this.#payload = payload
+  }
+
+  /** Mean size of an encoded transaction, in whole bytes. */
+  get transactionBytes(): number {
+    return Math.round(this.#sentBytes / Math.max(1, this.calls.length))
   }
 
   /** Submits `rate` transactions per second, each to a randomly chosen replica. */
@@ -73,7 +78,7 @@ export class Load {
   #submit(replica: ReplicaId, onEnd?: (call: Call) => void): void {
     const world = this.#world
     const { bytes, client } = this.#make(replica)
-    this.transactionBytes ||= bytes.length
+    this.#sentBytes += bytes.length
     const call: Call = { sentMs: world.scheduler.nowMs, state: 'open', endMs: Infinity }
     this.calls.push(call)
     const end = (state: Call['state']): void => {
@@ -87,7 +92,7 @@ export class Load {
   }
 
   #make(organization: number): MadeTransaction {
-    const args = { category: 'bench', subject: 's', payload: this.#payload }
+    const args = { category: 'bench', subject: 's', payload: this.#payload() }
     const validUntilMs = EPOCH_MS + this.#world.scheduler.nowMs + VALID_MS
     return this.#maker.encode(
       { organization, who: 'vouched', contract: 'logbook', method: 'append', args },

@@ -1,3 +1,4 @@
+import type { Content } from '../../base/payloads.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 import type { LineSpeed } from '../adapters/bandwidth.js'
@@ -27,10 +28,12 @@ export interface Settings {
    * receive it.
    */
   readonly at: readonly ReplicaId[]
+  /** `random` is `payloadBytes` of base64. `readings` are OCMF records of many meters, which have their own size. */
+  readonly content: Content
   readonly payloadBytes: number
   /**
-   * Number of closed-loop clients at each replica in `bulkAt`. They start with the measurement, and are reported
-   * separately.
+   * Number of closed-loop clients at each replica in `bulkAt`. They send random base64, start with the measurement,
+   * and are reported separately.
    */
   readonly bulk: number
   readonly bulkAt: readonly ReplicaId[]
@@ -57,6 +60,7 @@ export const DEFAULT_SETTINGS: Settings = {
   rate: 0,
   clients: 0,
   at: [],
+  content: 'random',
   payloadBytes: 1_000,
   bulk: 0,
   bulkAt: [0],

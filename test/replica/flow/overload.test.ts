@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { Payloads } from '../../../src/base/payloads.js'
 import { Random } from '../../../src/base/random.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { EPOCH_MS } from '../../../src/sim/process.js'
@@ -15,11 +16,12 @@ async function slowNetwork(uplinkMbit = 0.5) {
   scheduler.after(1, () => undefined)
   await scheduler.runUntil(2_000)
   const { replica } = world.machine(0).running
-  const args = { category: 'test', subject: 's', payload: 'x'.repeat(4_000) }
-  const call = { organization: 0, who: 'vouched', contract: 'logbook', method: 'append', args }
+  const payloads = new Payloads(1)
   function submit(count, validMs, submitter = {}) {
     const outcomes = []
     for (let i = 0; i < count; i++) {
+      const args = { category: 'test', subject: 's', payload: payloads.text('random', 4_000) }
+      const call = { organization: 0, who: 'vouched', contract: 'logbook', method: 'append', args }
       const { bytes, client } = maker.encode(call, EPOCH_MS + scheduler.nowMs + validMs)
       world.submit(world.machine(0), bytes, { client, ...submitter }, ({ kind, code }) => outcomes.push(code ?? kind))
     }

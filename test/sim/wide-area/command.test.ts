@@ -50,6 +50,17 @@ it('a run that is shorter than its latency drains, and reports the whole wait', 
   expect({ p99Ms, unanswered }).toEqual({ p99Ms: null, unanswered: 0 })
 })
 
+it('one replica can take the whole load, as readings or as random payloads', async () => {
+  const { out } = await wideArea('--rate 4 --at 0 --content random,readings --warm-up 0 --seconds 1 --json')
+  const [random, readings] = JSON.parse(out).runs
+  expect([random.content, readings.content]).toEqual(['random', 'readings'])
+  expect(random.transactionBytes).toBeGreaterThan(1_000)
+  expect(readings.transactionBytes).toBeGreaterThan(500)
+  expect(readings.transactionBytes).toBeLessThan(800)
+  // One uplink of 100 Mbit/s carries three copies.
+  expect(readings.limitTps).toBeCloseTo(12_500_000 / 3 / readings.transactionBytes)
+})
+
 it('a run that cannot drain marks its latency as a lower bound', async () => {
   const { out } = await wideArea('--replicas 2 --cut 0-1 --rate 2 --warm-up 0 --seconds 1')
   expect(out).toMatch(/median at least \d{5} ms, too few samples for p99 \(2\), unanswered 2/)
@@ -74,6 +85,7 @@ it.each([
   ['--rate 1 --dead 1 --attack silent', 'none may be dead'],
   ['--rate 1 --slow-uplink 1', '--slow-uplink needs --slow'],
   ['--rate 100000 --seconds 3600 --uplink 100000 --replicas 100', 'would keep about'],
+  ['--rate 1 --content readings --payload 9', '--payload needs --content random'],
   ['--scenario full', 'expected one of full-4'],
   ['--publish --seed 2', '--publish takes no'],
   ['--hours 1', "Unknown option '--hours'"],

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { Payloads } from '../../../../src/base/payloads.js'
 import { Random } from '../../../../src/base/random.js'
 import { createWorld, runExperiment } from '../../../../src/sim/wide-area/experiment.js'
 import { Load } from '../../../../src/sim/wide-area/load.js'
@@ -28,8 +29,10 @@ async function restartedVoter(replicas = 4) {
   for (const machine of world.machines) world.start(machine)
   scheduler.after(1, () => undefined)
   await run(3_000)
+  const payloads = new Payloads(1)
+  const payload = () => payloads.text('random', settings.payloadBytes)
   // Among 7 voters, the time to catch up depends on the seed: it ranges from under 20 s to over 30 s.
-  new Load(world, new Random(replicas === 4 ? 1 : 2), settings.payloadBytes).openLoop([0, 1], 36, 60_000)
+  new Load(world, new Random(replicas === 4 ? 1 : 2), payload).openLoop([0, 1], 36, 60_000)
   await run(1_000)
   world.kill(world.machine(VOTER))
   await run(3_000)
