@@ -1,6 +1,7 @@
 import { Random } from '../base/random.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame } from '../protocol/codec/frame.js'
+import { unpackFrame } from '../protocol/codec/deflation.js'
+import { encodeFrame, type Frame } from '../protocol/codec/frame.js'
 import type { CodecContext } from '../protocol/codec/transaction.js'
 import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../protocol/ports.js'
 import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../protocol/types/index.js'
@@ -92,7 +93,7 @@ export class Adversary {
     const { heard } = this.#actor
     return (from, traffic, bytes) => {
       if (this.#options.isActive?.() === false) return handler(from, traffic, bytes)
-      const frame = decodeFrame(this.#options.codec.sha256, bytes)
+      const { frame } = unpackFrame(this.#options.codec.sha256, bytes)
       if (frame?.kind === 'read-question') return this.#lieToReader(transport, from, frame)
       const said = frame === undefined || heard === undefined ? [] : heard(frame, bytes, from)
       for (const one of said) {
@@ -144,7 +145,7 @@ export class Adversary {
   /** Decodes a frame. The last result is cached, because a replica sends the same frame to each peer in turn. */
   #decoded(bytes: Uint8Array): Decoded {
     if (this.#last?.bytes === bytes) return this.#last
-    const frame = decodeFrame(this.#options.codec.sha256, bytes)
+    const { frame } = unpackFrame(this.#options.codec.sha256, bytes)
     this.#last = { bytes, frame, own: this.#own(frame) }
     return this.#last
   }

@@ -1,13 +1,16 @@
 import { type Input, quorumOf } from '../consensus/index.js'
 import type { CarriedMessage } from '../protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame } from '../protocol/codec/frame.js'
+import { type Unpacked, unpackFrame } from '../protocol/codec/deflation.js'
+import { encodeFrame, type Frame } from '../protocol/codec/frame.js'
+import { BATCH_FRAME_BYTES_MAX } from '../protocol/codec/packed-frames.js'
 import type { Status } from '../protocol/codec/peer-status.js'
 import type { TrafficClass } from '../protocol/ports.js'
 import type { Digest, ReplicaId } from '../protocol/types/index.js'
 import { sendFrame } from './common/send-frame.js'
 import type { Environment } from './common/subsystem.js'
 import type { FrameClass } from './options.js'
-import { transportMs } from './peering/index.js'
+import type { Restored } from './ordering/index.js'
+import { hashingMs, transportMs } from './peering/index.js'
 import { NON_VOTER_FRAME_MS } from './peering/timing.js'
 import type { Subsystems } from './subsystems.js'
 import { isProbe } from './sync/index.js'
@@ -29,6 +32,9 @@ const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
  */
 const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> = {
   batch: 'batches',
+  deflated: 'batches',
+  piece: 'batches',
+  mark: 'batches',
   acknowledgement: 'votes',
   status: 'status',
   pong: 'status',
@@ -76,6 +82,8 @@ interface Arrival {
    * adopted.
    */
   brought: Digest | undefined
+  /** The frame that this piece has completed. */
+  restored: Restored | undefined
 }
 
 /**
@@ -87,6 +95,8 @@ interface Arrival {
 export class PeerFrames {
   readonly #environment: Environment
   readonly #subsystems: Subsystems
+  /** The authors whose last restored batch waits for their budget, or for room in their lane. */
+  readonly #pausedAuthors = new Set<ReplicaId>()
 
   constructor(environment: Environment, subsystems: Subsystems) {
     this.#environment = environment
@@ -105,23 +115,35 @@ export class PeerFrames {
     // Replay first, so that this peer is not charged for verifying the others' messages.
     envelopes.replayDeferred()
     const elapsedMs = time.stopwatch()
-    const decoded = decodeFrame(this.#environment.context.sha256, bytes)
-    const frame = decoded && (READING_FRAMES.has(decoded.kind) || !roles.onlyReads(from)) ? decoded : undefined
+    const onlyReads = roles.onlyReads(from)
+    const unpacked = unpackFrame(this.#environment.context.sha256, bytes, onlyReads ? 0 : undefined)
+    const frame = unpacked.frame && (!onlyReads || READING_FRAMES.has(unpacked.frame.kind)) ? unpacked.frame : undefined
     const carried = frame?.kind === 'envelope' ? envelopes.open(frame.bytes) : undefined
-    const of = classOf(frame, carried, traffic)
-    const decodedMs = elapsedMs(bytes.length)
-    return this.#admit({
-      from,
-      traffic,
-      of,
-      bytes: bytes.length,
-      frame,
-      carried,
-      decodedMs,
-      isFirst: false,
-      isFree: false,
-      brought: undefined,
-    })
+    return this.#admit(arrivalOf(from, traffic, { frame, bytes: unpacked.bytes }, elapsedMs(unpacked.bytes), carried))
+  }
+
+  /**
+   * Treats a restored frame as if its author had sent it (rule L11). No stream can be paused for it, because the
+   * forwarders are not to blame. So while one has to wait, the author's next ones are dropped, and are fetched later.
+   */
+  #takeRestored({ author, bytes, spentMs }: Restored): void {
+    const { time } = this.#subsystems.peering
+    if (this.#pausedAuthors.has(author)) {
+      time.charge(author, 'pieces', spentMs)
+      this.#environment.counters.add('spreading.batches-dropped')
+      return
+    }
+    const elapsedMs = time.stopwatch()
+    const unpacked = unpackFrame(this.#environment.context.sha256, bytes, BATCH_FRAME_BYTES_MAX)
+    const frame = unpacked.frame?.kind === 'batch' ? unpacked.frame : undefined
+    const decodedMs = spentMs + elapsedMs(unpacked.bytes)
+    const wait = this.#admit(arrivalOf(author, 'batch', { frame, bytes: unpacked.bytes }, decodedMs))
+    if (wait === undefined) return
+    this.#pausedAuthors.add(author)
+    wait.then(
+      () => this.#pausedAuthors.delete(author),
+      (error: unknown) => this.#environment.report({ kind: 'failed', error }),
+    )
   }
 
   #admit(arrival: Arrival): void | Promise<void> {
@@ -135,13 +157,17 @@ export class PeerFrames {
     const pending = this.#handle(arrival)
     const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
     const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
-    const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
+    // Unpacking a batch is charged with the batch, so that it is refunded with it.
+    const unpackingMs = frame?.kind === 'batch' ? arrival.decodedMs : 0
+    const ms = arrival.decodedMs - unpackingMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
     if (!arrival.isFree) time.charge(from, of, ms)
     if (time.sharesBudget(from))
       time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst && of === 'votes' ? elapsedMs(bytes) : 0))
     if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
-    const taking = this.#takeBatches(arrival, batches)
+    const taking = this.#takeBatches(arrival, batches, unpackingMs)
     budgets.chargeFrame(from, of, bytes, ingress.checks - checks, ingress.forgeries - forgeries)
+    // Only now, so that the forwarder is not charged for the author's signatures.
+    if (arrival.restored !== undefined) this.#takeRestored(arrival.restored)
     return pending ?? taking
   }
 
@@ -149,11 +175,11 @@ export class PeerFrames {
    * Queues a frame's batches one at a time. A single reply can contain seconds of work, so the peer's budget is checked
    * after each.
    */
-  #takeBatches(arrival: Arrival, [first, ...rest]: readonly Uint8Array[]): void | Promise<void> {
+  #takeBatches(arrival: Arrival, [first, ...rest]: readonly Uint8Array[], spentMs = 0): void | Promise<void> {
     const { budgets, time } = this.#subsystems.peering
     const { from, of } = arrival
     if (first === undefined || budgets.isBanned(from)) return
-    const ahead = this.#subsystems.ordering.batchIntake.take(from, first, of)
+    const ahead = this.#subsystems.ordering.batchIntake.take(from, first, of, spentMs)
     if (rest.length === 0) return ahead
     const overdrawn = time.hold(from, of)
     if (ahead === undefined && overdrawn === undefined) return this.#takeBatches(arrival, rest)
@@ -173,6 +199,15 @@ export class PeerFrames {
         arrival.isFirst = ordering.envelopes.noteVote(from, carried)
         return ordering.envelopes.take(from, carried)
       case 'batch':
+      case 'mark':
+        return this.#acknowledge(from, frame)
+      case 'deflated':
+        return ingress.reject('malformed-frame')
+      case 'piece':
+        // Its sender pays a fixed price, because forwarding and restoring are charged to the author.
+        arrival.isFirst = true
+        peering.time.charge(from, 'batches', hashingMs(frame.piece.data.length))
+        arrival.restored = ordering.assembly.take(from, frame.piece)
         return this.#acknowledge(from, frame)
       case 'acknowledgement':
         arrival.isFirst = ordering.uplink.acknowledged(from, frame.sequence, frame.receivedMs)
@@ -242,8 +277,8 @@ export class PeerFrames {
     this.#environment.report({ kind: 'input', input })
   }
 
-  /** Confirms the arrival of a batch, not its validity (rule L9). */
-  #acknowledge(from: ReplicaId, { sequence }: Extract<Frame, { kind: 'batch' }>): void {
+  /** Confirms the arrival of a batch or a piece, not its validity (rule L9). */
+  #acknowledge(from: ReplicaId, { sequence }: { readonly sequence?: number }): void {
     if (sequence === undefined || !this.#environment.context.views.isVoter(from)) return
     const receivedMs = Math.round(this.#environment.clock.monotonicMs())
     sendFrame(this.#environment, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
@@ -292,6 +327,18 @@ export class PeerFrames {
     const votesLater = views.isVoter(from) && !views.current.members.has(from)
     this.#feed({ kind: 'status', from, status, votesLater, ...(finality === undefined ? {} : { finality }) })
   }
+}
+
+function arrivalOf(
+  from: ReplicaId,
+  traffic: TrafficClass,
+  { frame, bytes }: Unpacked,
+  decodedMs: number,
+  carried?: CarriedMessage,
+): Arrival {
+  const of = classOf(frame, carried, traffic)
+  const outcome = { isFirst: false, isFree: false, brought: undefined, restored: undefined }
+  return { from, traffic, of, bytes, frame, carried, decodedMs, ...outcome }
 }
 
 function classOf(frame: Frame | undefined, carried: CarriedMessage | undefined, traffic: TrafficClass): FrameClass {

@@ -1,6 +1,8 @@
+import { toHex } from '../base/bytes.js'
 import { nativeSuite } from '../base/crypto/native.js'
 import { decodeEnvelope } from '../protocol/codec/consensus.js'
-import { decodeFrame, type Frame } from '../protocol/codec/frame.js'
+import { unpackFrame } from '../protocol/codec/deflation.js'
+import type { Frame } from '../protocol/codec/frame.js'
 import { decodeWire, wire } from '../protocol/codec/wire.js'
 import type { Certificate, Message } from '../protocol/types/index.js'
 
@@ -10,7 +12,7 @@ const short = (digest: string): string => digest.slice(0, 8)
 
 /** Describes a frame for the reader of a transcript. */
 export function describeFrame(bytes: Uint8Array): string {
-  const frame = decodeFrame(sha256, bytes)
+  const frame = unpackFrame(sha256, bytes).frame
   return frame === undefined ? 'malformed' : describe(frame)
 }
 
@@ -20,6 +22,8 @@ function describe(frame: Frame): string {
       return describeEnvelope(frame.bytes)
     case 'batch':
       return describeBatch(frame.bytes)
+    case 'piece':
+      return `PIECE of r${frame.piece.author}'s batch ${short(toHex(frame.piece.root))}`
     case 'status': {
       const { regency, requested, executed, final, abstention } = frame.status
       return `STATUS regency ${regency} requested ${requested} executed ${executed} final ${final} ${abstention ?? ''}`

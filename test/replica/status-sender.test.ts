@@ -10,7 +10,7 @@ it('T2: a status sent as a ping reports the current final height and requested r
     bridges: { witnessed: () => [] },
     execution: { chain: { final: 9 } },
     clock: { monotonicMs: () => 0 },
-    ordering: { cores: { core: { requestedRegency: () => 5 } } },
+    ordering: { uplink: { forwards: true }, cores: { core: { requestedRegency: () => 5 } } },
     counters: { add: () => undefined },
     sync: {
       history: { claim: () => ({ isFull: true, floor: 0, written: 9, gaps: [] }) },

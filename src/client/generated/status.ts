@@ -178,6 +178,8 @@ export interface ReportedStatus extends Record<string, unknown> {
     windowBytes: number
     /** How long recent batches queued on their way to a quorum. */
     queueingDelayMs: number
+    /** How the batches travel. Absent up to release 0.9.0. */
+    mode?: string
   }
   /** Median and 99th percentile latency of recent receipts, in ms. Absent if there were none in the last minute. */
   latencyMs?: {

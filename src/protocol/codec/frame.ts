@@ -17,6 +17,7 @@ import {
 } from './checkpoint-frames.js'
 import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared-block.js'
 import { nestInPlace } from './nested.js'
+import { type Deflated, deflatedFromWire, type Piece, pieceFromWire, pieceToWire } from './packed-frames.js'
 import { type Status, statusFromWire, statusToWire } from './peer-status.js'
 import { isTreePath } from './snapshot.js'
 import { digestBytes, isCount, type Sha256, toDigest } from './statements.js'
@@ -71,6 +72,11 @@ export type Frame =
   | { readonly kind: 'envelope'; readonly bytes: Uint8Array }
   /** @property sequence if present, the receiver acknowledges the batch with this number (rule L9) */
   | { readonly kind: 'batch'; readonly bytes: Uint8Array; readonly sequence?: number }
+  | ({ readonly kind: 'deflated' } & Deflated)
+  /** @property sequence as for a batch. It is the forwarder's, because the author's is inside the pieces */
+  | { readonly kind: 'piece'; readonly piece: Piece; readonly sequence?: number }
+  /** What an author gets instead of its own piece, so that it acknowledges the forwarder's transmission too. */
+  | { readonly kind: 'mark'; readonly sequence: number }
   /** @property receivedMs when the batch arrived, on the receiver's monotonic clock */
   | { readonly kind: 'acknowledgement'; readonly sequence: number; readonly receivedMs: number }
   | { readonly kind: 'status'; readonly status: Status }
@@ -120,6 +126,12 @@ export function encodeFrame(frame: Frame): Uint8Array {
       return encodeWire(wire.Frame, { envelope: frame.bytes })
     case 'batch':
       return encodeBatchFrame(frame.bytes, frame.sequence ?? null)
+    case 'deflated':
+      return encodeWire(wire.Frame, { deflated: frame })
+    case 'piece':
+      return encodeWire(wire.Frame, { piece: pieceToWire(frame.piece), batchSequence: frame.sequence ?? null })
+    case 'mark':
+      return encodeWire(wire.Frame, { mark: frame.sequence })
     case 'acknowledgement':
       return encodeWire(wire.Frame, { acknowledgement: frame })
     case 'status':
@@ -231,7 +243,16 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
   }
   if (carried.readQuestion) return decodeRead('read-question', carried.readQuestion)
   if (carried.readIndex) return decodeRead('read-index', carried.readIndex)
-  return decodeCheckpointFrame(carried)
+  return decodeCheckpointFrame(carried) ?? decodePackedFrame(carried)
+}
+
+function decodePackedFrame(carried: wire.Frame): Frame | undefined {
+  const { mark, batchSequence: sequence } = carried
+  const deflated = carried.deflated && deflatedFromWire(carried.deflated as wire.Deflated)
+  if (deflated) return { kind: 'deflated', ...deflated }
+  const piece = carried.piece && pieceFromWire(carried.piece as wire.Piece)
+  if (piece && isCount(sequence)) return sequence === 0 ? { kind: 'piece', piece } : { kind: 'piece', piece, sequence }
+  return mark > 0 && isCount(mark) ? { kind: 'mark', sequence: mark } : undefined
 }
 
 function decodeCheckpointFrame({ checkpointRequest, checkpointReply }: wire.Frame.$Properties): Frame | undefined {

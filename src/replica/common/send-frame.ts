@@ -16,14 +16,23 @@ const counterOf = memoize((kind: Frame['kind']) => `frames.${kind}`)
  * @returns the peers for which the frame was queued
  */
 export function sendFrame(
-  { counters, transport }: Modules,
+  modules: Modules,
   to: readonly ReplicaId[],
   traffic: TrafficClass,
   frame: Frame,
 ): readonly ReplicaId[] {
-  if (to.length === 0) return to
-  const bytes = encodeFrame(frame)
-  counters.add(counterOf(frame.kind), to.length)
+  return to.length === 0 ? to : sendEncoded(modules, to, traffic, frame.kind, encodeFrame(frame))
+}
+
+/** Like `sendFrame`, for a frame that is encoded already, and perhaps compressed. */
+export function sendEncoded(
+  { counters, transport }: Modules,
+  to: readonly ReplicaId[],
+  traffic: TrafficClass,
+  kind: Frame['kind'],
+  bytes: Uint8Array,
+): readonly ReplicaId[] {
+  counters.add(counterOf(kind), to.length)
   counters.add('bytes.sent', bytes.length * to.length)
   return to.filter((replica) => transport.send(replica, traffic, bytes))
 }

@@ -203,7 +203,15 @@ export interface UplinkStatus {
   readonly windowBytes: number
   /** How long recent batches queued on their way to a quorum. */
   readonly queueingDelayMs: number
+  /** How the batches travel. Absent up to release 0.9.0. */
+  readonly mode?: SendingMode
 }
+
+/**
+ * How a replica's batches travel: as a `whole` copy to each peer, as `compressed` copies, or `spread` in compressed
+ * pieces that the peers forward.
+ */
+export type SendingMode = 'whole' | 'compressed' | 'spread'
 
 /** A leader change, which starts a new regency. */
 export interface LeaderChange {

@@ -86,10 +86,11 @@ export class BatchIntake {
 
   /**
    * Queues a peer's batch for verification.
+   * @param spentMs CPU time that inflating or restoring the batch has taken, which is charged and refunded with the rest
    * @returns a promise if the peer is the author and its backlog is too large. Reading from it must pause until the
    * promise settles
    */
-  take(from: ReplicaId, bytes: Uint8Array, of: FrameClass = 'batches'): void | Promise<void> {
+  take(from: ReplicaId, bytes: Uint8Array, of: FrameClass = 'batches', spentMs = 0): void | Promise<void> {
     const { peering } = this.#modules
     const elapsedMs = peering.time.stopwatch()
     let copy: Batch | undefined
@@ -103,7 +104,7 @@ export class BatchIntake {
         if (author === from) peering.budgets.ban(from)
       },
     })
-    const openedMs = elapsedMs(bytes.length) + transportMs(bytes.length)
+    const openedMs = spentMs + elapsedMs(bytes.length) + transportMs(bytes.length)
     if (copy?.lane === from) return peering.time.chargeCopy(copy, of, openedMs)
     if (batch === undefined || !this.#hasRoom(from, batch)) return peering.time.charge(from, of, openedMs)
     const prepaidMs = from === batch.lane ? this.#skipped.get(batch.digest) : undefined

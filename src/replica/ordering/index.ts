@@ -8,6 +8,7 @@ import { CurrentCore } from './current-core.js'
 import type { Dependencies } from './dependencies.js'
 import { EffectRunner } from './effect-runner.js'
 import { EvidenceLog } from './evidence-log.js'
+import { Assembly } from './flow/spreading/assembly.js'
 import { Uplink } from './flow/uplink.js'
 import { Observing } from './observing.js'
 import { OwnVotes } from './own-votes.js'
@@ -20,6 +21,7 @@ import { startCore, stepDown } from './start-and-stop.js'
 import { enterNextView, pause, startOver } from './view-change.js'
 
 export { concernsPeers } from './admitted-peers.js'
+export type { Restored } from './flow/spreading/assembly.js'
 export type { NewestVotes } from './newest-votes.js'
 export type { Staleness } from './observing.js'
 export type { PeerRoles } from './peer-roles.js'
@@ -38,6 +40,7 @@ export interface Ordering {
   /** The receivers of the peers' consensus frames. */
   readonly envelopes: PeerEnvelopes
   readonly batchIntake: Pick<BatchIntake, 'release' | 'take'>
+  readonly assembly: Pick<Assembly, 'take'>
   readonly ownVotes: OwnVotes
   readonly recoveries: Recoveries
   start(log: RestoredLog): Promise<void>
@@ -60,6 +63,7 @@ export function createOrdering(dependencies: Dependencies, options: ReplicaOptio
   const uplink = new Uplink({ ...dependencies, cores })
   const modules = { ...dependencies, cores, roles, evidence, ownVotes, uplink }
   const batchIntake = new BatchIntake(modules)
+  const assembly = new Assembly(modules)
   const envelopes = new PeerEnvelopes(modules)
   const runner = new EffectRunner({ ...modules, batchIntake })
   const parts = { ...modules, envelopes, runner }
@@ -71,6 +75,7 @@ export function createOrdering(dependencies: Dependencies, options: ReplicaOptio
     evidence,
     envelopes,
     batchIntake,
+    assembly,
     ownVotes,
     recoveries: new Recoveries({ ...modules, replaceView: (link: RecoveryLink) => replaceView(parts, link) }),
     start: (log) => startCore(parts, log),
@@ -87,9 +92,13 @@ export function createOrdering(dependencies: Dependencies, options: ReplicaOptio
     tick() {
       roles.check()
       uplink.check()
+      assembly.check()
       feedMeasurements(parts)
     },
     stepDown: () => stepDown(parts),
-    stop: () => runner.stop(),
+    stop() {
+      uplink.stop()
+      return runner.stop()
+    },
   }
 }

@@ -50,6 +50,40 @@ export const SENDING_MS_MAX = 2_000
  */
 export const UNQUEUED_SENDING_MS_MAX = 6_000
 
+// Compressing and spreading
+
+/** Shortest period over which a lane's rate is measured, in ms. */
+export const RATE_PERIOD_MS = 400
+/** Time for which a full line is measured with whole batches before spreading is tried, in ms. */
+export const BASELINE_MS = 1_000
+/** Time over which spreading must beat whole batches while transactions wait, in ms. */
+export const COMPARISON_MS = 1_600
+/** Time for which the load must stay light before a lane stops spreading or compressing, in ms. */
+export const LIGHT_LOAD_MS = 10_000
+/**
+ * Age at which a line is measured again, because it may have become faster, in ms. While spreading, it is multiplied by
+ * the gain, because whole batches are that much slower meanwhile.
+ */
+export const LINE_VALID_MS = 300_000
+/** Time after its own transactions last waited during which a replica does not offer to forward pieces, in ms. */
+export const BUSY_LANE_MS = 3_000
+/**
+ * Time for which a piece may wait for room on its forwarder's uplink.
+ * @bound ms. Beyond the limit: It is not forwarded.
+ */
+export const FORWARDING_WAIT_MS_MAX = 1_000
+/**
+ * Time in which a quorum must restore a spread batch, in addition to two round trips.
+ * @bound ms. Beyond the limit: The author stops spreading, and resends its batches whole.
+ */
+export const SPREADING_MS_MAX = 400
+/** Interval at which an author checks for that, in ms. */
+export const SPREADING_CHECK_MS = 100
+/** Pause after spreading has failed, in ms. It doubles with each further failure, up to `SPREADING_PAUSE_MS_MAX`. */
+export const SPREADING_PAUSE_MS = 60_000
+/** Longest pause after spreading has failed, in ms. */
+export const SPREADING_PAUSE_MS_MAX = 32 * SPREADING_PAUSE_MS
+
 // Roles
 
 /**

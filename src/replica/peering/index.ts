@@ -13,7 +13,7 @@ export { HighWaterMark, ServedParts } from './first-times.js'
 export { Ingress } from './ingress.js'
 export type { Measures } from './measures.js'
 export type { HeardStatus } from './peer-statuses.js'
-export { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
+export { hashingMs, type PeerTime, signaturesMs, transportMs } from './peer-time.js'
 export { SHADOWED } from './twin-watch.js'
 
 /** What this replica knows about its peers, and what each peer may cost it. */

@@ -9,7 +9,7 @@ import type { FrameClass } from '../options.js'
 import { NonVoterTime } from './non-voter-time.js'
 import { MEASURED_MS_MAX, PAUSED_PEER_POLL_MS } from './timing.js'
 
-type Work = FrameClass | 'tasks' | 'views'
+type Work = FrameClass | 'pieces' | 'tasks' | 'views'
 
 export const WASTE_MS_PER_SECOND = {
   /**
@@ -38,6 +38,11 @@ export const WASTE_MS_PER_SECOND = {
    */
   status: 20,
   /**
+   * CPU time budget for forwarding an author's pieces whose batch is never restored.
+   * @bound ms per second. Beyond the limit: Its pieces are not forwarded.
+   */
+  pieces: 5,
+  /**
    * Worker thread CPU time budget for the tasks in a peer's batches that are never finalized.
    * @bound ms per second. Beyond the limit: The tasks run only when their block is executed.
    */
@@ -59,6 +64,7 @@ export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
   batches: 2_500,
   pulls: 1_000,
   status: 500,
+  pieces: 500,
   tasks: 5_000,
   views: 250,
 }
@@ -67,7 +73,15 @@ export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
  * Estimated costs, in ms, of work that cannot be measured here because it is done by other threads, the transport or
  * the garbage collector.
  */
-const PRICES_MS = { ed25519: 0.1, p256: 0.3, costUnit: 0.1, mebibyte: 4, frame: 0.005 } as const
+const PRICES_MS = {
+  ed25519: 0.1,
+  p256: 0.3,
+  costUnit: 0.1,
+  mebibyte: 4,
+  frame: 0.005,
+  path: 0.01,
+  hashedMebibyte: 1,
+} as const
 /** Maximum number of refundable charges tracked per account. Beyond that, the oldest is forfeited. */
 const DEPOSITS_MAX = 256
 /**
@@ -78,6 +92,9 @@ const FINAL_MAX = 4_096
 
 /** Returns the estimated CPU time for receiving or sending a frame, in ms. */
 export const transportMs = (bytes: number): number => PRICES_MS.frame + (bytes / MIB) * PRICES_MS.mebibyte
+
+/** Returns the estimated CPU time for checking a piece against its root, in ms. */
+export const hashingMs = (bytes: number): number => PRICES_MS.path + (bytes / MIB) * PRICES_MS.hashedMebibyte
 
 /** Returns the estimated CPU time for verifying a batch's client signatures, in ms. */
 export const signaturesMs = ({ transactions }: Batch): number =>

@@ -7,6 +7,7 @@ export type Rejection =
   | 'bad-signature'
   | 'bad-certificate'
   | 'bad-batch'
+  | 'bad-piece'
   | 'foreign-vouching'
   | 'unwanted-reply'
   | 'bad-block'

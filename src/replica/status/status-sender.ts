@@ -102,7 +102,7 @@ export class StatusSender {
   }
 
   #complete(core: PeerStatus): Status {
-    const { bridges, clock, host, intake, ledger, peering, sync } = this.#modules
+    const { bridges, clock, host, intake, ledger, ordering, peering, sync } = this.#modules
     const ready = intake.readiness.statement()
     // Ping more often while batches are pending, because pongs also show which batches are no longer in transit (rule
     // L9).
@@ -116,7 +116,9 @@ export class StatusSender {
       twins: peering.twins.twins(clock.monotonicMs()),
       roundTrips: peering.measures.roundTrips(),
       witnessed: bridges.witnessed(core),
+      unpacks: true,
       ...core,
+      ...(ordering.uplink.forwards ? { forwards: true } : {}),
       ...(host.watchdog.isHung ? { diskHung: true } : {}),
       ...(ready === undefined ? {} : { ready }),
       ...(ping === undefined ? {} : { ping }),

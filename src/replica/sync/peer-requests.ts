@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.js'
 import type { CheckpointRequest } from '../../protocol/codec/checkpoint-frames.js'
+import { Deflater } from '../../protocol/codec/deflation.js'
 import { purposeOf } from '../../protocol/codec/download.js'
 import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
@@ -37,6 +38,7 @@ export class PeerRequests {
   readonly #answerBytesMax: number
   readonly #servedBlocks = memoize((_: ReplicaId) => new HighWaterMark())
   readonly #servedParts = memoize((_: ReplicaId) => new ServedParts())
+  readonly #deflaterOf = memoize((_: ReplicaId) => new Deflater())
 
   constructor(modules: PeerRequestsModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#modules = modules
@@ -86,13 +88,24 @@ export class PeerRequests {
     const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
     const isFirst =
       last !== undefined && batches.length === 0 && this.#servedBlocks(from).advance(request.fromHeight, last)
+    const packed = this.#pack(from, bytes)
     const ms = elapsedMs(handled) + transportMs(handled)
     if (isFirst) peering.time.chargeUseful(from, ms)
     else peering.time.charge(from, 'pulls', ms)
-    const isSent = transport.send(from, traffic, bytes)
+    const isSent = transport.send(from, traffic, packed)
     if (isSent) this.#modules.ordering.uplink.served(from, allowed.batches.slice(0, batches.length))
     if (last !== undefined) report({ kind: 'blocks-served', peer: from, height: last })
     return bytes.length
+  }
+
+  /** Compresses a reply if the line is the limit, and the peer has announced that it can inflate it (rule L9). */
+  #pack(peer: ReplicaId, reply: Uint8Array): Uint8Array {
+    const { clock, counters, ordering, pacer, peering } = this.#modules
+    const isSlow = pacer.isSlow(peer) || ordering.uplink.mode !== 'whole'
+    if (!isSlow || peering.peers.recent(peer, clock.monotonicMs())?.unpacks !== true) return reply
+    const packed = this.#deflaterOf(peer).pack(reply)
+    counters.add('bytes.saved', reply.length - packed.length)
+    return packed
   }
 
   /** Returns the requested batches that this replica holds, except those already in transit to the peer (rule L9). */
@@ -141,10 +154,11 @@ export class PeerRequests {
     peering.budgets.charge(from, 'pulls', { bytes: bytes.length })
     const names = request.names.filter((_, index) => (chunks[index]?.length ?? 0) > 0)
     const isFirst = this.#servedParts(from).add(snapshots.newest(), names)
+    const packed = this.#pack(from, bytes)
     const ms = CHUNK_READ_MS * Math.max(1, chunks.length) + elapsedMs(bytes.length) + transportMs(bytes.length)
     if (isFirst) peering.time.chargeUseful(from, ms)
     else peering.time.charge(from, 'pulls', ms)
-    transport.send(from, 'transfer', bytes)
+    transport.send(from, 'transfer', packed)
     return bytes.length
   }
 
@@ -159,10 +173,11 @@ export class PeerRequests {
     const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, execution.chain.final) - i)
     const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
     const isFirst = this.#servedParts(from).add(snapshots.newest(), parts)
+    const packed = this.#pack(from, bytes)
     const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
     if (isFirst) peering.time.chargeUseful(from, ms)
     else peering.time.charge(from, 'pulls', ms)
-    transport.send(from, 'transfer', bytes)
+    transport.send(from, 'transfer', packed)
     return bytes.length
   }
 }

@@ -4,6 +4,7 @@ import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
 import { Uplink } from '../../../src/replica/ordering/flow/uplink.js'
 import { IN_TRANSIT_MS_MAX } from '../../../src/replica/ordering/timing.js'
+import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
 
 const PEERS = [1, 2, 3]
 const DATA = new Uint8Array(256 * 1024)
@@ -37,6 +38,7 @@ class Line {
     this.uplink = new Uplink({
       context: { self: 0, views },
       clock: { monotonicMs: () => this.nowMs },
+      peering: { peers: new PeerStatuses() },
       cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
       counters: { add: (name, count) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
       logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },

@@ -1232,6 +1232,12 @@ export namespace etalon {
         /** Status catchingUp. */
         catchingUp: boolean;
 
+        /** Status unpacks. */
+        unpacks: boolean;
+
+        /** Status forwards. */
+        forwards: boolean;
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1327,6 +1333,12 @@ export namespace etalon {
 
             /** Status catchingUp */
             catchingUp?: (boolean|null);
+
+            /** Status unpacks */
+            unpacks?: (boolean|null);
+
+            /** Status forwards */
+            forwards?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -2663,6 +2675,15 @@ export namespace etalon {
         /** Frame checkpointReply. */
         checkpointReply?: (etalon.CheckpointReply.$Properties|null);
 
+        /** Frame deflated. */
+        deflated?: (etalon.Deflated.$Properties|null);
+
+        /** Frame piece. */
+        piece?: (etalon.Piece.$Properties|null);
+
+        /** Frame mark. */
+        mark: number;
+
         /**
          * Encodes the specified Frame message. Does not implicitly {@link etalon.Frame.verify|verify} messages.
          * @param message Frame message or plain object to encode
@@ -2759,12 +2780,171 @@ export namespace etalon {
             /** Frame checkpointReply */
             checkpointReply?: (etalon.CheckpointReply.$Properties|null);
 
+            /** Frame deflated */
+            deflated?: (etalon.Deflated.$Properties|null);
+
+            /** Frame piece */
+            piece?: (etalon.Piece.$Properties|null);
+
+            /** Frame mark */
+            mark?: (number|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Frame. */
         type $Shape = etalon.Frame.$Properties;
+    }
+
+    /**
+     * Properties of a Deflated.
+     * @deprecated Use etalon.Deflated.$Properties instead.
+     */
+    interface IDeflated extends etalon.Deflated.$Properties {
+    }
+
+    /** Represents a Deflated. */
+    class Deflated {
+
+        /**
+         * Constructs a new Deflated.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.Deflated.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Deflated data. */
+        data: Uint8Array;
+
+        /** Deflated length. */
+        length: number;
+
+        /**
+         * Encodes the specified Deflated message. Does not implicitly {@link etalon.Deflated.verify|verify} messages.
+         * @param message Deflated message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.Deflated.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Deflated message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.Deflated & etalon.Deflated.$Shape} Deflated
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.Deflated & etalon.Deflated.$Shape;
+    }
+
+    namespace Deflated {
+
+        /** Properties of a Deflated. */
+        interface $Properties {
+
+            /** Deflated data */
+            data?: (Uint8Array|null);
+
+            /** Deflated length */
+            length?: (number|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Deflated. */
+        type $Shape = etalon.Deflated.$Properties;
+    }
+
+    /**
+     * Properties of a Piece.
+     * @deprecated Use etalon.Piece.$Properties instead.
+     */
+    interface IPiece extends etalon.Piece.$Properties {
+    }
+
+    /** Represents a Piece. */
+    class Piece {
+
+        /**
+         * Constructs a new Piece.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.Piece.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Piece author. */
+        author: number;
+
+        /** Piece view. */
+        view: number;
+
+        /** Piece length. */
+        length: number;
+
+        /** Piece root. */
+        root: Uint8Array;
+
+        /** Piece path. */
+        path: Uint8Array;
+
+        /** Piece data. */
+        data: Uint8Array;
+
+        /**
+         * Encodes the specified Piece message. Does not implicitly {@link etalon.Piece.verify|verify} messages.
+         * @param message Piece message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.Piece.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Piece message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.Piece & etalon.Piece.$Shape} Piece
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.Piece & etalon.Piece.$Shape;
+    }
+
+    namespace Piece {
+
+        /** Properties of a Piece. */
+        interface $Properties {
+
+            /** Piece author */
+            author?: (number|null);
+
+            /** Piece view */
+            view?: (number|null);
+
+            /** Piece length */
+            length?: (number|null);
+
+            /** Piece root */
+            root?: (Uint8Array|null);
+
+            /** Piece path */
+            path?: (Uint8Array|null);
+
+            /** Piece data */
+            data?: (Uint8Array|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Piece. */
+        type $Shape = etalon.Piece.$Properties;
     }
 
     /**

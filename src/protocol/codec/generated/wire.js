@@ -1848,6 +1848,8 @@ export const etalon = $root.etalon = (() => {
         Status.prototype.diskHung = false;
         Status.prototype.witnessed = $util.emptyArray;
         Status.prototype.catchingUp = false;
+        Status.prototype.unpacks = false;
+        Status.prototype.forwards = false;
 
         Status.encode = function (message, writer, _depth) {
             if (!writer)
@@ -1908,6 +1910,10 @@ export const etalon = $root.etalon = (() => {
                     $root.etalon.WitnessedMember.encode(message.witnessed[i], writer.uint32(202).fork(), _depth + 1).ldelim();
             if (message.catchingUp != null && $Object.hasOwnProperty.call(message, "catchingUp") && message.catchingUp !== false)
                 writer.uint32(208).bool(message.catchingUp);
+            if (message.unpacks != null && $Object.hasOwnProperty.call(message, "unpacks") && message.unpacks !== false)
+                writer.uint32(216).bool(message.unpacks);
+            if (message.forwards != null && $Object.hasOwnProperty.call(message, "forwards") && message.forwards !== false)
+                writer.uint32(224).bool(message.forwards);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2136,6 +2142,24 @@ export const etalon = $root.etalon = (() => {
                             message.catchingUp = value;
                         else
                             delete message.catchingUp;
+                        continue;
+                    }
+                case 27: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.unpacks = value;
+                        else
+                            delete message.unpacks;
+                        continue;
+                    }
+                case 28: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.forwards = value;
+                        else
+                            delete message.forwards;
                         continue;
                     }
                 }
@@ -4102,6 +4126,9 @@ export const etalon = $root.etalon = (() => {
         Frame.prototype.pongInDoubt = false;
         Frame.prototype.checkpointRequest = null;
         Frame.prototype.checkpointReply = null;
+        Frame.prototype.deflated = null;
+        Frame.prototype.piece = null;
+        Frame.prototype.mark = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
         let $oneOfFields;
 
@@ -4178,6 +4205,12 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.CheckpointRequest.encode(message.checkpointRequest, writer.uint32(186).fork(), _depth + 1).ldelim();
             if (message.checkpointReply != null && $Object.hasOwnProperty.call(message, "checkpointReply"))
                 $root.etalon.CheckpointReply.encode(message.checkpointReply, writer.uint32(194).fork(), _depth + 1).ldelim();
+            if (message.deflated != null && $Object.hasOwnProperty.call(message, "deflated"))
+                $root.etalon.Deflated.encode(message.deflated, writer.uint32(202).fork(), _depth + 1).ldelim();
+            if (message.piece != null && $Object.hasOwnProperty.call(message, "piece"))
+                $root.etalon.Piece.encode(message.piece, writer.uint32(210).fork(), _depth + 1).ldelim();
+            if (message.mark != null && $Object.hasOwnProperty.call(message, "mark") && (typeof message.mark === "object" ? message.mark.low || message.mark.high : message.mark !== 0))
+                writer.uint32(216).uint64(message.mark);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4370,6 +4403,27 @@ export const etalon = $root.etalon = (() => {
                         message.checkpointReply = $root.etalon.CheckpointReply.decode(reader, reader.size(), $undefined, _depth + 1, message.checkpointReply);
                         continue;
                     }
+                case 25: {
+                        if (wireType !== 2)
+                            break;
+                        message.deflated = $root.etalon.Deflated.decode(reader, reader.size(), $undefined, _depth + 1, message.deflated);
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 2)
+                            break;
+                        message.piece = $root.etalon.Piece.decode(reader, reader.size(), $undefined, _depth + 1, message.piece);
+                        continue;
+                    }
+                case 27: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.mark = value;
+                        else
+                            delete message.mark;
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -4388,6 +4442,242 @@ export const etalon = $root.etalon = (() => {
         };
 
         return Frame;
+    })();
+
+    etalon.Deflated = (function() {
+
+        const Deflated = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Deflated.prototype.data = $util.newBuffer([]);
+        Deflated.prototype.length = 0;
+
+        Deflated.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                writer.uint32(10).bytes(message.data);
+            if (message.length != null && $Object.hasOwnProperty.call(message, "length") && message.length !== 0)
+                writer.uint32(16).uint32(message.length);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Deflated.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.Deflated();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.data = value;
+                        else
+                            delete message.data;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.length = value;
+                        else
+                            delete message.length;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Deflated;
+    })();
+
+    etalon.Piece = (function() {
+
+        const Piece = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Piece.prototype.author = 0;
+        Piece.prototype.view = 0;
+        Piece.prototype.length = 0;
+        Piece.prototype.root = $util.newBuffer([]);
+        Piece.prototype.path = $util.newBuffer([]);
+        Piece.prototype.data = $util.newBuffer([]);
+
+        Piece.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== 0)
+                writer.uint32(8).uint32(message.author);
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view") && message.view !== 0)
+                writer.uint32(16).uint32(message.view);
+            if (message.length != null && $Object.hasOwnProperty.call(message, "length") && message.length !== 0)
+                writer.uint32(24).uint32(message.length);
+            if (message.root != null && $Object.hasOwnProperty.call(message, "root") && message.root.length)
+                writer.uint32(34).bytes(message.root);
+            if (message.path != null && $Object.hasOwnProperty.call(message, "path") && message.path.length)
+                writer.uint32(42).bytes(message.path);
+            if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                writer.uint32(50).bytes(message.data);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Piece.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.Piece();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.author = value;
+                        else
+                            delete message.author;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.view = value;
+                        else
+                            delete message.view;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.length = value;
+                        else
+                            delete message.length;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.root = value;
+                        else
+                            delete message.root;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.path = value;
+                        else
+                            delete message.path;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.data = value;
+                        else
+                            delete message.data;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Piece;
     })();
 
     etalon.Acknowledgement = (function() {

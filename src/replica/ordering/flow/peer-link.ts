@@ -1,14 +1,17 @@
 import { evictOldest } from '../../../base/evict-oldest.js'
-import type { Digest } from '../../../protocol/types/index.js'
-import { IN_TRANSIT_MS_MAX } from '../timing.js'
+import { FORWARDING_WAIT_MS_MAX, IN_TRANSIT_MS_MAX } from '../timing.js'
 
 /** Maximum number of unacknowledged batches tracked per peer. */
 const IN_TRANSIT_MAX = 256
 
-/** One transmission of a batch. Sequence numbers count the transmissions of this process. */
+/** One transmission of a batch or a piece. Sequence numbers count the transmissions of this process. */
 export interface Transmission {
   readonly sequence: number
   readonly sentMs: number
+  /** Whether nothing else was in flight, so that it measures the base delay. */
+  readonly isProbe: boolean
+  /** Whether it travels in pieces, which take two hops (rule L11). */
+  readonly isSpread: boolean
 }
 
 /**
@@ -27,23 +30,20 @@ export class PeerLink {
   queuedMs = 0
   measuredMs = Number.NEGATIVE_INFINITY
   /**
-   * The base delay: the lowest one-way delay since the last probe, in ms. It includes the offset between this replica's
-   * clock and the peer's.
+   * The base delay of each route: the lowest one-way delay since its last probe, in ms. It includes the offset between
+   * this replica's clock and the peer's.
    */
-  #baseMs = Number.POSITIVE_INFINITY
-  readonly #inTransit = new Map<Digest, Transmission & { readonly isProbe: boolean }>()
+  readonly #baseMs = { direct: Number.POSITIVE_INFINITY, spread: Number.POSITIVE_INFINITY }
+  readonly #inTransit = new Map<string, Transmission>()
 
-  /**
-   * Records that a batch was sent to the peer.
-   * @param isProbe whether the lane had nothing else in flight, so that this batch measures the base delay
-   */
-  sent(batch: Digest, { sequence, sentMs }: Transmission, isProbe = false): void {
+  /** Records that a batch or a piece was sent to the peer. */
+  sent(batch: string, transmission: Transmission): void {
     this.#inTransit.delete(batch)
-    this.#inTransit.set(batch, { sequence, sentMs, isProbe })
+    this.#inTransit.set(batch, transmission)
     evictOldest(this.#inTransit, IN_TRANSIT_MAX)
   }
 
-  isInTransit(batch: Digest, nowMs: number): boolean {
+  isInTransit(batch: string, nowMs: number): boolean {
     const transmission = this.#inTransit.get(batch)
     return transmission !== undefined && nowMs - transmission.sentMs < IN_TRANSIT_MS_MAX
   }
@@ -56,19 +56,21 @@ export class PeerLink {
       this.#inTransit.delete(batch)
       if (transmission.sequence < sequence) continue
       const delayMs = receivedMs - transmission.sentMs
-      this.#baseMs = transmission.isProbe ? delayMs : Math.min(this.#baseMs, delayMs)
-      this.queuedMs = delayMs - this.#baseMs
+      const route = transmission.isSpread ? 'spread' : 'direct'
+      this.#baseMs[route] = transmission.isProbe ? delayMs : Math.min(this.#baseMs[route], delayMs)
+      this.queuedMs = delayMs - this.#baseMs[route]
       this.measuredMs = nowMs
     }
   }
 
   /**
-   * Handles a pong: batches sent before the ping are no longer in transit.
+   * Handles a pong: batches sent before the ping are no longer in transit. A ping overtakes pieces, so a spread
+   * batch gets more time.
    * @param pingMs when the answered ping was sent
    */
   pong(pingMs: number): void {
-    for (const [batch, { sentMs }] of this.#inTransit) {
-      if (sentMs >= pingMs) return
+    for (const [batch, { sentMs, isSpread }] of this.#inTransit) {
+      if (sentMs + (isSpread ? FORWARDING_WAIT_MS_MAX : 0) >= pingMs) return
       this.#inTransit.delete(batch)
     }
   }

@@ -109,6 +109,15 @@ export class SendWindow {
     this.#congestion = undefined
   }
 
+  /** Begins again with a probe and a slow start. */
+  restart(bytes = Math.min(this.bytes, INITIAL_BYTES)): void {
+    this.bytes = bytes
+    this.#isSlowStart = true
+    this.#lowestRoundTripMs = Number.POSITIVE_INFINITY
+    this.#probedMs = Number.NEGATIVE_INFINITY
+    this.#estimates = []
+  }
+
   /** Ages out old measurements, because the link may have changed. Called periodically. */
   decay(nowMs: number): void {
     if (nowMs - this.#testedMs < UNFILLED_WINDOW_MS) return

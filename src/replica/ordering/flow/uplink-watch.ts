@@ -1,6 +1,7 @@
 import { upperMedian } from '../../../base/median.js'
 import type { ReplicaId } from '../../../protocol/types/index.js'
 import { logThrottle } from '../../common/scheduling.js'
+import type { SendingMode } from '../../common/status-types.js'
 import type { ReplicaModules } from '../../context.js'
 import { LIMITED_AFTER_MS, UPLINK_STATISTICS_MS } from '../timing.js'
 import type { Delivery } from './send-window.js'
@@ -25,6 +26,7 @@ export class UplinkWatch {
   #recent: (Delivery & { readonly atMs: number })[] = []
   readonly #mayWarn = logThrottle()
   readonly #mayLogWithheld = logThrottle()
+  readonly #mayLogDropped = logThrottle()
 
   constructor(modules: Pick<ReplicaModules, 'counters' | 'logger'>) {
     this.#modules = modules
@@ -38,6 +40,18 @@ export class UplinkWatch {
     this.#modules.counters.add('catch-up.frames-withheld', peers.length)
     if (!this.#mayLogWithheld(nowMs)) return
     this.#modules.logger.info({ peers: peers.join(', ') }, 'withheld batches and votes from peers that are catching up')
+  }
+
+  noteDropped(nowMs: number): void {
+    this.#modules.counters.add('spreading.pieces-dropped')
+    if (this.#mayLogDropped(nowMs))
+      this.#modules.logger.info({}, "the uplink has no room to forward another member's pieces")
+  }
+
+  /** @param reason why spreading has ended, if it has */
+  noteMode(mode: SendingMode, reason: string | undefined): void {
+    this.#modules.counters.add(`uplink-modes.${mode}`)
+    this.#modules.logger.info({ mode, ...(reason !== undefined && { reason }) }, 'batches travel in another mode')
   }
 
   /** Called periodically. @param blockedMs how long transactions have been waiting for the window without a break */

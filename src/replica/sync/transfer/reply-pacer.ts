@@ -11,6 +11,12 @@ const PROBE_MIN = 2 ** 52
 /** Maximum number of queued requests per peer. Further ones are dropped, and the peer retries them. */
 const WAITING_REQUESTS_MAX = 72
 
+/**
+ * A link counts as slow once a reply has travelled below the first rate, and until one has travelled above the second,
+ * in bytes per ms. The rates are before compression, which cannot keep up with the second.
+ */
+const SLOW_BYTES_PER_MS = { below: 5_000, until: 40_000 } as const
+
 export const isProbe = (ping: number): boolean => ping >= PROBE_MIN
 
 /**
@@ -35,6 +41,7 @@ interface Requester {
   readonly waiting: Map<Slot, Serve>
   unprobedBytes: number
   isServing: boolean
+  isSlow: boolean
   probe: Probe | undefined
   cancelPause: (() => void) | undefined
 }
@@ -86,9 +93,18 @@ export class ReplyPacer {
     const elapsedMs = ping === probe.ping ? clock.monotonicMs() - probe.sentMs : REPROBE_MS
     requester.probe = undefined
     requester.size.measure(probe.bytes, elapsedMs, peering.measures.shortestRoundTripTo(peer))
+    if (ping === probe.ping && probe.bytes >= REPLY_BYTES_MIN / 2) {
+      const { below, until } = SLOW_BYTES_PER_MS
+      requester.isSlow = probe.bytes < (requester.isSlow ? until : below) * (elapsedMs - requester.size.baseMs)
+    }
     this.#pause(requester, this.#pauseMs(requester, elapsedMs))
     this.#serveNext(requester)
     return true
+  }
+
+  /** Returns whether the link to a peer limits its download, so that compressing pays. */
+  isSlow(peer: ReplicaId): boolean {
+    return this.#requesters.get(peer)?.isSlow === true
   }
 
   /** Retransmits unanswered probes, and forgets disconnected peers. Called periodically. */
@@ -199,6 +215,7 @@ export class ReplyPacer {
       waiting: new Map(),
       unprobedBytes: 0,
       isServing: false,
+      isSlow: false,
       probe: undefined,
       cancelPause: undefined,
     }

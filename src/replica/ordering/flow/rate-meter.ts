@@ -1,0 +1,61 @@
+import { RATE_PERIOD_MS, TARGET_DELAY_MS } from '../timing.js'
+import type { Flight } from './flights.js'
+import type { Delivery } from './send-window.js'
+
+/** What a lane has delivered to a quorum during a period. */
+export interface Period {
+  readonly ms: number
+  /** One copy of its batches, before and after compression. */
+  readonly rawBytes: number
+  readonly packedBytes: number
+  /** Whether transactions waited for most of the time. */
+  readonly isWaiting: boolean
+  /**
+   * Whether they waited behind a standing queue. A slow line keeps one, whereas a busy receiver empties its queue
+   * between two turns of its event loop.
+   */
+  readonly isFull: boolean
+}
+
+/** A queueing delay from which a queue counts, in ms. */
+const QUEUED_MS_MIN = TARGET_DELAY_MS / 3
+/** The share of a period's bytes that must have waited and queued for the line to count as full. */
+const FULL_SHARE = 0.8
+
+const NOTHING = { rawBytes: 0, packedBytes: 0, waitedBytes: 0, queuedBytes: 0 }
+
+/** Sums up a lane's deliveries. A busy period runs from one delivery to another, so its rate is exact even for few. */
+export class RateMeter {
+  #sinceMs = Number.NEGATIVE_INFINITY
+  #sums = { ...NOTHING }
+
+  /** Returns the period that ends with these flights, if one does. Without flights, it only ends an idle period. */
+  note(
+    arrived: readonly Flight[],
+    delivery: Delivery | undefined,
+    isWaiting: boolean,
+    nowMs: number,
+  ): Period | undefined {
+    const sums = this.#sums
+    for (const { own } of arrived) {
+      if (own === undefined) continue
+      sums.rawBytes += own.batch.bytes.length
+      sums.packedBytes += own.packedBytes
+      if (isWaiting) sums.waitedBytes += own.packedBytes
+      if (isWaiting && (delivery?.queuedMs ?? 0) >= QUEUED_MS_MIN) sums.queuedBytes += own.packedBytes
+    }
+    const ms = nowMs - this.#sinceMs
+    if (ms < RATE_PERIOD_MS || (arrived.length === 0 && isWaiting)) return undefined
+    this.#sinceMs = nowMs
+    this.#sums = { ...NOTHING }
+    if (ms === Number.POSITIVE_INFINITY) return undefined
+    const { rawBytes, packedBytes, waitedBytes, queuedBytes } = sums
+    const isFull = queuedBytes > FULL_SHARE * packedBytes
+    return { ms, rawBytes, packedBytes, isWaiting: waitedBytes > packedBytes / 2, isFull }
+  }
+
+  /** Discards the current period. The next one begins with the next delivery. */
+  restart(): void {
+    this.#sinceMs = Number.NEGATIVE_INFINITY
+  }
+}

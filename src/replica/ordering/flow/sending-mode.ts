@@ -1,0 +1,126 @@
+import { assert } from '../../../base/assert.js'
+import type { SendingMode } from '../../common/status-types.js'
+import {
+  BASELINE_MS,
+  BUSY_LANE_MS,
+  COMPARISON_MS,
+  LIGHT_LOAD_MS,
+  LINE_VALID_MS,
+  SPREADING_PAUSE_MS,
+  SPREADING_PAUSE_MS_MAX,
+} from '../timing.js'
+import type { Period } from './rate-meter.js'
+
+/** A lane that carries more than this uncompressed is limited by CPU time as much as by its line. */
+const COMPRESSED_BYTES_PER_MS_MAX = 10_000
+/** While transactions wait, spreading must carry this many times as much as whole batches did. */
+const GAIN_MIN = 1.1
+/** A load is light if the cheaper mode would need less than this share of the line. */
+const LIGHT_SHARE = 0.7
+
+/** Whether the peers allow spreading: not at all, as long as it is under way, or also to begin it. */
+export type Support = 'none' | 'continuing' | 'beginning'
+
+const sumOf = (periods: readonly Period[], field: 'ms' | 'packedBytes'): number =>
+  periods.reduce((sum, period) => sum + period[field], 0)
+const rateOf = (periods: readonly Period[]): number => sumOf(periods, 'packedBytes') / sumOf(periods, 'ms')
+
+/**
+ * Chooses how a lane's batches travel, from the rates that it measures (rules L9 and L11). A full line compresses, and
+ * one that is still full tries spreading. Each mode ends when the load no longer needs it.
+ *
+ * Invariants:
+ * - Modes change one step at a time, in the order `whole`, `compressed`, `spread`.
+ * - Spreading that ended for any reason but a light load or an old measurement is not tried again before a pause.
+ */
+export class ModeChoice {
+  mode: SendingMode = 'whole'
+  /** Why spreading last ended. */
+  reason = ''
+  /** What the line carries to each peer with whole batches, in bytes per ms, and when it was last seen full. */
+  #lineRate = 0
+  #measuredMs = 0
+  /** When the load last needed the current mode. */
+  #neededMs = 0
+  #waitedMs = Number.NEGATIVE_INFINITY
+  /** The latest periods in a row in which transactions waited. */
+  #recent: Period[] = []
+  #spreadSinceMs = 0
+  #rampMs = 0
+  #retryMs = 0
+  #pauseMs = SPREADING_PAUSE_MS
+
+  /** Whether the lane leaves room on the uplink for other authors' pieces. */
+  hasRoom(nowMs: number): boolean {
+    return this.mode !== 'spread' && nowMs - this.#waitedMs >= BUSY_LANE_MS
+  }
+
+  /** @param roundTripMs the time in which a quorum acknowledges a batch */
+  review(period: Period, support: Support, roundTripMs: number, nowMs: number): void {
+    if (period.isWaiting) this.#waitedMs = nowMs
+    if (this.mode === 'spread') this.#judgeSpreading(period, support, nowMs)
+    else this.#judgeLine(period, nowMs)
+    const isMeasured = this.mode === 'compressed' && sumOf(this.#recent, 'ms') >= BASELINE_MS
+    if (!isMeasured || support !== 'beginning' || nowMs < this.#retryMs) return
+    this.#lineRate = rateOf(this.#recent)
+    this.#spreadSinceMs = nowMs
+    // The windows of the author and its forwarders need a few round trips to open.
+    this.#rampMs = 3 * roundTripMs
+    this.#change('spread', nowMs)
+  }
+
+  /** Ends spreading, and keeps it from being tried again soon. */
+  fail(reason: string, nowMs: number): void {
+    if (nowMs - this.#spreadSinceMs >= LINE_VALID_MS) this.#pauseMs = SPREADING_PAUSE_MS
+    this.#retryMs = nowMs + this.#pauseMs
+    this.#pauseMs = Math.min(2 * this.#pauseMs, SPREADING_PAUSE_MS_MAX)
+    this.#endSpreading(reason, nowMs)
+  }
+
+  #judgeLine(period: Period, nowMs: number): void {
+    const rawRate = period.rawBytes / period.ms
+    if (period.isFull) {
+      this.#lineRate = period.packedBytes / period.ms
+      this.#measuredMs = nowMs
+    } else this.#lineRate = Math.max(this.#lineRate, period.packedBytes / period.ms)
+    if (this.mode === 'whole') {
+      if (period.isFull && rawRate < COMPRESSED_BYTES_PER_MS_MAX) this.#change('compressed', nowMs)
+      return
+    }
+    this.#keep(period, period.isFull, BASELINE_MS)
+    if (period.isFull || rawRate >= LIGHT_SHARE * this.#lineRate) this.#neededMs = nowMs
+    if (nowMs - this.#neededMs >= LIGHT_LOAD_MS || nowMs - this.#measuredMs >= LINE_VALID_MS)
+      this.#change('whole', nowMs)
+  }
+
+  #judgeSpreading(period: Period, support: Support, nowMs: number): void {
+    const gain = period.packedBytes / period.ms / this.#lineRate
+    this.#keep(period, period.isWaiting && nowMs - period.ms >= this.#spreadSinceMs + this.#rampMs, COMPARISON_MS)
+    if (period.isWaiting || gain >= LIGHT_SHARE) this.#neededMs = nowMs
+    const isCompared = sumOf(this.#recent, 'ms') >= COMPARISON_MS
+    if (support === 'none') this.fail('too few members take part', nowMs)
+    else if (isCompared && rateOf(this.#recent) < GAIN_MIN * this.#lineRate) this.fail('it is not faster', nowMs)
+    else if (nowMs - this.#neededMs >= LIGHT_LOAD_MS) this.#endSpreading('the load is light', nowMs)
+    else if (isCompared && nowMs - this.#measuredMs >= (LINE_VALID_MS * rateOf(this.#recent)) / this.#lineRate)
+      this.#endSpreading('the line is measured again', nowMs)
+  }
+
+  /** Extends the row of periods, and keeps as few as cover `ms`. A period that does not count ends the row. */
+  #keep(period: Period, counts: boolean, ms: number): void {
+    this.#recent = counts ? [...this.#recent, period] : []
+    while (sumOf(this.#recent.slice(1), 'ms') >= ms) this.#recent.shift()
+  }
+
+  #endSpreading(reason: string, nowMs: number): void {
+    assert(this.mode === 'spread', 'only spreading can end')
+    this.reason = reason
+    this.#measuredMs = nowMs
+    this.#change('compressed', nowMs)
+  }
+
+  #change(mode: SendingMode, nowMs: number): void {
+    this.mode = mode
+    this.#neededMs = nowMs
+    this.#recent = []
+  }
+}

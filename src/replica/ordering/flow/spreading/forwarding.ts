@@ -1,0 +1,108 @@
+import { TokenBucket } from '../../../../base/token-bucket.js'
+import { KIB, MIB } from '../../../../base/units.js'
+import type { Piece } from '../../../../protocol/codec/packed-frames.js'
+import type { ReplicaId } from '../../../../protocol/types/index.js'
+import { sendFrame } from '../../../common/send-frame.js'
+import { hashingMs, transportMs } from '../../../peering/index.js'
+import type { Dependencies } from '../../dependencies.js'
+import { FORWARDING_WAIT_MS_MAX } from '../../timing.js'
+import type { Flights } from '../flights.js'
+
+/**
+ * Maximum total size of the pieces that wait for room on the uplink, counting 1 KiB extra for each.
+ * @bound bytes. Beyond the limit: The oldest is not forwarded.
+ */
+const QUEUED_BYTES_MAX = 2 * MIB
+/**
+ * CPU time that this replica's forwarded pieces may cost each receiver. It is well within the receiver's budget for
+ * this replica's batches, so no author can get a forwarder throttled.
+ * @bound ms per second. Beyond the limit: The pieces wait.
+ */
+const RECEIVER_MS_PER_SECOND = 30
+/** An allowance for decoding a piece, which its receiver measures. */
+const DECODING_MS = 0.03
+/** A piece's copies may exceed any window by this much, because a batch holds at least one transaction. */
+const ANY_WINDOW_BYTES = 128 * KIB
+
+interface Queued {
+  readonly piece: Piece
+  readonly atMs: number
+}
+
+export interface ForwardingModules extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'transport'> {
+  readonly flights: Flights
+  /** Returns the members that want pieces now. */
+  receivers(): readonly ReplicaId[]
+  onDropped(): void
+}
+
+const sizeOf = ({ data }: Piece): number => data.length + KIB
+
+/**
+ * Forwards other authors' pieces within the send window (rule L11), so that votes queue behind them no longer than
+ * behind this replica's own batches.
+ *
+ * Invariant: `#queue` is in order of arrival, and `#queuedBytes` is the sum of its sizes.
+ */
+export class Forwarding {
+  readonly #modules: ForwardingModules
+  readonly #queue: Queued[] = []
+  #queuedBytes = 0
+  readonly #budget: TokenBucket
+  #isBlocked = false
+
+  constructor(modules: ForwardingModules) {
+    this.#modules = modules
+    this.#budget = new TokenBucket(RECEIVER_MS_PER_SECOND, RECEIVER_MS_PER_SECOND, modules.clock.monotonicMs())
+  }
+
+  add(piece: Piece): void {
+    this.#queue.push({ piece, atMs: this.#modules.clock.monotonicMs() })
+    this.#queuedBytes += sizeOf(piece)
+  }
+
+  /** Drops the pieces that are too late, and sends those that have room. */
+  flush(isLaneWaiting: boolean): void {
+    const { clock, context, flights, onDropped } = this.#modules
+    for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
+      const { piece, atMs } = next
+      const nowMs = clock.monotonicMs()
+      const { view } = context.views.current
+      const bytes = piece.data.length * (view.replicas.length - 2)
+      const isUseless = nowMs - atMs > FORWARDING_WAIT_MS_MAX || piece.view !== view.id
+      const isTooLarge = this.#queuedBytes > QUEUED_BYTES_MAX || bytes > flights.window.bytes + ANY_WINDOW_BYTES
+      if (isUseless || isTooLarge) onDropped()
+      else if (isLaneWaiting || !this.#hasRoom(bytes, nowMs)) return
+      else this.#send(piece, bytes, nowMs)
+      this.#queue.shift()
+      this.#queuedBytes -= sizeOf(piece)
+    }
+    this.#isBlocked = false
+  }
+
+  #hasRoom(bytes: number, nowMs: number): boolean {
+    const { flights } = this.#modules
+    if (this.#budget.left(nowMs) < 0) return false
+    if (flights.isDrained) return true
+    const isDraining = this.#isBlocked && flights.window.isProbeDue(nowMs)
+    if (!isDraining && flights.bytes + bytes / 2 <= flights.window.bytes) return true
+    this.#isBlocked = true
+    return false
+  }
+
+  #send(piece: Piece, bytes: number, nowMs: number): void {
+    const { flights, receivers } = this.#modules
+    const { length } = piece.data
+    this.#budget.spend(DECODING_MS + transportMs(length) + hashingMs(length), nowMs)
+    const to = receivers().filter((peer) => peer !== piece.author)
+    const transmission = flights.begin(true)
+    const { sequence } = transmission
+    const queued = [
+      ...sendFrame(this.#modules, to, 'batch', { kind: 'piece', piece, sequence }),
+      // Without the author's acknowledgement, f silent members would leave too few.
+      ...sendFrame(this.#modules, [piece.author], 'batch', { kind: 'mark', sequence }),
+    ]
+    flights.track(queued, `piece ${sequence}`, transmission)
+    flights.add(transmission, bytes)
+  }
+}

@@ -1,0 +1,14 @@
+import type { Dependencies } from '../../dependencies.js'
+import type { Support } from '../sending-mode.js'
+import { codeOf } from './pieces.js'
+
+/** Returns how far the members' statuses allow this replica to spread (rule L11). */
+export function supportOf({ context, peering }: Pick<Dependencies, 'context' | 'peering'>, nowMs: number): Support {
+  const code = codeOf(context.views.current.view)
+  const heard = context.views.othersThan(context.self).flatMap((peer) => peering.peers.recent(peer, nowMs) ?? [])
+  // A member that cannot restore batches would have to fetch every one.
+  if (code === undefined || heard.some(({ unpacks }) => unpacks !== true)) return 'none'
+  const present = heard.filter(({ catchingUp }) => catchingUp !== true)
+  if (present.length < code.needed) return 'none'
+  return present.filter(({ forwards }) => forwards).length < code.needed ? 'continuing' : 'beginning'
+}
