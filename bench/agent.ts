@@ -43,14 +43,11 @@ class ClusterAgent extends Agent {
   }
 
   protected override async workloadOf(senders: Senders): Promise<Workload> {
-    const { fleet, keep, workload, clients, payload, randomPayload } = options
+    const { fleet, keep, workload, clients, payload } = options
     if (fleet !== undefined)
       return fleetWorkload(senders, { ...fleet, ...(keep && { file: resolve(keep, 'fleet.json') }) })
     if (workload === 'refuel') return refuelWorkload(senders, clients)
-    const same = 'm'.repeat(payload)
-    return textWorkload(senders, workload === 'order' ? 'order' : 'log', () =>
-      randomPayload ? randomText(payload) : same,
-    )
+    return textWorkload(senders, workload === 'order' ? 'order' : 'log', () => randomText(payload))
   }
 
   /** The first moments of an attack are part of the result, so its clients wait for the measured time. */

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { randomText } from '../src/apps/benchmark/workloads.js'
 import { prune, withLedger } from '../src/apps/operations/stopped-ledger.js'
 import { LocalCluster } from '../src/node/cluster/local-cluster.js'
 import { readConfig } from '../src/node/config/config.js'
@@ -21,7 +22,7 @@ const SETTLE_MS = 5_000
 const BASELINE_MS = 15_000
 const BACKFILL_MS_MAX = 600_000
 const DEDUP_WINDOW_MS = 10_000
-const ENTRY = { category: 'bench', subject: 'backfill', payload: 'x'.repeat(256) }
+const nextEntry = (): object => ({ category: 'bench', subject: 'backfill', payload: randomText(256) })
 
 const urlOf = (cluster: LocalCluster, replica: number): string =>
   cluster.running().find(({ id }) => id === replica)?.url ?? ''
@@ -36,7 +37,7 @@ async function latenciesDuring(cluster: LocalCluster, rate: number, task: () => 
   const latencies: number[] = []
   const sent: Promise<void>[] = []
   const send = async (): Promise<void> => {
-    const transaction = await client.encode('logbook', 'append', ENTRY)
+    const transaction = await client.encode('logbook', 'append', nextEntry())
     const sentMs = performance.now()
     const { kind } = await channel.submit(transaction)
     if (kind === 'final') latencies.push(performance.now() - sentMs)

@@ -19,8 +19,8 @@ export interface ClusterBenchOptions {
   readonly auth: 'signed' | 'vouched'
   readonly workload: 'append' | 'order' | 'refuel' | 'fleet'
   readonly clients: number
+  /** Bytes of random base64 in a transaction. */
   readonly payload: number
-  readonly randomPayload: boolean
   readonly replicas: number
   readonly seconds: number
   /** Longest warm-up. It ends earlier once the CPU time of a transaction has stopped falling. */
@@ -60,7 +60,7 @@ export interface ClusterBenchResult {
   readonly verifyMicros: number
   /** Syncs of all replicas. A run of the ledger counts once. */
   readonly fsyncs: number
-  /** Includes log and compaction. Use `--random-payload`, because the usual payload compresses to almost nothing. */
+  /** Includes log and compaction. */
   readonly writtenBytesPerTxReplica?: number
   /** How often a peer had used up its processor time. */
   readonly throttled?: number

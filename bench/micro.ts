@@ -2,7 +2,7 @@ import { generateKeyPairSync, generatePrimeSync, type KeyObject, sign as signEcd
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { clientPublicKey, clientSeed } from '../src/apps/benchmark/workloads.js'
+import { clientPublicKey, clientSeed, randomText } from '../src/apps/benchmark/workloads.js'
 import { fromHex, toHex, utf8 } from '../src/base/bytes.js'
 import { MerkleTree } from '../src/base/crypto/index.js'
 import { nativeSuite } from '../src/base/crypto/native.js'
@@ -168,11 +168,11 @@ async function makeWorld(): Promise<World> {
   }
 }
 
-const APPEND = { category: 'bench', subject: 'client-1', payload: 'm'.repeat(256) }
+const nextEntry = (): object => ({ category: 'bench', subject: 'client-1', payload: randomText(256) })
 
 async function codec(measure: Measure, world: World): Promise<void> {
   const { networkId } = world
-  const call = { contract: 'logbook', method: 'append', args: APPEND }
+  const call = { contract: 'logbook', method: 'append', args: nextEntry() }
   await measure('transaction encode, vouched', 1, () => world.encode(world.vouched, call))
   await measure('transaction encode and sign', 1, () => world.encode(world.signed, call))
   const vouched = world.encode(world.vouched, call)
@@ -191,12 +191,14 @@ async function codec(measure: Measure, world: World): Promise<void> {
 async function execution(measure: Measure, world: World, secret: PaillierSecret): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-micro-'))
   try {
-    const append = { contract: 'logbook', method: 'append', args: APPEND }
-    await block(measure, world, join(folder, 'a'), 'logbook.append, vouched', () => world.encode(world.vouched, append))
-    await block(measure, world, join(folder, 'b'), 'logbook.append, signed', () => world.encode(world.signed, append))
+    const append = () => ({ contract: 'logbook', method: 'append', args: nextEntry() })
+    await block(measure, world, join(folder, 'a'), 'logbook.append, vouched', () =>
+      world.encode(world.vouched, append()),
+    )
+    await block(measure, world, join(folder, 'b'), 'logbook.append, signed', () => world.encode(world.signed, append()))
     const record = (i: number) => {
       const quantities = [{ name: 'error', value: '0.050', unit: '\\degreecelsius' }]
-      const args = { ...APPEND, subject: `scale-${i % 100}`, category: `kind-${i % 100}`, quantities }
+      const args = { ...nextEntry(), subject: `scale-${i % 100}`, category: `kind-${i % 100}`, quantities }
       return world.encode(world.vouched, { contract: 'logbook', method: 'record', args })
     }
     await block(measure, world, join(folder, 'record'), 'logbook.record, vouched', record)

@@ -25,6 +25,12 @@ function throughput(runs) {
   return bySize(runs, 'throughput', 'simulated share of the limit', (run) => `${run.uplinkMbit} Mbit/s`, cellOf)
 }
 
+function sender(runs) {
+  const labelOf = (run) => (run.content === 'readings' ? 'readings' : `${run.payloadBytes / 1_000} kB of random base64`)
+  const cellOf = ([{ tps, limitTps }]) => `${number(tps)} (${number(limitTps)})`
+  return bySize(runs, 'one-sender', 'simulated, per second (limit of whole copies)', labelOf, cellOf)
+}
+
 function latency(runs) {
   const cellOf = (seeds) => {
     const bound = seeds.some(({ unanswered }) => unanswered > 0) ? 'at least ' : ''
@@ -113,6 +119,7 @@ function smartbft({ rows }) {
 /** The function that writes each part, and the files that it takes. */
 const PARTS = {
   throughput: [throughput, 'wide-area/results.csv'],
+  sender: [sender, 'wide-area/one-sender.csv'],
   latency: [latency, 'wide-area/results.csv'],
   links: [links, 'links/simulated.csv', 'links/plain.json', 'links/greedy.json'],
   attacks: [attacks, 'attacks/results.json'],

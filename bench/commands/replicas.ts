@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../../src/apps/benchmark/fleet.js'
+import { CONTENTS } from '../../src/base/payloads.js'
 import { printJson, say } from '../../src/cli/output.js'
 import { STRATEGIES } from '../../src/sim/adversary/strategies.js'
 import type { ClusterBenchOptions } from '../cluster.js'
@@ -29,18 +30,10 @@ interface DelaysFlags {
   readonly json?: boolean
 }
 
-async function runCluster({
-  warmUp,
-  delay,
-  sync,
-  killLeaderAt,
-  randomPayload = false,
-  json,
-  ...flags
-}: ClusterFlags): Promise<void> {
+async function runCluster({ warmUp, delay, sync, killLeaderAt, json, ...flags }: ClusterFlags): Promise<void> {
   const { benchCluster } = await import('../cluster.js')
   const renamed = { warmUpSecondsMax: warmUp, delayMs: delay, killLeaderAtSeconds: killLeaderAt }
-  const result = await benchCluster({ ...flags, ...renamed, randomPayload, sync: sync === 'on' }, say)
+  const result = await benchCluster({ ...flags, ...renamed, sync: sync === 'on' }, say)
   if (json === true) printJson(result)
   else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
   if (result.divergent > 0 || result.finalizedTransactions === 0) process.exitCode = 1
@@ -66,8 +59,7 @@ export function addReplicaCommands(program: Command): void {
       new Option('--workload <name>', 'what clients do').choices(['append', 'order', 'refuel']).default('append'),
     )
     .option('--clients <n>', 'closed-loop clients', number(1, 50_000), 200)
-    .option('--payload <bytes>', 'payload of a transaction', number(1, 4_096), 256)
-    .option('--random-payload', 'payloads that cannot be compressed')
+    .option('--payload <bytes>', 'random base64 in a transaction', number(1, 4_096), 256)
     .option('--replicas <n>', 'replica processes', number(1, 31), 4)
     .option('--seconds <s>', 'measured time', number(0.5, 86_400), 15)
     .option('--warm-up <s>', 'longest warm-up; it ends when the cost of a transaction is steady', number(0, 600), 30)
@@ -146,8 +138,12 @@ export function addReplicaCommands(program: Command): void {
     .description('real replicas that saturate shaped uplinks, in their own network namespaces')
     .option('--replicas <n>', 'replica processes', integer(2, 31), 4)
     .option('--mbit <n>', 'speed of each uplink, in Mbit/s', number(0.1, 10_000), 10)
-    .option('--callers <n>', 'closed-loop callers at each replica', integer(1, 10_000), 500)
-    .option('--payload <bytes>', 'payload of a log entry', integer(1, 4_096), 4_000)
+    .option('--callers <n>', 'closed-loop callers at each sender', integer(1, 10_000), 500)
+    .option('--one-sender', 'only replica 0 has callers', false)
+    .addOption(
+      new Option('--content <name>', 'random base64, or invented OCMF records').choices(CONTENTS).default('random'),
+    )
+    .option('--payload <bytes>', 'size of a random log entry', integer(1, 4_096), 4_000)
     .option('--seconds <s>', 'measured time', number(1, 3_600), 30)
     .option('--warm-up <s>', 'time under the same load before that', number(0, 600), 10)
     .option('--repeat <n>', 'runs, each on a new network', integer(1, 100), 1)

@@ -10,7 +10,7 @@ import { verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
 import type { LinkLoad, LinkOrder } from './figures.js'
 import { inNamespaceOf } from './namespaces.js'
 
-const { replicas, other, payload } = JSON.parse(process.argv[2] as string) as LinkOrder
+const { replicas, other, content, payload } = JSON.parse(process.argv[2] as string) as LinkOrder
 
 const FAILURES = { lost: 'a closed connection', final: 'a refusal by the contract' }
 
@@ -34,10 +34,10 @@ class LinkAgent extends Agent {
 
   protected override async workloadOf(senders: Senders): Promise<Workload> {
     const counts = this.#counts
-    const entries = textWorkload(senders, 'log', () => randomText(payload))
+    const entries = textWorkload(senders, 'log', () => randomText(payload, content))
     return {
-      // The load starts once every replica has finalized an entry of its own.
-      preparation: [{ count: replicas, at: entries.next }],
+      // The load starts once every sender has finalized an entry of its own.
+      preparation: [{ count: senders.organizations.length, at: entries.next }],
       next: (client) => {
         const next = entries.next(client)
         counts.transactions += 1

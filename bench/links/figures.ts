@@ -1,13 +1,17 @@
 import type { LoadResult } from '../../src/apps/benchmark/measurement.js'
 import { type Figures, round } from '../../src/apps/benchmark/results.js'
+import type { Content } from '../../src/base/payloads.js'
 
 export interface LinkSettings {
   readonly replicas: number
   /** Speed of each uplink. */
   readonly mbit: number
-  /** Closed-loop callers at each replica. */
+  /** Closed-loop callers at each sender. */
   readonly callers: number
-  /** Bytes in a log entry. */
+  /** Whether replica 0 is the only sender. Otherwise, all replicas send. */
+  readonly oneSender: boolean
+  readonly content: Content
+  /** Bytes of base64 in a random log entry. */
   readonly payload: number
   readonly seconds: number
   /** Seconds of the same load before the measurement. */
@@ -46,7 +50,7 @@ export interface Traffic {
 export interface LinkFigures
   extends Pick<Figures, 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs' | 'divergent'>,
     Pick<LinkLoad, 'expired' | 'failed'> {
-  /** What the uplinks carry if each transaction goes once to each peer, and nothing else is sent. */
+  /** What the senders' uplinks carry if each transaction goes once to each peer, and nothing else is sent. */
   readonly limitTps: number
   readonly limitPercent: number
   /** Includes the warm-up. */
@@ -54,20 +58,29 @@ export interface LinkFigures
   readonly busy: number
   /** Message bytes per byte that the finalized transactions needed, including the warm-up and what is still in flight. */
   readonly sentPerNeeded: number
-  /** Shares of the uplinks' capacity. */
+  /** Shares of all uplinks' capacity. */
   readonly wirePercent: number
   readonly greedyPercent: number
 }
 
+type Senders = Pick<LinkSettings, 'replicas' | 'oneSender'>
+
+export const sendersOf = ({ replicas, oneSender }: Senders): number => (oneSender ? 1 : replicas)
+
+/** Returns how many payloads of this size the senders' uplinks carry per second, if each goes once to each peer. */
+export const limitOf = (settings: Senders & Pick<LinkSettings, 'mbit'>, bytes: number): number =>
+  (sendersOf(settings) * settings.mbit * 125_000) / ((settings.replicas - 1) * bytes)
+
 export function linkFiguresOf(
-  { replicas, mbit }: LinkSettings,
+  settings: LinkSettings,
   { tps, p50Ms, p99Ms, gapMs, divergent, retries, leaderChanges = 0 }: Figures,
   { transactionBytes, expired, failed }: LinkLoad,
   [before, after]: readonly [Traffic, Traffic],
 ): LinkFigures {
+  const { replicas, mbit } = settings
   const capacityBytesPerS = replicas * mbit * 125_000
   const neededBytesEach = (replicas - 1) * transactionBytes
-  const limitTps = capacityBytesPerS / neededBytesEach
+  const limitTps = limitOf(settings, transactionBytes)
   const percentOf = (kind: 'wire' | 'greedy'): number =>
     round((100 * (after[kind] - before[kind])) / (after.seconds - before.seconds) / capacityBytesPerS)
   return {

@@ -9,7 +9,7 @@ import { runOf, type Settings, sumOf } from '../../src/apps/benchmark/results.js
 import { observe } from '../../src/apps/benchmark/run.js'
 import { type Variation, wait } from '../../src/apps/benchmark/running.js'
 import { foundWith } from '../cluster.js'
-import { type LinkLoad, type LinkOrder, linkFiguresOf, type Traffic } from './figures.js'
+import { type LinkLoad, type LinkOrder, linkFiguresOf, sendersOf, type Traffic } from './figures.js'
 import { addressOf, BRIDGE_ADDRESS, buildNetwork, inNamespaceOf, wireBytesOf } from './namespaces.js'
 
 /** One run on shaped links. This is the first process of its namespaces, and sends its figures to its parent. */
@@ -73,9 +73,10 @@ const variation: Variation = {
 }
 
 const settings: Settings = {
-  ...{ replicas: order.replicas, rate: null, clients: order.replicas * order.callers, forMs: order.seconds * 1_000 },
+  ...{ replicas: order.replicas, rate: null, clients: sendersOf(order) * order.callers, forMs: order.seconds * 1_000 },
   ...{ workload: 'log', auth: 'vouched', payloadBytes: order.payload, meters: null, batch: null, window: 8 },
   ...{ delayMs: 0, dead: 0, killLeaderAtMs: null, warmUpMs: 0, repetition: 1 },
+  ...(order.oneSender && { oneSender: true }),
 }
 
 process.on('disconnect', () => process.exit(1))

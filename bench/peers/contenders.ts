@@ -9,8 +9,11 @@ import { runSmartBft, type SmartBftRun } from './smartbft.js'
 /** Measures one run of a system. @param folder an empty folder for its data */
 export type Contender = (folder: string) => Promise<RunFigures>
 
-/** SmartBFT forwards a request to the leader after two seconds, so a longer queue would only waste its uplinks. */
-const SMARTBFT_ON_LINKS = { callers: 100, batch: 50 } as const
+/**
+ * Size of a SmartBFT block on limited links, whose callers fill two. It forwards a request to the leader after two
+ * seconds, so a longer queue would only waste its uplinks.
+ */
+const SMARTBFT_BLOCK_BYTES = 200_000
 
 function quiet(): void {}
 
@@ -24,12 +27,14 @@ export function contendersOf(row: Row, load: Load, programs: string): Readonly<R
       return { log: (folder) => runLog(log, LOOPBACK, folder), smartbft }
     case 'receipts':
       return { calls: () => runCalls(load), smartbft }
-    case 'links':
+    case 'links': {
+      const batch = Math.round(SMARTBFT_BLOCK_BYTES / load.payload)
       return {
         log: onLinks(log),
-        smartbft: onLinks({ ...peer, ...SMARTBFT_ON_LINKS }),
-        calls: (folder) => runCallsOnLinks(load, folder),
+        smartbft: onLinks({ ...peer, batch, callers: 2 * batch }),
+        ...(!row.oneSender && { calls: (folder: string) => runCallsOnLinks(load, folder) }),
       }
+    }
   }
 }
 
@@ -40,7 +45,7 @@ function onLinks(run: LogRun | SmartBftRun): Contender {
 async function runCalls({ callers, payload, seconds, warmUpSeconds }: Load): Promise<RunFigures> {
   const { tps, p50Ms, p99Ms, cpuMicrosPerTxReplica, divergent } = await benchCluster(
     {
-      ...{ auth: 'vouched', workload: 'order', clients: callers, payload, randomPayload: true },
+      ...{ auth: 'vouched', workload: 'order', clients: callers, payload },
       ...{ replicas: NODES, seconds, warmUpSecondsMax: warmUpSeconds, delayMs: 0, window: 8, sync: true },
       ...{ workers: undefined, cores: undefined, killLeaderAtSeconds: undefined },
     },
@@ -50,11 +55,8 @@ async function runCalls({ callers, payload, seconds, warmUpSeconds }: Load): Pro
   return { perSecond: tps, p50Ms, p99Ms, cpuMicros: cpuMicrosPerTxReplica }
 }
 
-async function runCallsOnLinks(
-  { callers, payload, seconds, warmUpSeconds }: Load,
-  folder: string,
-): Promise<RunFigures> {
-  const settings = { ...UPLINKS, callers: callers / NODES, payload, seconds, warmUp: warmUpSeconds, greedy: false }
+async function runCallsOnLinks({ callers, warmUpSeconds, ...load }: Load, folder: string): Promise<RunFigures> {
+  const settings = { ...UPLINKS, ...load, callers: callers / NODES, warmUp: warmUpSeconds, greedy: false }
   const result = await benchLinks({ ...settings, repeat: 1, out: join(folder, 'links.json') }, quiet)
   if ('skipped' in result) throw new BenchError(result.skipped)
   const [run] = result.runs

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.js'
@@ -19,15 +19,27 @@ export interface ContestOptions {
   readonly out: string
 }
 
-export interface ContestResult {
+interface Setup {
   readonly versions: Readonly<Record<'etalon' | 'smartbft' | 'go', string>>
   readonly machine: Machine
   readonly settings: Pick<ContestOptions, 'pairs' | 'seconds' | 'warmUp'>
-  readonly rows: Partial<Record<RowName, RowResult>>
+}
+
+export interface ContestResult extends Setup {
+  /** A row that remains from an earlier run has its own setup. */
+  readonly rows: Partial<Record<RowName, RowResult & Partial<Setup>>>
+}
+
+/** Returns the rows that a file of results already has, each with the setup in which it was measured. */
+export function earlierRows(file: string): ContestResult['rows'] {
+  if (!existsSync(file)) return {}
+  const { rows, ...setup } = JSON.parse(readFileSync(file, 'utf8')) as ContestResult
+  return Object.fromEntries(Object.entries(rows).map(([name, row]) => [name, { ...setup, ...row }]))
 }
 
 /**
- * Compares etalon with SmartBFT in alternating runs, and saves the results after each row.
+ * Compares etalon with SmartBFT in alternating runs, and saves the results after each row. Other rows that the
+ * folder already has are kept.
  * @throws BenchError if SmartBFT cannot be built, or a run fails
  */
 export async function contestSmartBft(
@@ -41,6 +53,7 @@ export async function contestSmartBft(
     return { skipped }
   }
   mkdirSync(out, { recursive: true })
+  const file = join(out, 'smartbft.json')
   const folder = mkdtempSync(join(tmpdir(), 'etalon-smartbft-'))
   try {
     const versions = { etalon: ownCheckout().name, smartbft: buildSmartBft(folder), go }
@@ -48,18 +61,19 @@ export async function contestSmartBft(
       versions,
       machine: describeMachine(),
       settings: { pairs, seconds, warmUp },
-      rows: {},
+      rows: earlierRows(file),
     }
     for (const name of rows) {
       const row = ROWS[name]
       const unsupported = row.kind === 'links' ? whyUnsupported(UPLINKS) : undefined
       say(unsupported === undefined ? name : `${name} skipped: this machine cannot shape links (${unsupported})`)
       if (unsupported !== undefined) continue
-      const load = { callers: row.callers, payload: row.payload, seconds, warmUpSeconds: warmUp }
+      const { callers, oneSender, content, payload } = row
+      const load = { callers, oneSender, content, payload, seconds, warmUpSeconds: warmUp }
       const summary = summarize(row.title, await alternate(contendersOf(row, load, folder), pairs, folder, say))
       for (const system of summary.systems) say(`  ${lineOf(system)}`)
       result.rows[name] = summary
-      writeFileSync(join(out, 'smartbft.json'), `${JSON.stringify(result)}\n`)
+      writeFileSync(file, `${JSON.stringify(result)}\n`)
       writeFileSync(join(out, 'smartbft.svg'), drawRatios(Object.values(result.rows)))
     }
     return result

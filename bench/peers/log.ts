@@ -14,7 +14,8 @@ import { type Load, NODES, type Row, type RunFigures, type Sites } from './rows.
 
 export interface LogRun extends Load, Pick<Row, 'isTuned'> {}
 
-export interface HostOrder extends Pick<Load, 'callers' | 'payload'> {
+export interface HostOrder extends Pick<Load, 'callers' | 'content' | 'payload'> {
+  readonly id: number
   readonly configPath: string
 }
 
@@ -62,10 +63,16 @@ function advance<T>(hosts: readonly ChildProcess[]): Promise<T[]> {
   return Promise.all(hosts.map(nextMessage<T>))
 }
 
+/** A single sender is replica 0, which does not lead. */
+function callersAt({ callers, oneSender }: Load, id: number): number {
+  if (!oneSender) return callers / NODES
+  return id === 0 ? callers : 0
+}
+
 /** Measures a log of commands on four new programs that embed a replica. @param folder an empty folder */
 export async function runLog(run: LogRun, sites: Sites, folder: string): Promise<RunFigures> {
   const hosts = (await found(sites, folder)).map((configPath, id) => {
-    const order: HostOrder = { configPath, callers: run.callers / NODES, payload: run.payload }
+    const order: HostOrder = { id, configPath, callers: callersAt(run, id), content: run.content, payload: run.payload }
     const flags = run.isTuned ? V8_FLAGS : []
     const [program, ...args] = sites.commandAt(id, [
       process.execPath,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { processUsage } from '../../src/apps/benchmark/process-usage.js'
 import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
+import { randomText } from '../../src/apps/benchmark/workloads.js'
 import { PAYLOAD_BYTES } from '../report/scenarios.js'
 import { cometbft } from './cometbft.js'
 import { etcd } from './etcd.js'
@@ -30,7 +31,6 @@ export interface PeerFigures {
 }
 
 const CLIENTS = [1, 200]
-const PAYLOAD = 'm'.repeat(PAYLOAD_BYTES)
 /** None of the systems compiles at run time, so a short warm-up is enough. */
 const WARM_UP_SECONDS = 3
 
@@ -75,7 +75,7 @@ async function load(peer: RunningPeer, clients: number, seconds: number): Promis
   const client = async (index: number): Promise<void> => {
     for (let round = 0; performance.now() < endMs; round++) {
       const sentMs = performance.now()
-      await peer.submit(index, `c${index}r${round}`, PAYLOAD)
+      await peer.submit(index, `c${index}r${round}`, randomText(PAYLOAD_BYTES))
       const nowMs = performance.now()
       if (nowMs >= beginMs && nowMs < endMs) latencies.push(nowMs - sentMs)
     }

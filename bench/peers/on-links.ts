@@ -1,6 +1,7 @@
+import { limitOf } from '../links/figures.js'
 import { addressOf, buildNetwork, commandIn } from '../links/namespaces.js'
 import { type LogRun, runLog } from './log.js'
-import { NODES, type Sites, UPLINKS } from './rows.js'
+import { type Sites, UPLINKS } from './rows.js'
 import { runSmartBft, type SmartBftRun } from './smartbft.js'
 
 /** One run on shaped links. This is the first process of its namespaces, and sends its figures to its parent. */
@@ -11,5 +12,5 @@ const sites: Sites = { addressOf, commandAt: commandIn }
 process.on('disconnect', () => process.exit(1))
 buildNetwork(UPLINKS)
 const figures = await ('programs' in run ? runSmartBft(run, sites, folder) : runLog(run, sites, folder))
-const limitPerSecond = (NODES * UPLINKS.mbit * 125_000) / ((NODES - 1) * run.payload)
+const limitPerSecond = limitOf({ ...UPLINKS, oneSender: run.oneSender }, run.payload)
 process.send?.({ ...figures, limitPercent: (100 * figures.perSecond) / limitPerSecond }, () => process.exit())

@@ -1,7 +1,13 @@
+import { type Content, READING_BYTES } from '../../src/base/payloads.js'
+
 /** A closed-loop load on four nodes. */
 export interface Load {
   readonly callers: number
-  /** Bytes in a command. */
+  /** Whether all callers use one node. Otherwise, each node has an equal share of them. */
+  readonly oneSender: boolean
+  /** Random commands are bytes. Calls take text, so theirs are base64. */
+  readonly content: Content
+  /** Bytes in a command. Readings vary a little around it. */
   readonly payload: number
   readonly warmUpSeconds: number
   readonly seconds: number
@@ -20,7 +26,7 @@ export interface RunFigures {
   readonly limitPercent?: number
 }
 
-export interface Row extends Pick<Load, 'callers' | 'payload'> {
+export interface Row extends Pick<Load, 'callers' | 'oneSender' | 'content' | 'payload'> {
   readonly title: string
   readonly kind: 'embedded' | 'receipts' | 'links'
   /** Whether embedded replicas run with the settings that docs/how-to/embed.md recommends. */
@@ -33,6 +39,8 @@ const row = (title: string, kind: Row['kind'], payload: number, isTuned = true):
   title,
   kind,
   callers: 1_000,
+  oneSender: false,
+  content: 'random',
   payload,
   isTuned,
 })
@@ -45,7 +53,18 @@ export const ROWS = {
   'receipts-4k': row('clients with receipts, 4 kB', 'receipts', 4_000),
   'receipts-300': row('clients with receipts, 300 bytes', 'receipts', 300),
   'slow-links': row('10 Mbit/s uplinks, 4 kB', 'links', 4_000),
-} as const
+  'one-sender': {
+    ...row('10 Mbit/s uplinks, one sender, 4 kB of random bytes', 'links', 4_000),
+    callers: 250,
+    oneSender: true,
+  },
+  'one-sender-readings': {
+    ...row('10 Mbit/s uplinks, one sender, readings', 'links', READING_BYTES),
+    callers: 2_000,
+    oneSender: true,
+    content: 'readings',
+  },
+} satisfies Record<string, Row>
 
 export type RowName = keyof typeof ROWS
 

@@ -1,10 +1,11 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { closeSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { BenchError } from '../report/bench-error.js'
+import { drawCommands, framesOf } from './commands.js'
 import { cpuMicrosOf, freePorts, stopNodes } from './processes.js'
 import { type Load, NODES, type RunFigures, type Sites } from './rows.js'
 
@@ -64,13 +65,15 @@ const flagsOf = (options: object): string[] => Object.entries(options).map(([nam
 
 /** Measures four new SmartBFT nodes. @param folder an empty folder for their data */
 export async function runSmartBft(run: SmartBftRun, sites: Sites, folder: string): Promise<RunFigures> {
-  const { programs, isEmbedded, batch, callers, payload } = run
+  const { programs, isEmbedded, batch, callers } = run
+  const commands = join(folder, 'commands')
+  writeFileSync(commands, framesOf(drawCommands(run, 0)))
   const ports = await freePorts(2 * NODES)
   const ids = Array.from({ length: NODES }, (_, id) => id)
   const peers = ids.map((id) => `${sites.addressOf(id)}:${ports[id]}`)
   const clients = ids.map((id) => `${sites.addressOf(id)}:${ports[NODES + id]}`)
   const warmUp = Math.min(run.warmUpSeconds, WARM_UP_SECONDS_MAX)
-  const load = flagsOf({ callers, payload, 'warm-up': `${warmUp}s`, measured: `${run.seconds}s` })
+  const load = flagsOf({ callers, commands, 'warm-up': `${warmUp}s`, measured: `${run.seconds}s` })
   const started: Program[] = []
   const start = (command: readonly [string, ...string[]]): Program => {
     const program = startProgram(command, join(folder, `${started.length}.log`))

@@ -18,7 +18,7 @@ const JOBS = [
 
 /** Those that take from several minutes to hours. */
 const LONG_JOBS = [
-  'cluster --auth vouched --clients 650 --delay 250 --payload 300 --random-payload --seconds 7205',
+  'cluster --auth vouched --clients 650 --delay 250 --payload 300 --seconds 7205',
   'cluster --auth vouched --clients 10000 --seconds 1200',
   'fleet --meters 1000000 --replicas 1 --workers 1 --rate 280 --seconds 3601',
   'gateway --inbox --meters 1000000 --postgres',

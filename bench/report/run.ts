@@ -18,11 +18,13 @@ export interface RunOptions {
 
 const program = ({ root }: Checkout): string => join(root, 'dist/bench/main.js')
 
-/** Returns whether this version of `bench cluster` can wait until V8 is warm. */
-export function canWarmUp(checkout: Checkout): boolean {
+function hasOption(checkout: Checkout, option: string): boolean {
   const { stdout } = spawnSync(process.execPath, [program(checkout), 'cluster', '--help'], { encoding: 'utf8' })
-  return stdout.includes('--warm-up')
+  return stdout.includes(option)
 }
+
+/** Returns whether this version of `bench cluster` can wait until V8 is warm. */
+export const canWarmUp = (checkout: Checkout): boolean => hasOption(checkout, '--warm-up')
 
 /** The format-2 release, which has no warm-up either, can neither anchor the records of a fleet nor load a contract. */
 export const canRun = (checkout: Checkout, { workload }: Scenario): boolean =>
@@ -39,7 +41,11 @@ function commandOf(checkout: Checkout, scenario: Scenario, options: RunOptions):
     return [program(ownCheckout()), 'fleet', ...flags({ meters: workload, checkout: checkout.root, ...warmUp })]
   const usual = { delay: delayMs, payload: PAYLOAD_BYTES, ...(workload && { workload }) }
   if (!canWarmUp(checkout)) return [program(checkout), 'cluster', ...flags(usual)]
-  if (withItsClients && workload !== 'order') return [program(checkout), 'cluster', ...flags({ ...usual, ...warmUp })]
+  if (withItsClients && workload !== 'order') {
+    // Without this option, the clients of older versions repeat one letter.
+    const random = ['--random-payload'].filter((option) => hasOption(checkout, option))
+    return [program(checkout), 'cluster', ...flags({ ...usual, ...warmUp }), ...random]
+  }
   return [program(ownCheckout()), 'cluster', ...flags({ ...usual, checkout: checkout.root, ...warmUp })]
 }
 

@@ -11,6 +11,7 @@ import {
   textWorkload,
 } from '../../src/apps/benchmark/workloads.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
+import { Payloads } from '../../src/base/payloads.js'
 import { DEVELOPMENT_ORGANIZATIONS } from '../../src/metrology/rules/development-organizations.js'
 import { createSigner } from '../../src/node/keys/signer.js'
 import { batchStatement } from '../../src/protocol/chain/index.js'
@@ -88,7 +89,8 @@ function genesisOf({ auth, blockTransactions, contracts }: StreamOrder): Genesis
 function workloadOf({ workload, blockTransactions }: Load, senders: Senders): Workload {
   if (typeof workload === 'number') return fleetWorkload(senders, { meters: workload, curve: 'p256', format: 'ocmf' })
   if (workload === 'refuel') return refuelWorkload(senders, blockTransactions)
-  return textWorkload(senders, workload, () => 'm'.repeat(PAYLOAD_BYTES))
+  const payloads = new Payloads(1)
+  return textWorkload(senders, workload, () => payloads.text('random', PAYLOAD_BYTES))
 }
 
 /** Plays the three other members. They execute nothing, and accept the header that the replica has computed. */

@@ -1,6 +1,6 @@
 import { type AttackOutcome, attackChart } from '../../src/apps/benchmark/attack-chart.js'
 import { drawBars } from '../../src/apps/benchmark/bars.js'
-import { drawPlot, type Line } from '../../src/apps/benchmark/plot.js'
+import { drawPlot, type Line, type Plot } from '../../src/apps/benchmark/plot.js'
 import { median } from '../../src/base/median.js'
 import type { Figures } from '../../src/sim/wide-area/figures.js'
 import { DEFAULT_SETTINGS, type Settings } from '../../src/sim/wide-area/settings.js'
@@ -89,13 +89,25 @@ function linesOf(
   return { x: AXES[axis], lines }
 }
 
-/** @param derived settings that follow from the others, and so get no line of their own */
-export function drawThroughput(runs: readonly Run[], derived: readonly Name[] = []): string {
-  return drawPlot({
+function throughputPlot(runs: readonly Run[], derived: readonly Name[]): Plot {
+  return {
     title: `Throughput and the links' limit (${LABEL})`,
     y: 'final transactions per second',
     ...linesOf(runs, 'tps', 'limitTps', derived),
-    notes: ['Dashed: what the links carry if each transaction goes once to each peer.', ...notesOf(runs)],
+    notes: ['Dashed: what the links carry if each transaction goes once to each peer, uncompressed.', ...notesOf(runs)],
+  }
+}
+
+/** @param derived settings that follow from the others, and so get no line of their own */
+export const drawThroughput = (runs: readonly Run[], derived: readonly Name[] = []): string =>
+  drawPlot(throughputPlot(runs, derived))
+
+/** Readings are small and reach far higher rates, so the scale is logarithmic. */
+export function drawOneSender(runs: readonly Run[]): string {
+  return drawPlot({
+    ...throughputPlot(runs, ['clients']),
+    title: `Throughput of one sender (${LABEL})`,
+    logY: runs.every(({ figures }) => figures.tps > 0),
   })
 }
 

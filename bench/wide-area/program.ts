@@ -17,7 +17,7 @@ import {
   WrongUsage,
 } from './options.js'
 import { csvOf, LABEL, labelOf, type Run, rowOf, summaryOf, varyingIn } from './results.js'
-import { publishedStudy, type Study, scenarioStudy, sweepStudy } from './studies.js'
+import { PUBLISHED_STUDIES, type Study, scenarioStudy, sweepStudy } from './studies.js'
 
 export interface Terminal {
   log(line: string): void
@@ -25,12 +25,14 @@ export interface Terminal {
 }
 
 interface Invocation {
-  readonly study: Study
+  readonly studies: readonly Study[]
   readonly folder: string | undefined
   readonly json: boolean
 }
 
 const PUBLISHED_FOLDER = fileURLToPath(new URL('../../../bench/results/wide-area', import.meta.url))
+
+const STUDY_NAMES = Object.keys(PUBLISHED_STUDIES) as readonly (keyof typeof PUBLISHED_STUDIES)[]
 
 const SETTINGS_HELP = SETTING_NAMES.map((name) => {
   const { flag, placeholder, help } = OPTIONS[name]
@@ -40,12 +42,13 @@ const SETTINGS_HELP = SETTING_NAMES.map((name) => {
 
 const USAGE = `usage: npm run sim -- --wide-area (--rate N | --clients N) [SETTING...] [--out FOLDER] [--json]
        npm run sim -- --wide-area --scenario NAMES [SETTING...] [--out FOLDER] [--json]
-       npm run sim -- --wide-area --publish [--out FOLDER] [--json]
+       npm run sim -- --wide-area --publish [--only NAME] [--out FOLDER] [--json]
 
 Measures production replicas on limited links. All figures are ${LABEL}.
 
   --scenario NAMES      run these scenarios, or all, and exit with 1 if one misses a target
   --publish             regenerate bench/results/wide-area
+  --only NAME           only one of its studies: ${STUDY_NAMES.join(' or ')}
   --out FOLDER          write results.csv and SVG plots
   --json                print one JSON object, and send progress to standard error
 
@@ -60,50 +63,52 @@ const FLAGS = {
   'wide-area': { type: 'boolean' },
   scenario: { type: 'string' },
   publish: { type: 'boolean' },
+  only: { type: 'string' },
   out: { type: 'string' },
   json: { type: 'boolean' },
 } as const
 
-function studyOf(flags: { readonly scenario?: string; readonly publish?: boolean }): Study {
-  const { scenario, publish } = flags
+function studiesOf(flags: {
+  readonly scenario?: string
+  readonly publish?: boolean
+  readonly only?: string
+}): readonly Study[] {
+  const { scenario, publish, only } = flags
   const sweep = sweepOf(flags)
   if (publish === true) {
     const hasSettings = sweep.some((given) => Object.keys(given).length > 0)
     if (scenario !== undefined || hasSettings) throw new WrongUsage('--publish takes no scenario and no settings')
-    return publishedStudy()
+    const names = only === undefined ? STUDY_NAMES : parseList('only', only, oneOf(STUDY_NAMES))
+    return names.map((name) => PUBLISHED_STUDIES[name])
   }
-  if (scenario === undefined) return sweepStudy(sweep)
-  return scenarioStudy(
-    scenario === 'all' ? SCENARIO_NAMES : parseList('scenario', scenario, oneOf(SCENARIO_NAMES)),
-    sweep,
-  )
+  if (only !== undefined) throw new WrongUsage('--only needs --publish')
+  if (scenario === undefined) return [sweepStudy(sweep)]
+  const names = scenario === 'all' ? SCENARIO_NAMES : parseList('scenario', scenario, oneOf(SCENARIO_NAMES))
+  return [scenarioStudy(names, sweep)]
 }
 
 /** Validates the whole command line and creates the folder, so that a mistake cannot waste a long sweep. */
 function prepare(args: readonly string[]): Invocation {
   const { values } = parseArgs({ args: [...args], options: FLAGS })
   const { out, publish = false, json = false } = values
-  const study = studyOf(values)
-  for (const { settings } of study.jobs) {
+  const studies = studiesOf(values)
+  for (const { settings } of studies.flatMap(({ jobs }) => jobs)) {
     const problem = settingsProblem(settings) ?? unusedFlagProblem(values, settings) ?? memoryProblem(settings)
     if (problem !== undefined) throw new WrongUsage(problem)
   }
-  if (out !== undefined && existsSync(join(out, 'results.csv'))) {
-    throw new WrongUsage(`${out} already has a results.csv; choose another folder`)
-  }
+  const taken = studies.find(({ table }) => out !== undefined && existsSync(join(out, table)))
+  if (taken !== undefined) throw new WrongUsage(`${out} already has a ${taken.table}; choose another folder`)
   const folder = out ?? (publish ? PUBLISHED_FOLDER : undefined)
   try {
     if (folder !== undefined) mkdirSync(folder, { recursive: true })
   } catch (error) {
     throw new WrongUsage(`cannot create the folder "${folder}": ${(error as Error).message}`)
   }
-  return { study, folder, json }
+  return { studies, folder, json }
 }
 
-async function execute({ study, folder, json }: Invocation, terminal: Terminal): Promise<number> {
-  const print = (line: string): void => (json ? terminal.error(line) : terminal.log(line))
+async function runStudy(study: Study, folder: string | undefined, print: (line: string) => void): Promise<Run[]> {
   const runs: Run[] = []
-  print(`All figures are ${LABEL}.`)
   for (const { name, settings, scenario } of study.jobs) {
     const figures = await runExperiment(settings)
     const done = { name, settings, figures, misses: missesOf(figures, scenario) }
@@ -112,15 +117,24 @@ async function execute({ study, folder, json }: Invocation, terminal: Terminal):
     print([name, label, summaryOf(done)].filter((part) => part !== '').join(': '))
     for (const miss of done.misses) print(`  MISSED: ${miss}`)
     // An interrupted sweep keeps its rows.
-    if (folder !== undefined) writeFileSync(join(folder, 'results.csv'), csvOf(runs))
+    if (folder !== undefined) writeFileSync(join(folder, study.table), csvOf(runs))
   }
   if (folder !== undefined) {
     const plots = study.draw(runs)
     for (const [file, svg] of Object.entries(plots)) writeFileSync(join(folder, file), svg)
-    print(`Wrote results.csv, ${Object.keys(plots).join(', ')} to ${folder}`)
+    print(`Wrote ${study.table}, ${Object.keys(plots).join(', ')} to ${folder}`)
   }
+  return runs
+}
+
+async function execute({ studies, folder, json }: Invocation, terminal: Terminal): Promise<number> {
+  const print = (line: string): void => (json ? terminal.error(line) : terminal.log(line))
+  const runs: Run[] = []
+  print(`All figures are ${LABEL}.`)
+  for (const study of studies) runs.push(...(await runStudy(study, folder, print)))
   const missed = runs.filter(({ misses }) => misses.length > 0).length
-  if (study.jobs.some((job) => job.scenario !== undefined)) print(`${runs.length - missed} of ${runs.length} met`)
+  if (studies.some(({ jobs }) => jobs.some((job) => job.scenario !== undefined)))
+    print(`${runs.length - missed} of ${runs.length} met`)
   if (json) terminal.log(JSON.stringify({ method: LABEL, missed, runs: runs.map(rowOf) }))
   return missed === 0 ? 0 : 1
 }

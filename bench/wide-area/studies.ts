@@ -5,7 +5,7 @@ import {
   WIDE_AREA_SCENARIOS,
 } from '../../src/sim/wide-area/scenarios.js'
 import { type Settings, settingsOf } from '../../src/sim/wide-area/settings.js'
-import { drawAttacks, drawLatency, drawScenarios, drawThroughput } from './plots.js'
+import { drawAttacks, drawLatency, drawOneSender, drawScenarios, drawThroughput } from './plots.js'
 import type { Run } from './results.js'
 
 export interface Job extends Pick<Run, 'name' | 'settings'> {
@@ -15,15 +15,20 @@ export interface Job extends Pick<Run, 'name' | 'settings'> {
 /** The experiments of one invocation, and their plots. */
 export interface Study {
   readonly jobs: readonly Job[]
+  /** The file that gets a row for each run. */
+  readonly table: string
   /** Returns SVG images by file name. */
   draw(runs: readonly Run[]): Readonly<Record<string, string>>
 }
+
+const TABLE = 'results.csv'
 
 const jobOf = (name: string, given: Partial<Settings>): Job => ({ name, settings: settingsOf(given) })
 
 export function sweepStudy(sweep: readonly Partial<Settings>[]): Study {
   return {
     jobs: sweep.map((given) => jobOf('', given)),
+    table: TABLE,
     draw: (runs) => ({
       'throughput.svg': drawThroughput(runs),
       'latency.svg': drawLatency(runs),
@@ -39,7 +44,7 @@ export function scenarioStudy(names: readonly ScenarioName[], sweep: readonly Pa
     return sweep.map((given) => ({ ...jobOf(name, { ...scenario.settings, ...given }), scenario }))
   })
   const swept = Object.keys(sweep[0] ?? {}) as (keyof Settings)[]
-  return { jobs, draw: (runs) => ({ 'scenarios.svg': drawScenarios(runs, swept) }) }
+  return { jobs, table: TABLE, draw: (runs) => ({ 'scenarios.svg': drawScenarios(runs, swept) }) }
 }
 
 /** A run's CPU time grows with the square of its size, and with the bytes that its links carry. */
@@ -61,8 +66,8 @@ const SEEDS = [1, 2, 3]
 /** 200 samples per run, twice the minimum for a 99th percentile. */
 const LIGHT_LOAD = { rate: 10, warmUpSeconds: 1, seconds: 20 } as const
 
-/** The figures of docs/performance.md. Floods are left out, because they attack the CPU. */
-export function publishedStudy(): Study {
+/** Floods are left out, because they attack the CPU. */
+function evenLoadStudy(): Study {
   const throughput = [10, 5].flatMap((uplinkMbit) =>
     SIZES.map((replicas) =>
       jobOf('throughput', {
@@ -81,6 +86,7 @@ export function publishedStudy(): Study {
   const attacks = ATTACKS.map((attack) => jobOf('attacks', { ...HALF_LOAD_OF_SEVEN, attack }))
   return {
     jobs: [...throughput, ...latency, ...attacks],
+    table: TABLE,
     draw(runs) {
       const named = (name: string): readonly Run[] => runs.filter((run) => run.name === name)
       return {
@@ -91,3 +97,21 @@ export function publishedStudy(): Study {
     },
   }
 }
+
+/** Enough clients to fill one uplink, and few enough that the replica accepts their calls. */
+const SENDER_LOADS = [
+  { content: 'random', payloadBytes: 4_000, clients: 200 },
+  { content: 'readings', clients: 1_000 },
+] as const
+
+function oneSenderStudy(): Study {
+  const usual = { at: [0], uplinkMbit: 10, warmUpSeconds: 6, seconds: 10 }
+  return {
+    jobs: SENDER_LOADS.flatMap((load) => SIZES.map((replicas) => jobOf('one-sender', { ...usual, ...load, replicas }))),
+    table: 'one-sender.csv',
+    draw: (runs) => ({ 'one-sender.svg': drawOneSender(runs) }),
+  }
+}
+
+/** The figures of docs/performance.md. Each study has its own files, so it can run alone. */
+export const PUBLISHED_STUDIES = { 'even-load': evenLoadStudy(), 'one-sender': oneSenderStudy() }

@@ -13,14 +13,17 @@ export const READING_BYTES = 490
 const SUPPLY_BYTES = 48 * 1024
 const METERS = 20_000
 
-/** Draws payloads for benchmarks and simulations. None repeats, and the same seed always gives the same ones. */
+/** Draws payloads for benchmarks and simulations. None repeats. */
 export class Payloads {
   readonly #random: Random
+  readonly #supply: (length: number) => Uint8Array
   #bytes: Uint8Array = new Uint8Array(0)
   #text = ''
 
-  constructor(seed: number) {
+  /** @param randomBytes a faster source of bytes. Without it, the same seed always gives the same payloads */
+  constructor(seed: number, randomBytes = (length: number): Uint8Array => this.#seededBytes(length)) {
     this.#random = new Random(seed)
+    this.#supply = (length) => randomBytes(Math.max(length, SUPPLY_BYTES))
   }
 
   /** Returns random base64, which compression shortens by a quarter at most, or a reading, whatever its length. */
@@ -41,8 +44,8 @@ export class Payloads {
     return bytes
   }
 
-  #supply(bytesMin: number): Uint8Array {
-    const words = new Uint32Array(Math.ceil(Math.max(bytesMin, SUPPLY_BYTES) / 4))
+  #seededBytes(length: number): Uint8Array {
+    const words = new Uint32Array(Math.ceil(length / 4))
     for (let i = 0; i < words.length; i++) words[i] = this.#random.uint32()
     return new Uint8Array(words.buffer)
   }

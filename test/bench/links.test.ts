@@ -4,9 +4,9 @@ import { benchLinks } from '../../bench/links/links.js'
 
 const SETTINGS = { replicas: 4, mbit: 12, congestion: 'cubic' }
 
-function figuresOf(figures = {}, load = {}) {
+function figuresOf(figures = {}, load = {}, settings = {}) {
   return linkFiguresOf(
-    SETTINGS,
+    { ...SETTINGS, ...settings },
     { tps: 250, gapMs: 9_000, divergent: 0, retries: 7, leaderChanges: 0, ...figures },
     { transactionBytes: 4_000, expired: 0, failed: {}, ...load },
     [
@@ -20,6 +20,10 @@ describe('the benchmark with bandwidth-limited links', () => {
   it('measures traffic against the ideal of sending each transaction once to each peer', () => {
     expect(figuresOf()).toMatchObject({ limitTps: 500, limitPercent: 50, sentPerNeeded: 1.2, busy: 7 })
     expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
+  })
+
+  it('measures a single sender against its own uplink', () => {
+    expect(figuresOf({}, {}, { oneSender: true })).toMatchObject({ limitTps: 125, limitPercent: 200, wirePercent: 90 })
   })
 
   it('passes a run without failures, even if it is slow and has retries', () => {

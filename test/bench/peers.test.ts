@@ -1,8 +1,10 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { contestSmartBft } from '../../bench/peers/contest.js'
+import { contestSmartBft, earlierRows } from '../../bench/peers/contest.js'
 import { drawRatios, summarize } from '../../bench/peers/summary.js'
 import { V8_FLAGS } from '../../src/cli/v8-flags.js'
+import { inFolder } from '../ledger/support.js'
 
 const runsOf = (...rates: number[]) => rates.map((perSecond) => ({ perSecond, p50Ms: 1, p99Ms: 2 }))
 
@@ -12,6 +14,14 @@ it('the comparison with SmartBFT divides the rates within each pair of runs', ()
   expect(row.systems[0]?.figures.perSecond).toEqual({ median: 200, min: 100, max: 300 })
   expect(drawRatios([row])).toContain('2.00 (0.50 to 3.00)')
 })
+
+it('the comparison with SmartBFT keeps earlier rows, with the versions that measured them', () =>
+  inFolder(async (folder) => {
+    const file = join(folder, 'smartbft.json')
+    expect(earlierRows(file)).toEqual({})
+    writeFileSync(file, JSON.stringify({ versions: 'new', rows: { a: { versions: 'old' }, b: { title: 'b' } } }))
+    expect(earlierRows(file)).toEqual({ a: { versions: 'old' }, b: { title: 'b', versions: 'new' } })
+  }))
 
 it('the comparison with SmartBFT uses the flags of the manual', () => {
   const page = readFileSync(new URL('../../docs/how-to/embed.md', import.meta.url), 'utf8')

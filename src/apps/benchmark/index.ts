@@ -14,4 +14,4 @@ export { type Figures, hasFaults, type Run, round, rowOf, type Settings, servedP
 export type { Placement } from './run.js'
 export { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from './sweep.js'
 export { labelOf, varyingIn } from './sweep-plots.js'
-export { WORKLOADS } from './workloads.js'
+export { randomText, WORKLOADS } from './workloads.js'

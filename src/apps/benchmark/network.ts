@@ -18,7 +18,7 @@ import { scheduleOf } from './fault-schedule.js'
 import type { Host } from './host.js'
 import { multiaddrOf } from './links.js'
 import { USUAL_CLIENTS } from './load.js'
-import { delaysOf, type Settings } from './results.js'
+import { delaysOf, loadedAmong, type Settings } from './results.js'
 import type { Site } from './sites.js'
 import { FLEET_MAKER, membersOf } from './workloads.js'
 
@@ -122,7 +122,8 @@ async function found(
   const { replicas, dead, auth, clients } = settings
   const signing = auth === 'signed' ? (clients ?? 0) + USUAL_CLIENTS : 0
   const unloaded = unloadedOf(settings, founding)
-  const used = Array.from({ length: replicas - dead }, (_, id) => id).filter((id) => !unloaded.includes(id))
+  const correct = Array.from({ length: replicas - dead }, (_, id) => id).filter((id) => !unloaded.includes(id))
+  const used = loadedAmong(correct, settings)
   const keys = Array.from(
     { length: signing },
     (_, i) => [developmentOrganization(used[i % used.length] ?? 0).id, i] as const,

@@ -99,7 +99,7 @@ const COLUMNS =
   observers observerLagP99Ms
   refusedByContract bytesPerTxLeader bytesPerTxFollower bandwidthMbit byzantine faultActions faultyCorePercent tpsAfter10s
   faults catchUpMs queriesPerSecond queryP50Ms queryP99Ms queriesFailed
-  servedPercent`.split(/\s+/)
+  servedPercent oneSender`.split(/\s+/)
 
 /** Serializes the runs as CSV. No cell contains a comma, a quote or a formula, so none needs quoting. */
 function csvOf(runs: readonly Run[]): string {

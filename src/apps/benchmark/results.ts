@@ -41,7 +41,13 @@ export interface Settings {
   /** The fault schedule, as formatted by `scheduleText` in fault-schedule.ts. */
   readonly faults?: string | undefined
   readonly bandwidthMbit?: number | undefined
+  /** If set, replica 0 takes the whole load. It neither leads first, nor attacks, nor is dead. */
+  readonly oneSender?: true | undefined
 }
+
+/** Returns those of the correct, running replicas that get clients. */
+export const loadedAmong = <Replica>(correct: readonly Replica[], { oneSender }: Settings): readonly Replica[] =>
+  oneSender ? correct.slice(0, 1) : correct
 
 /** Returns the number of running replicas that `--byzantine` has not chosen. */
 export const correctCountOf = ({ replicas, dead, byzantine }: Settings): number =>

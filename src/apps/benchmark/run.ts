@@ -4,7 +4,7 @@ import { Host, type Place, type SshOptions } from './host.js'
 import { USUAL_CLIENTS } from './load.js'
 import { measure } from './measure.js'
 import { startNetwork } from './network.js'
-import { correctCountOf, type Observed, type Run, runOf, type Settings } from './results.js'
+import { correctCountOf, loadedAmong, type Observed, type Run, runOf, type Settings } from './results.js'
 import { correctOf, type Running, sampleCost, type Variation, wait } from './running.js'
 import { sitesAt } from './sites.js'
 
@@ -102,7 +102,11 @@ export async function prepareLoad(running: Running, modulePath: string | undefin
   const { auth, workload, clients, meters } = settings
   const order = {
     genesis,
-    replicas: correctOf(running).map(({ organization, url, token }) => ({ organization, url, token })),
+    replicas: loadedAmong(correctOf(running), settings).map(({ organization, url, token }) => ({
+      organization,
+      url,
+      token,
+    })),
     auth,
     workload,
     modulePath,

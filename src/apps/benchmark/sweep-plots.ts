@@ -32,6 +32,7 @@ const LABELS: { readonly [Name in keyof Settings]-?: (value: NonNullable<Setting
   byzantine: (it) => (it === CONTROL ? 'no attack' : it),
   faults: (it) => it,
   bandwidthMbit: (it) => `${it} Mbit/s`,
+  oneSender: () => 'one sender',
 }
 
 type Name = keyof Settings

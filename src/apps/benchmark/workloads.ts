@@ -1,9 +1,10 @@
-import { createHash, randomBytes } from 'node:crypto'
+import { createHash, randomBytes, randomInt } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { toHex } from '../../base/bytes.js'
 import { compiledFile } from '../../base/compiled-file.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
+import { type Content, Payloads } from '../../base/payloads.js'
 import { type EncodedTransaction, encodeCall, type Identity } from '../../client/index.js'
 import { createSigner } from '../../node/keys/signer.js'
 import type { Member } from '../../protocol/types/index.js'
@@ -119,19 +120,10 @@ function signerOf(organization: string, client: number): Identity {
   return identity
 }
 
-/**
- * Payloads are cut from this random string, because a `randomBytes` call for each would cost a tenth of a client's CPU
- * time.
- */
-let supply = ''
+const payloads = new Payloads(randomInt(2 ** 32), randomBytes)
 
-/** Returns a random string, which LevelDB cannot compress. */
-export function randomText(length: number): string {
-  if (supply.length < length) supply = randomBytes(48 * 1024).toString('base64')
-  const text = supply.slice(0, length)
-  supply = supply.slice(length)
-  return text
-}
+/** Returns random base64 of that length, or else an invented reading. Each process draws different ones. */
+export const randomText = (length: number, content: Content = 'random'): string => payloads.text(content, length)
 
 /**
  * Returns the key seed of a benchmark client. It is not secret, so that both the genesis and the load generator can

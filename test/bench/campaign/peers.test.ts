@@ -19,7 +19,7 @@ it('`bench peers` measures every row beside SmartBFT, and draws the ratios', { t
     await promisify(execFile)(process.execPath, [BENCH, 'peers', ...options])
     const { rows } = JSON.parse(readFileSync(join(out, 'smartbft.json'), 'utf8')) as ContestResult
     const hasLinks = whyUnsupported(UPLINKS) === undefined
-    expect(Object.keys(rows)).toEqual(Object.keys(ROWS).filter((name) => hasLinks || name !== 'slow-links'))
+    expect(Object.keys(rows)).toEqual(Object.keys(ROWS).filter((name) => hasLinks || ROWS[name].kind !== 'links'))
     const chart = readFileSync(join(out, 'smartbft.svg'), 'utf8')
     for (const { title, systems } of Object.values(rows)) {
       expect(systems[0]?.ratio?.median).toBeGreaterThan(0)

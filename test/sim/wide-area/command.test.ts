@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { run } from '../../../bench/wide-area/program.js'
-import { publishedStudy } from '../../../bench/wide-area/studies.js'
+import { PUBLISHED_STUDIES } from '../../../bench/wide-area/studies.js'
 
 async function wideArea(line: string, ...more: string[]) {
   const out: string[] = []
@@ -67,11 +67,23 @@ it('a run that cannot drain marks its latency as a lower bound', async () => {
 })
 
 it('each published latency comes from several seeds, with enough samples for its 99th percentile', () => {
-  const all = publishedStudy().jobs.flatMap(({ name, settings }) => (name === 'latency' ? [settings] : []))
+  const all = PUBLISHED_STUDIES['even-load'].jobs.flatMap(({ name, settings }) =>
+    name === 'latency' ? [settings] : [],
+  )
   expect(all.filter(({ replicas, sites }) => replicas === 28 && sites === 'world').map((it) => it.seed)).toEqual([
     1, 2, 3,
   ])
   expect(Math.min(...all.map(({ rate, seconds }) => rate * seconds))).toBeGreaterThanOrEqual(200)
+})
+
+it('the study of one sender draws each content beside its limit, into files of its own', () => {
+  const { jobs, table, draw } = PUBLISHED_STUDIES['one-sender']
+  expect(table).not.toBe(PUBLISHED_STUDIES['even-load'].table)
+  expect(jobs.map(({ settings }) => settings.at)).toEqual(Array(8).fill([0]))
+  const runs = jobs.map((job, i) => ({ ...job, figures: { tps: 20 * 2 ** i, limitTps: 9 + i, unanswered: 0 } }))
+  const chart = draw(runs)['one-sender.svg']
+  for (const text of ['>random base64, payload 4000 B<', '>readings<', '>10,000<']) expect(chart).toContain(text)
+  expect(chart.match(/stroke-dasharray/g)).toHaveLength(2)
 })
 
 it.each([
@@ -88,6 +100,8 @@ it.each([
   ['--rate 1 --content readings --payload 9', '--payload needs --content random'],
   ['--scenario full', 'expected one of full-4'],
   ['--publish --seed 2', '--publish takes no'],
+  ['--publish --only all', 'expected one of even-load, one-sender'],
+  ['--rate 1 --only one-sender', '--only needs --publish'],
   ['--hours 1', "Unknown option '--hours'"],
 ])('the wide-area command rejects %s before it runs anything', async (line, message) => {
   expect(await wideArea(line)).toEqual({ status: 2, out: '', errors: expect.stringContaining(message) })

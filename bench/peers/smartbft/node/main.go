@@ -55,7 +55,7 @@ func main() {
 	batch := flag.Uint64("batch", 200, "requests in a full block")
 	interval := flag.Duration("interval", 5*time.Millisecond, "longest wait for a full block")
 	callers := flag.Int("callers", 0, "callers inside this process, which print their rate and latency")
-	payload := flag.Int("payload", 300, "bytes of their requests")
+	commands := flag.String("commands", "", "file of the commands that they submit")
 	warmUp := flag.Duration("warm-up", 3*time.Second, "time before their measurement")
 	measured := flag.Duration("measured", 10*time.Second, "their measured time")
 	flag.Parse()
@@ -102,7 +102,7 @@ func main() {
 	must(n.consensus.Start())
 	go accept(links, n.fromPeer)
 	if *callers > 0 {
-		go n.call(*callers, *payload, *warmUp, *measured)
+		go n.call(*callers, *commands, *warmUp, *measured)
 	}
 	clients, err := net.Listen("tcp", *listen)
 	must(err)

@@ -1,5 +1,5 @@
 import type { LoadResult } from '../../../apps/benchmark/index.js'
-import { Latencies, Load, serveAgent } from '../../../apps/benchmark/index.js'
+import { Latencies, Load, randomText, serveAgent } from '../../../apps/benchmark/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'
 import type { EtalonClient, Submitted } from '../../../entries/client.js'
@@ -24,7 +24,7 @@ const agent = group('agent')
 export const bench = submittingAs('bench')
   .option('--clients <n>', 'number of transactions in flight', '20')
   .option('--for <duration>', 'how long to measure', '10s')
-  .option('--length <n>', 'length of the text in each entry', '100')
+  .option('--length <n>', 'length of the random base64 text in each entry', '100')
   .option('--yes', 'confirm writing the entries, which stay on the ledger permanently (required)')
   .addHelpText(
     'after',
@@ -40,7 +40,7 @@ As soon as its receipt is verified, the next one is sent. The measurement includ
       throw usage("the benchmark's entries stay on the ledger permanently", 'Add --yes to write them.')
     const { client } = submittingClient(options)
     say(`${clients} transactions at a time for ${options.for}`)
-    const measured = await measure(client, clients, forMs, 'x'.repeat(length))
+    const measured = await measure(client, clients, forMs, length)
     const { p50, p99, max } = Latencies.of([measured.latencies]).percentiles
     const result = {
       transactions: measured.done,
@@ -66,11 +66,11 @@ As soon as its receipt is verified, the next one is sent. The measurement includ
 /**
  * Runs a closed-loop load. It stops at the first failure, so that a live network in trouble gets no more transactions.
  */
-async function measure(client: EtalonClient, clients: number, forMs: number, payload: string): Promise<LoadResult> {
+async function measure(client: EtalonClient, clients: number, forMs: number, length: number): Promise<LoadResult> {
   const failure = new AbortController()
-  const args = { category: 'bench', subject: 'bench', payload }
+  const entry = (): object => ({ category: 'bench', subject: 'bench', payload: randomText(length) })
   const load = await Load.connect([client], {
-    next: async () => ({ home: 0, isSigned: false, transaction: await client.encode('logbook', 'append', args) }),
+    next: async () => ({ home: 0, isSigned: false, transaction: await client.encode('logbook', 'append', entry()) }),
     failed: (_, submitted) => failure.abort(errorOf(submitted)),
   })
   load.begin()

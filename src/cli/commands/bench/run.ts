@@ -60,7 +60,7 @@ const declared = command('run')
   .addOption(
     new Option('--clients <n>', 'closed loop: clients that wait for their receipts (default: 200)').conflicts('rate'),
   )
-  .option('--payload <bytes>', 'size of the payload of `order` and `log`', '256')
+  .option('--payload <bytes>', 'size of the random base64 payload of `order` and `log`', '256')
   .option('--batch <n>', 'maximum transactions per block (default: the standard network limits)')
   .option('--window <n>', 'blocks in flight at once', '8')
   .option('--delay <ms>', 'added one-way delay between replicas', '0')
@@ -92,6 +92,7 @@ const declared = command('run')
     ).conflicts('delay'),
   )
   .option('--meters <n>', 'meters that send the readings', '2000')
+  .option('--one-sender', 'all clients use replica 0; by default, they are spread over the replicas')
   .option('--signed', 'clients sign their transactions; by default, their replica vouches for them')
   .option('--for <duration>', 'measurement time per run', '10s')
   .option('--warm-up <duration>', 'warm-up time; `steady` waits for JIT warm-up to finish', '10s')
@@ -247,6 +248,7 @@ function sweepOf(options: Options, generators: number): Sweep {
     observers: options.observers === undefined ? undefined : list('--observers', options.observers, 0, OBSERVERS_MAX),
     bandwidthMbit: options.bandwidth === undefined ? undefined : list('--bandwidth', options.bandwidth, 1, 100_000),
     faults: options.fault === undefined ? undefined : [readFaults(options.fault, forMs)],
+    oneSender: options.oneSender === true ? [true] : undefined,
     // List this setting last, so that runs that differ only in their Byzantine behaviour are executed back to back.
     byzantine: options.byzantine === undefined ? undefined : readBehaviours(options.byzantine),
   }

@@ -181,6 +181,16 @@ it("the benchmark runs the manual's custom workload over ssh, even if the login 
   expect(Number(row.p50Ms)).toBeGreaterThan(250)
 })
 
+it('--one-sender gives all clients to one follower', async () => {
+  const { exit, stderr } = await bench('--one-sender', '--signed', '--clients', '8', '--payload', '8000', ...SHORT)
+    .ended
+  expect(exit, stderr).toBe(0)
+  const [row] = rowsOf(out)
+  expect(row).toMatchObject({ oneSender: 'true', refused: '0', divergent: '0' })
+  // With clients of its own, the leader would send about as much as a follower.
+  expect(Number(row.bytesPerTxLeader)).toBeLessThan(Number(row.bytesPerTxFollower) / 2)
+})
+
 it.each([
   ['export const other = 1', 'exports no `workload`'],
   ["export const workload = { next() { throw new Error('my bug') } }", 'the workload failed: Error: my bug'],
