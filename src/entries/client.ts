@@ -154,6 +154,7 @@ export {
 export { contributionStatement } from '../metrology/rules/privacy/statements.js'
 export { rawDataStatement, type SignedRawData } from '../metrology/rules/raw-data-statement.js'
 export type { RecoveryLink } from '../protocol/chain/recovery.js'
+export type { ChainLinks } from '../protocol/codec/chain-page.js'
 export { parseGenesis } from '../protocol/codec/genesis.js'
 export type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 export type { EventDocument, ReceiptDocument } from '../protocol/codec/proven-receipt.js'

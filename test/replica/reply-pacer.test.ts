@@ -67,6 +67,16 @@ describe('O3: the reply pacer', () => {
     },
   )
 
+  it.each([
+    [1_250, true],
+    [20_000, false],
+  ])('takes a link of %i bytes per ms for slow: %s', (bytesPerMs, isSlow) => {
+    const { flood, pacer } = voter(bytesPerMs)
+    expect(pacer.isSlow(1)).toBe(false)
+    flood([1], 1_000)
+    expect(pacer.isSlow(1)).toBe(isSlow)
+  })
+
   it('uses the whole uplink if the network is idle or the uplink is fast', () => {
     expect(voter(1_250).flood([1], MIB, false).share).toBeGreaterThan(0.95)
     expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)

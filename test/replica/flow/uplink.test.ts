@@ -1,13 +1,23 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { unpackFrame } from '../../../src/protocol/codec/deflation.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
 import { Uplink } from '../../../src/replica/ordering/flow/uplink.js'
 import { IN_TRANSIT_MS_MAX } from '../../../src/replica/ordering/timing.js'
-import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
+import { transportMs, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.js'
 
 const PEERS = [1, 2, 3]
 const DATA = new Uint8Array(256 * 1024)
+
+const pieceOf = (bytes) => ({
+  author: 1,
+  view: 0,
+  length: 2 * bytes,
+  root: DATA.subarray(0, 32),
+  path: [],
+  data: DATA.subarray(0, bytes),
+})
 
 /** Replica 0 of four on a first-in, first-out line, in steps of 1 ms. */
 class Line {
@@ -20,6 +30,10 @@ class Line {
   report = (_peer, receivedMs) => receivedMs
   isOpen = true
   frames = []
+  kinds = new Set()
+  pieceBytes = 0
+  /** The peers that announce that they read compressed frames and pieces. */
+  unpacking = []
   warnings = []
   notices = []
   counts = new Map()
@@ -32,23 +46,27 @@ class Line {
     Object.assign(this, changes)
     const ids = [0, ...PEERS]
     const views = {
-      current: { members: new Set(ids), view: { replicas: ids.map((id) => ({ id })) } },
+      current: { members: new Set(ids), view: { id: 0, replicas: ids.map((id) => ({ id })) } },
       othersThan: (self) => ids.filter((id) => id !== self),
     }
     this.uplink = new Uplink({
       context: { self: 0, views },
       clock: { monotonicMs: () => this.nowMs },
-      peering: { peers: new PeerStatuses() },
+      peering: {
+        peers: { isHeard: () => true, recent: (peer) => ({ unpacks: this.unpacking.includes(peer) }) },
+      },
       cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
-      counters: { add: (name, count) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
+      counters: { add: (name, count = 1) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
       logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },
       transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
     })
   }
 
   #send(to, bytes) {
-    const { sequence } = decodeFrame(nativeSuite.sha256, bytes)
+    const { kind, sequence } = unpackFrame(nativeSuite.sha256, bytes).frame
     this.frames.push({ to, sequence })
+    this.kinds.add(`${to} ${decodeFrame(nativeSuite.sha256, bytes).kind}`)
+    if (kind === 'piece') this.pieceBytes += bytes.length
     this.#busyUntilMs = Math.max(this.#busyUntilMs, this.nowMs) + bytes.length / this.bytesPerMs
     const receivedMs = this.#busyUntilMs + this.crossMs + this.oneWayMs
     const claimedMs = this.report(to, receivedMs)
@@ -65,14 +83,15 @@ class Line {
   }
 
   /** Sends all that the window allows. Returns the busy share of the line, and its longest queue. */
-  saturate(ms) {
+  saturate(ms, { sends = true, pieceBytes = 0 } = {}) {
     let [busyMs, queueMs] = [0, 0]
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs++) {
       while (this.#acknowledgements[0]?.atMs <= this.nowMs) {
         const { to, sequence, claimedMs } = this.#acknowledgements.shift()
         this.uplink.acknowledged(to, sequence, claimedMs)
       }
-      for (let i = 0; i < 32 && this.uplink.room(Infinity) > 0; i++) this.publish(this.uplink.room(Infinity))
+      if (pieceBytes > 0 && this.nowMs % 10 === 0) this.uplink.forwardPiece(pieceOf(pieceBytes))
+      for (let i = 0; sends && i < 32 && this.uplink.room(Infinity) > 0; i++) this.publish(this.uplink.room(Infinity))
       if (this.nowMs % 1_000 === 0) this.uplink.check()
       if (this.#busyUntilMs > this.nowMs) busyMs += 1
       queueMs = Math.max(queueMs, this.#busyUntilMs - this.nowMs)
@@ -278,5 +297,49 @@ describe('the uplink', () => {
     expect(line.uplink.windowBytes).toBeGreaterThan(8 * initial)
     for (; line.nowMs < 120_000; line.nowMs += 1_000) line.uplink.check()
     expect(line.uplink.windowBytes).toBe(initial)
+  })
+})
+
+describe('L9: a full line', () => {
+  it('compresses only for the peers that announce it', () => {
+    const line = new Line({ unpacking: [1, 2] })
+    line.saturate(2_000)
+    line.kinds.clear()
+    line.saturate(2_000)
+    expect([...line.kinds].sort()).toEqual(['1 deflated', '2 deflated', '3 batch'])
+    expect(line.uplink.status(0).mode).toBe('compressed')
+  })
+})
+
+describe("L11: another author's pieces", () => {
+  it('fill an idle line without a long queue, however many arrive', () => {
+    const line = new Line({ unpacking: PEERS })
+    line.saturate(3_000, { sends: false, pieceBytes: 20_000 })
+    const { share, queueMs } = line.saturate(11_000, { sends: false, pieceBytes: 20_000 })
+    expect([share > 0.9, queueMs < 250], `${share} ${queueMs}`).toEqual([true, true])
+    expect([...line.kinds].sort()).toEqual(['1 mark', '2 piece', '3 piece'])
+    expect(line.counts.get('spreading.pieces-dropped')).toBeGreaterThan(0)
+  })
+
+  it("take nothing from the replica's own transactions", () => {
+    const line = new Line({ unpacking: [3] })
+    line.saturate(100)
+    line.saturate(3_000, { pieceBytes: 5_000 })
+    expect([line.pieceBytes, line.uplink.forwards]).toEqual([0, false])
+  })
+
+  it('are not forwarded if one would block the line', () => {
+    const line = new Line({ unpacking: PEERS })
+    line.saturate(1_000, { sends: false, pieceBytes: 250_000 })
+    expect(line.pieceBytes).toBe(0)
+  })
+
+  it("stay far within each receiver's budget on a fast line", () => {
+    const line = new Line({ unpacking: PEERS, bytesPerMs: 125_000, oneWayMs: 1 })
+    line.saturate(1_000, { sends: false, pieceBytes: 20_000 })
+    line.saturate(9_000, { sends: false, pieceBytes: 80_000 })
+    const receiverMsPerSecond = transportMs(line.pieceBytes / 2 / 10)
+    expect(receiverMsPerSecond).toBeGreaterThan(10)
+    expect(receiverMsPerSecond).toBeLessThan(0.4 * WASTE_MS_PER_SECOND.batches)
   })
 })
