@@ -5,6 +5,7 @@ import { flood, laneToLeaderAlone, padStopData } from './costing.js'
 import { dripSnapshot, replay, slow, slowLeader, voteTwice, withhold } from './delaying.js'
 import { botchSync, forgeSync, lieInStopData, staleCertificates } from './electing.js'
 import { acknowledgeEarly, feignCatchingUp } from './feigning.js'
+import { falsePieces, muteForwarder } from './forwarding.js'
 import { emptyLeader, equivocateToOne, oversizeProposal } from './leading.js'
 import { mutate } from './mutating.js'
 import { straddleViews } from './straddling.js'
@@ -38,4 +39,6 @@ export const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coaliti
   'botch-sync': botchSync,
   'acknowledge-early': acknowledgeEarly,
   'feign-catching-up': feignCatchingUp,
+  'mute-forwarder': muteForwarder,
+  'false-pieces': falsePieces,
 }

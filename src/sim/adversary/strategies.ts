@@ -79,6 +79,10 @@ export const STRATEGIES = [
   'acknowledge-early',
   /** Always claims to be catching up (rule L9). */
   'feign-catching-up',
+  /** Forwards no other author's piece (rule L11). */
+  'mute-forwarder',
+  /** Forwards pieces with wrong data, paths or lengths, or under a root of its own (rule L11). */
+  'false-pieces',
 ] as const
 
 export type Strategy = (typeof STRATEGIES)[number]

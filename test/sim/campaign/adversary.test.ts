@@ -76,7 +76,15 @@ describe('a Byzantine replica', () => {
       const kinds = rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind))
       expect(kinds.filter((kind) => LASTING.includes(kind))).toEqual([])
     }
-    const ofScenarios = ['collude', 'straddle-views', 'botch-sync', 'acknowledge-early', 'feign-catching-up']
+    const ofScenarios = [
+      'collude',
+      'straddle-views',
+      'botch-sync',
+      'acknowledge-early',
+      'feign-catching-up',
+      'mute-forwarder',
+      'false-pieces',
+    ]
     expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, ...ofScenarios].sort())
   })
 })
