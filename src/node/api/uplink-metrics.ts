@@ -17,9 +17,10 @@ export function uplinkGauges(registry: Registry, { replica }: ApiModules): void 
     })
   }
   gauge('limited', '1 while transactions keep waiting because the uplink is full', (it) => Number(it.limited))
+  gauge('spreading', '1 while batches travel in pieces that the peers forward', (it) => Number(it.mode === 'spread'))
   gauge(
     'bytes_per_second',
-    "Recent rate of this replica's batches to all peers together; 0 under light load",
+    "Recent rate of this replica's batches and forwarded pieces to all peers together; 0 under light load",
     (it) => it.bytesPerS,
   )
   gauge('queued_bytes', 'Size of the accepted transactions that have not been sent yet', (it) => it.queuedBytes)
