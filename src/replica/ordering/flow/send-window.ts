@@ -109,10 +109,10 @@ export class SendWindow {
     this.#congestion = undefined
   }
 
-  /** Begins again with a probe and a slow start. */
-  restart(bytes = Math.min(this.bytes, INITIAL_BYTES)): void {
-    this.bytes = bytes
-    this.#isSlowStart = true
+  /** Begins again with a probe. @param bytes a size that is known to fit. Without one, a slow start finds it */
+  restart(bytes?: number): void {
+    this.bytes = bytes ?? Math.min(this.bytes, INITIAL_BYTES)
+    this.#isSlowStart = bytes === undefined
     this.#lowestRoundTripMs = Number.POSITIVE_INFINITY
     this.#probedMs = Number.NEGATIVE_INFINITY
     this.#estimates = []
