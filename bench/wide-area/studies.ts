@@ -101,11 +101,11 @@ function evenLoadStudy(): Study {
 /** Enough clients to fill one uplink, and few enough that the replica accepts their calls. */
 const SENDER_LOADS = [
   { content: 'random', payloadBytes: 4_000, clients: 200 },
-  { content: 'readings', clients: 1_000 },
+  { content: 'readings', clients: 1_500 },
 ] as const
 
 function oneSenderStudy(): Study {
-  const usual = { at: [0], uplinkMbit: 10, warmUpSeconds: 6, seconds: 10 }
+  const usual = { at: [0], uplinkMbit: 10, warmUpSeconds: 5, seconds: 5 }
   return {
     jobs: SENDER_LOADS.flatMap((load) => SIZES.map((replicas) => jobOf('one-sender', { ...usual, ...load, replicas }))),
     table: 'one-sender.csv',

@@ -34,6 +34,7 @@ const REFUSED_MAX = 16_384
  */
 export class Admission {
   readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #travelMs: () => number
   /** Moving average of the throughput, in finished transactions per ms. */
   #speed = 0
   #retryMs = RETRY_AFTER_MS
@@ -44,7 +45,9 @@ export class Admission {
   #refused = 0
   readonly #returning = new Set<Digest>()
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+  /** @param travelMs the time that transactions spend on a slow line rather than waiting, which is allowed in addition */
+  constructor(clock: Pick<Clock, 'monotonicMs'>, travelMs: () => number = () => 0) {
+    this.#travelMs = travelMs
     this.#clock = clock
     this.#sinceMs = clock.monotonicMs()
   }
@@ -77,7 +80,7 @@ export class Admission {
    * to `WAITING_MAX`.
    */
   get capacity(): number {
-    return Math.min(WAITING_MAX, Math.max(WAITING_MIN, Math.ceil(this.#speed * QUEUE_MS_MAX)))
+    return Math.min(WAITING_MAX, Math.max(WAITING_MIN, Math.ceil(this.#speed * (QUEUE_MS_MAX + this.#travelMs()))))
   }
 
   /** Counts a refusal. Returns the time after which the client may retry, in ms. */

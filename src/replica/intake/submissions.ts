@@ -83,7 +83,7 @@ export class Submissions {
 
   constructor(modules: SubmissionModules) {
     this.#modules = modules
-    this.#admission = new Admission(modules.clock)
+    this.#admission = new Admission(modules.clock, () => modules.ordering.uplink.travelMs)
     this.#backlog = new Backlog(modules, this.#admission, (submissions, decision) =>
       this.#takeAll(submissions, decision),
     )
