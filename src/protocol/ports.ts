@@ -37,6 +37,8 @@ export interface Clock {
    * time.
    */
   busyMs?(): number
+  /** The total time for which the event loop has had nothing to do. If absent, it never counts as saturated. */
+  idleMs?(): number
   /** Calls back once after `afterMs`. The returned function cancels the timer. */
   after(afterMs: number, callback: () => void): () => void
   /** Calls back once, after all pending events. Used to batch the output of one event-loop turn. */

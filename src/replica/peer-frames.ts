@@ -210,7 +210,7 @@ export class PeerFrames {
         arrival.restored = ordering.assembly.take(from, frame.piece)
         return this.#acknowledge(from, frame)
       case 'acknowledgement':
-        arrival.isFirst = ordering.uplink.acknowledged(from, frame.sequence, frame.receivedMs)
+        arrival.isFirst = ordering.uplink.acknowledged(from, frame.sequence, frame.receivedMs, frame.saturated)
         if (arrival.isFirst) intake.lane.resume()
         return
       case 'status':
@@ -281,7 +281,8 @@ export class PeerFrames {
   #acknowledge(from: ReplicaId, { sequence }: { readonly sequence?: number }): void {
     if (sequence === undefined || !this.#environment.context.views.isVoter(from)) return
     const receivedMs = Math.round(this.#environment.clock.monotonicMs())
-    sendFrame(this.#environment, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
+    const load = this.#subsystems.peering.measures.isSaturated() && ({ saturated: true } as const)
+    sendFrame(this.#environment, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs, ...load })
   }
 
   /**

@@ -77,8 +77,16 @@ export type Frame =
   | { readonly kind: 'piece'; readonly piece: Piece; readonly sequence?: number }
   /** What an author gets instead of its own piece, so that it acknowledges the forwarder's transmission too. */
   | { readonly kind: 'mark'; readonly sequence: number }
-  /** @property receivedMs when the batch arrived, on the receiver's monotonic clock */
-  | { readonly kind: 'acknowledgement'; readonly sequence: number; readonly receivedMs: number }
+  /**
+   * @property receivedMs when the batch arrived, on the receiver's monotonic clock
+   * @property saturated whether the receiver is short of CPU time, so that a delay may not be the line's
+   */
+  | {
+      readonly kind: 'acknowledgement'
+      readonly sequence: number
+      readonly receivedMs: number
+      readonly saturated?: true
+    }
   | { readonly kind: 'status'; readonly status: Status }
   | { readonly kind: 'fetch'; readonly request: FetchRequest }
   | { readonly kind: 'reply'; readonly reply: FetchReply }
@@ -269,8 +277,9 @@ function decodeBatchFrame(bytes: Uint8Array, sequence: number): Frame | undefine
   return sequence === 0 ? { kind: 'batch', bytes } : { kind: 'batch', bytes, sequence }
 }
 
-function decodeAcknowledgement({ sequence, receivedMs }: wire.Acknowledgement): Frame | undefined {
-  return isCount(sequence) && isCount(receivedMs) ? { kind: 'acknowledgement', sequence, receivedMs } : undefined
+function decodeAcknowledgement({ sequence, receivedMs, saturated }: wire.Acknowledgement): Frame | undefined {
+  if (!isCount(sequence) || !isCount(receivedMs)) return undefined
+  return { kind: 'acknowledgement', sequence, receivedMs, ...(saturated && { saturated }) }
 }
 
 function decodeInstallation({ stops }: wire.Installation.$Properties): Frame | undefined {

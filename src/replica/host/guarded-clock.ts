@@ -41,6 +41,7 @@ export class GuardedClock implements Clock {
   #doubtedSinceMs: number | undefined
   #jump: ClockJump | undefined
   readonly busyMs?: () => number
+  readonly idleMs?: () => number
 
   /** @param blockTimeMs returns the time of the newest block. Up to that time, a jump cannot misdate anything */
   constructor(clock: Clock, blockTimeMs: () => TimeMs) {
@@ -52,6 +53,7 @@ export class GuardedClock implements Clock {
     this.#checkedOffsetMs = this.#believedOffsetMs
     this.#sleptMs = clock.sleptMs?.() ?? 0
     if (clock.busyMs !== undefined) this.busyMs = clock.busyMs.bind(clock)
+    if (clock.idleMs !== undefined) this.idleMs = clock.idleMs.bind(clock)
   }
 
   /** The jump that the last call of `nowMs` hid, if any. */

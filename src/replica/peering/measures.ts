@@ -9,6 +9,8 @@ import { PING_MS, PONG_VALID_MS, PROPOSAL_MS_MAX } from './timing.js'
 const SAMPLES_MAX = 16
 /** Weight of a new measurement in the moving averages of execution and sync time. */
 const NEW_SHARE = 0.1
+/** The event loop is saturated if it was idle for less than this share of a period of at least this many ms. */
+const SATURATED = { idleShare: 0.5, periodMs: 200 } as const
 
 interface Sample {
   readonly ms: number
@@ -29,6 +31,7 @@ export class Measures {
   #transactionMs = 0
   #syncMs = 0
   #pingedMs = Number.NEGATIVE_INFINITY
+  #loop = { atMs: 0, idleMs: 0, isSaturated: false }
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -83,6 +86,16 @@ export class Measures {
       if (ms !== undefined) roundTrips.push({ replica, ms: Math.ceil(ms) })
     }
     return roundTrips
+  }
+
+  /** Returns whether this process was recently so busy that frames may wait for it rather than for a line (rule L9). */
+  isSaturated(): boolean {
+    const atMs = this.#clock.monotonicMs()
+    const passedMs = atMs - this.#loop.atMs
+    const idleMs = passedMs < SATURATED.periodMs ? undefined : this.#clock.idleMs?.()
+    if (idleMs !== undefined)
+      this.#loop = { atMs, idleMs, isSaturated: idleMs - this.#loop.idleMs < SATURATED.idleShare * passedMs }
+    return this.#loop.isSaturated
   }
 
   executed(transactions: number, ms: number): void {

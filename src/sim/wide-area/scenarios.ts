@@ -26,6 +26,13 @@ const uploading = (settings: Partial<Settings>): Scenario => ({
   atMost: { ...STEADY, p99Ms: 300 },
 })
 
+/** One member's load fills its uplink of 10 Mbit/s. */
+const alone = (tps: number, settings: Partial<Settings>): Scenario => ({
+  settings: { uplinkMbit: 10, at: [0], clients: 200, payloadBytes: 4_000, warmUpSeconds: 5, seconds: 4, ...settings },
+  atLeast: { tps },
+  atMost: STEADY,
+})
+
 /** Settings for seven replicas, with half of the load that the uplinks of the five correct ones can carry. */
 export const HALF_LOAD_OF_SEVEN = { replicas: 7, uplinkMbit: 10, rate: 120, payloadBytes: 4_000 } as const
 
@@ -48,6 +55,25 @@ export const WIDE_AREA_SCENARIOS = {
   }),
   'two-upload': uploading({ replicas: 4, bulkAt: [0, 2], at: [1, 3] }),
   'leader-uploads': uploading({ replicas: 7, bulkAt: [1], at: [2, 3, 4, 5] }),
+  'one-sender': alone(220, { replicas: 4 }),
+  'leader-sends': alone(150, { replicas: 13, at: [1] }),
+  'mute-forwarders': alone(170, { replicas: 13, attack: 'mute-forwarder' }),
+  'false-pieces': alone(170, { replicas: 13, attack: 'false-pieces' }),
+  // In these two, spreading fails. Each target is a little below what compression alone gives.
+  'slow-forwarder': alone(52, {
+    replicas: 7,
+    attack: 'mute-forwarder',
+    slow: [5],
+    slowUplinkMbit: 1,
+    warmUpSeconds: 7,
+  }),
+  'slower-peers': alone(650, { uplinkMbit: 50, slow: [1, 2, 3], slowUplinkMbit: 10, clients: 600, warmUpSeconds: 6 }),
+  'all-readings': alone(7_500, { at: [], content: 'readings', clients: 4_000, warmUpSeconds: 3, seconds: 2 }),
+  'upload-13': {
+    settings: { replicas: 13, uplinkMbit: 10, rate: 20, at: [2, 3, 4, 5], bulk: 200, warmUpSeconds: 1, seconds: 8 },
+    atLeast: { uploadShareOfUplink: 4 },
+    atMost: { ...STEADY, p50Ms: 250 },
+  },
   'far-apart': {
     settings: {
       sites: 'world',

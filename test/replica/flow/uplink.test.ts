@@ -34,6 +34,7 @@ class Line {
   pieceBytes = 0
   /** The peers that announce that they read compressed frames and pieces. */
   unpacking = []
+  saturated = []
   warnings = []
   notices = []
   counts = new Map()
@@ -53,6 +54,7 @@ class Line {
       context: { self: 0, views },
       clock: { monotonicMs: () => this.nowMs },
       peering: {
+        measures: { isSaturated: () => this.saturated.includes(0) },
         peers: { isHeard: () => true, recent: (peer) => ({ unpacks: this.unpacking.includes(peer) }) },
       },
       cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
@@ -88,7 +90,7 @@ class Line {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs++) {
       while (this.#acknowledgements[0]?.atMs <= this.nowMs) {
         const { to, sequence, claimedMs } = this.#acknowledgements.shift()
-        this.uplink.acknowledged(to, sequence, claimedMs)
+        this.uplink.acknowledged(to, sequence, claimedMs, this.saturated.includes(to))
       }
       if (pieceBytes > 0 && this.nowMs % 10 === 0) this.uplink.forwardPiece(pieceOf(pieceBytes))
       for (let i = 0; sends && i < 32 && this.uplink.room(Infinity) > 0; i++) this.publish(this.uplink.room(Infinity))
@@ -301,6 +303,16 @@ describe('the uplink', () => {
 })
 
 describe('L9: a full line', () => {
+  it.each([
+    [[0], 'whole'],
+    [[1, 2], 'whole'],
+    [[1], 'compressed'],
+  ])('with the replicas %j short of CPU time, sends %s batches', (saturated, mode) => {
+    const line = new Line({ saturated })
+    line.saturate(3_000)
+    expect(line.uplink.mode).toBe(mode)
+  })
+
   it('compresses only for the peers that announce it', () => {
     const line = new Line({ unpacking: [1, 2] })
     line.saturate(2_000)

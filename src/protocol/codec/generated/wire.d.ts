@@ -2972,6 +2972,9 @@ export namespace etalon {
         /** Acknowledgement receivedMs. */
         receivedMs: number;
 
+        /** Acknowledgement saturated. */
+        saturated: boolean;
+
         /**
          * Encodes the specified Acknowledgement message. Does not implicitly {@link etalon.Acknowledgement.verify|verify} messages.
          * @param message Acknowledgement message or plain object to encode
@@ -3001,6 +3004,9 @@ export namespace etalon {
 
             /** Acknowledgement receivedMs */
             receivedMs?: (number|null);
+
+            /** Acknowledgement saturated */
+            saturated?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -4691,6 +4691,7 @@ export const etalon = $root.etalon = (() => {
 
         Acknowledgement.prototype.sequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Acknowledgement.prototype.receivedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Acknowledgement.prototype.saturated = false;
 
         Acknowledgement.encode = function (message, writer, _depth) {
             if (!writer)
@@ -4703,6 +4704,8 @@ export const etalon = $root.etalon = (() => {
                 writer.uint32(8).uint64(message.sequence);
             if (message.receivedMs != null && $Object.hasOwnProperty.call(message, "receivedMs") && (typeof message.receivedMs === "object" ? message.receivedMs.low || message.receivedMs.high : message.receivedMs !== 0))
                 writer.uint32(16).uint64(message.receivedMs);
+            if (message.saturated != null && $Object.hasOwnProperty.call(message, "saturated") && message.saturated !== false)
+                writer.uint32(24).bool(message.saturated);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4752,6 +4755,15 @@ export const etalon = $root.etalon = (() => {
                             message.receivedMs = value;
                         else
                             delete message.receivedMs;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.saturated = value;
+                        else
+                            delete message.saturated;
                         continue;
                     }
                 }

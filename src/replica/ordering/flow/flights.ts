@@ -59,6 +59,11 @@ export class Flights {
     return this.#needed() > 0
   }
 
+  /** Whether every quorum includes a peer that is short of CPU time, which liars alone cannot bring about. */
+  get arePeersSaturated(): boolean {
+    return this.#links().filter(({ isSaturated }) => !isSaturated).length < this.#needed()
+  }
+
   /** The oldest batch that was spread and has not arrived. */
   get oldestSpread(): Flight | undefined {
     return this.#flights.find(({ isSpread }) => isSpread)

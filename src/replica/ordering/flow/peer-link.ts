@@ -23,6 +23,8 @@ export interface Transmission {
 export class PeerLink {
   /** The highest acknowledged sequence number. */
   acknowledged = 0
+  /** Whether the peer's last acknowledgement said that it is short of CPU time. */
+  isSaturated = false
   /**
    * `queuedMs` is the latest queueing delay (the one-way delay minus the base delay), and `measuredMs` is when it was
    * measured.

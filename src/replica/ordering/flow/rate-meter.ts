@@ -29,7 +29,10 @@ export class RateMeter {
   #sinceMs = Number.NEGATIVE_INFINITY
   #sums = { ...NOTHING }
 
-  /** Returns the period that ends with these flights, if one does. Without flights, it only ends an idle period. */
+  /**
+   * Returns the period that ends with these flights, if one does. Without flights, it only ends an idle period.
+   * @param delivery their measurements, unless those say nothing about the line
+   */
   note(
     arrived: readonly Flight[],
     delivery: Delivery | undefined,
