@@ -1,6 +1,7 @@
 import type { Random } from '../base/random.js'
 import type { Frame } from '../protocol/codec/frame.js'
 import type { CodecContext } from '../protocol/codec/transaction.js'
+import type { TrafficClass } from '../protocol/ports.js'
 import type { Certificate, Message, ReplicaId, Signed, TimeMs, ViewId } from '../protocol/types/index.js'
 import type { ViewSchedule } from '../replica/index.js'
 
@@ -16,8 +17,8 @@ export interface Tools {
   /** Signs a message and encodes it as a frame. @param proofs the certificates that accompany a STOPDATA */
   readonly sign: (message: Message, view: ViewId, proofs?: readonly Certificate[]) => Uint8Array
   readonly signWith: (statement: Uint8Array) => Uint8Array
-  /** Sends an additional consensus frame, which the replica itself did not produce. */
-  readonly send: (to: ReplicaId, frame: Uint8Array) => void
+  /** Sends an additional frame, which the replica itself did not produce. The default stream is `consensus`. */
+  readonly send: (to: ReplicaId, frame: Uint8Array, traffic?: TrafficClass) => void
   readonly after: (delayMs: number, run: () => void) => void
   /** Returns the replica's views. They are available only while it runs in the simulator. */
   readonly views: () => ViewSchedule | undefined

@@ -63,7 +63,7 @@ export class Adversary {
       codec,
       sign: (message, view, proofs) => this.#sign(message, view, proofs),
       signWith: (statement) => this.#signer(views()?.current.view.id ?? 0).sign(statement),
-      send: (to, frame) => this.#life?.transport.send(to, 'consensus', frame),
+      send: (to, frame, traffic = 'consensus') => this.#life?.transport.send(to, traffic, frame),
       after: (delayMs, run) => this.#life?.clock.after(delayMs, run),
       views,
       acted: () => count(`adversary.${strategy}`),

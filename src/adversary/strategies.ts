@@ -56,8 +56,8 @@ export const censorLane: MakeActor = (tools) => {
   }
   return {
     own: (signed, _, bytes) => values.instead(signed, bytes, without),
-    heard: (frame) => {
-      known.note(frame)
+    heard: (frame, _, from) => {
+      known.note(frame, from)
       return values.echo(frame)
     },
   }

@@ -109,6 +109,7 @@ export interface Life {
   readonly onHeld: OnHeld
   readonly onHalt: (error: unknown) => void
   readonly onCount: (name: string, amount: number) => void
+  readonly onWarning: (fields: LogFields, message: string) => void
   readonly onContractFault: (text: string) => void
   /** Called when execution has blocked the event loop for too long. */
   readonly onBlocked: (forMs: number) => void
@@ -155,7 +156,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       ledger,
       runtime: transactionMs === undefined ? runtime : busyRuntime(runtime, process, transactionMs, life.onBlocked),
       suite,
-      logger: { ...silent, error: (fields) => failOnSurvived(life, fields) },
+      logger: { ...silent, warn: life.onWarning, error: (fields) => failOnSurvived(life, fields) },
       counters: { add: (name, amount = 1) => onCount(name, amount) },
     },
     {

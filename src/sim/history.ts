@@ -4,6 +4,7 @@ import { DEFAULT_LANE } from '../replica/index.js'
 import { WAITING_MAX } from '../replica/intake/admission.js'
 import { Coalition } from './adversary/coalition.js'
 import { corrupt } from './adversary/corrupt.js'
+import { checkBlame } from './checks/blame-check.js'
 import { checkBridge } from './checks/bridge-check.js'
 import { checkFlow } from './checks/flow-check.js'
 import { LivenessCheck } from './checks/liveness-check.js'
@@ -82,12 +83,13 @@ export class History {
     this.seed = seed
     this.#plan = plan
     this.#random = new Random(seed)
-    const { n, link, rounds: _, twins = [], adversaries = [], observers = 0, ...rest } = plan
+    const { n, link, rounds: _, twins = [], adversaries = [], observers = 0, outdated, ...rest } = plan
     const organizations = rest.organizations ?? n
     const governance = observers > 0 ? '2.5.0' : '2.4.0'
     const contracts = observers > 0 || plan.deploysCode === true ? { contracts: { governance } } : {}
     this.world = new World({ ...rest, ...contracts, n, organizations, random: this.#random, link })
     for (const id of twins) this.world.addTwin(id)
+    if (outdated !== undefined) this.world.machine(outdated.target).outdatedUntilMs = outdated.untilMs
     addObservers(this.world, observers)
     this.#safety = new SafetyCheck(this.world)
     const { agreement } = this.#safety
@@ -129,6 +131,7 @@ export class History {
         if (this.#programs !== undefined) world.scheduler.after(0, () => this.#programs?.read())
       },
       counted: (machine, name) => this.#coverage.counted(machine, name),
+      warned: (machine, fields, message) => checkBlame(world, machine, fields, message),
       halted: (machine, code) => this.#faults.halted(machine, code),
     }
   }

@@ -3,7 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import type { Random } from '../base/random.js'
 import type { CoreTimings } from '../consensus/index.js'
 import { networkIdOf } from '../protocol/codec/genesis.js'
-import type { NewBlock } from '../protocol/ports.js'
+import type { LogFields, NewBlock, Transport } from '../protocol/ports.js'
 import {
   type Digest,
   difference,
@@ -24,6 +24,7 @@ import { Promises, viewProblem } from './checks/promises.js'
 import type { Violation, ViolationKind } from './checks/violation.js'
 import { Conformance } from './conformance/conformance.js'
 import { isVote, oldDiskOf } from './faults/old-disks.js'
+import { outdated } from './faults/outdated.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
 import { type Backup, isByzantine, type Machine, mayHalt, mayVote, missingKey, newMachine } from './machine.js'
 import { type Address, type LinkQuality, SimNetwork } from './network.js'
@@ -35,6 +36,7 @@ const NOTHING_LISTENS: WorldEvents = {
   written: () => undefined,
   final: () => undefined,
   counted: () => undefined,
+  warned: () => undefined,
   halted: () => undefined,
 }
 
@@ -50,6 +52,7 @@ export interface WorldEvents {
   readonly written: (machine: Machine, block: SeenBlock) => void
   readonly final: (machine: Machine, block: FinalBlock) => void
   readonly counted: (machine: Machine, name: string) => void
+  readonly warned: (machine: Machine, fields: LogFields, message: string) => void
   /** Called with the error code when a replica halts, unless the cause is a full disk. */
   readonly halted: (machine: Machine, code: string) => void
 }
@@ -211,7 +214,7 @@ export class World {
     machine.starts += 1
     const start = machine.starts
     if (!votesLost) machine.startsOnDisk = start
-    const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
+    const transport = this.#transportOf(machine, process)
     const running = await boot(this.#boot, {
       machine,
       process,
@@ -223,6 +226,7 @@ export class World {
       onHeld: (held, damaged) => this.#onHeld(machine, process, held, damaged),
       onHalt: (error) => this.#onHalt(machine, process, error),
       onCount: (name, amount) => this.#onCount(machine, name, amount),
+      onWarning: (fields, message) => this.events.warned(machine, fields, message),
       onContractFault: (text) => this.violate('crash', machine.address, text),
       onBlocked: (forMs) => this.violate('bound', machine.address, `execution blocked its event loop for ${forMs} ms`),
     })
@@ -234,6 +238,16 @@ export class World {
     // Once the replica has started, its log records any loss of votes, so the start counter on the disk can now be
     // updated.
     machine.startsOnDisk = start
+  }
+
+  #transportOf(machine: Machine, process: SimProcess): Transport {
+    const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
+    if (this.scheduler.nowMs >= machine.outdatedUntilMs) return transport
+    this.count('outdated-starts')
+    return outdated(transport, this.crypto.suite.sha256, (from, kind) => {
+      if (isByzantine(machine) || this.machines.some((sender) => sender.id === from && isByzantine(sender))) return
+      this.violate('unreadable', machine.address, `replica ${from} sent it a ${kind} frame`)
+    })
   }
 
   #onWritten(machine: Machine, { sealed, transactions }: NewBlock): void {

@@ -15,10 +15,10 @@ it('some ordinary fault plans limit bandwidth, but `--dense` plans do so only wi
   expect(limited({ dense: true, limitedLinks: true })).toBe(40)
 })
 
-it('adding congestion leaves the rest of a plan unchanged', () => {
-  const { lines: _, rounds, ...rest } = makePlan(3, 0.2, { dense: true, limitedLinks: true })
+it('adding congestion without an upload leaves the rest of a plan unchanged', () => {
+  const { lines: _, rounds, ...rest } = makePlan(4, 0.2, { dense: true, limitedLinks: true })
   const others = rounds.map((round) => ({ ...round, faults: round.faults.filter(({ kind }) => kind !== 'congestion') }))
-  expect({ ...rest, rounds: others }).toEqual(makePlan(3, 0.2, { dense: true }))
+  expect({ ...rest, rounds: others }).toEqual(makePlan(4, 0.2, { dense: true }))
 })
 
 it('the congestion fault delays uploaded transactions until it is healed', async () => {

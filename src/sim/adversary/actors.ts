@@ -4,7 +4,8 @@ import type { Coalition } from './coalition.js'
 import { flood, laneToLeaderAlone, padStopData } from './costing.js'
 import { dripSnapshot, replay, slow, slowLeader, voteTwice, withhold } from './delaying.js'
 import { botchSync, forgeSync, lieInStopData, staleCertificates } from './electing.js'
-import { acknowledgeEarly, feignCatchingUp } from './feigning.js'
+import { falseAuthor } from './false-author.js'
+import { acknowledgeEarly, feignCatchingUp, fickleStatus } from './feigning.js'
 import { falsePieces, muteForwarder } from './forwarding.js'
 import { emptyLeader, equivocateToOne, oversizeProposal } from './leading.js'
 import { mutate } from './mutating.js'
@@ -41,4 +42,6 @@ export const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coaliti
   'feign-catching-up': feignCatchingUp,
   'mute-forwarder': muteForwarder,
   'false-pieces': falsePieces,
+  'false-author': falseAuthor,
+  'fickle-status': fickleStatus,
 }

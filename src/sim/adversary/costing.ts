@@ -1,4 +1,5 @@
 import type { Actor, MakeActor, Tools } from '../../adversary/actor.js'
+import { carriesBatch } from '../../adversary/known-batches.js'
 import { concatBytes } from '../../base/bytes.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
 import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
@@ -24,7 +25,7 @@ export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
       return [bytes]
     },
     other: (frame, to, bytes) => {
-      const isMeant = (frame?.kind === 'batch' && to !== leader && leader !== self) || frame?.kind === 'reply'
+      const isMeant = (carriesBatch(frame) && to !== leader && leader !== self) || frame?.kind === 'reply'
       if (!isMeant) return [bytes]
       acted()
       return []

@@ -1,4 +1,5 @@
 import type { MakeActor } from '../../adversary/actor.js'
+import { carriesBatch } from '../../adversary/known-batches.js'
 import { delayedProposals } from '../../adversary/strategies.js'
 import { DEFAULT_TIMINGS } from '../../consensus/index.js'
 import { randomDigest } from './mutate.js'
@@ -33,7 +34,7 @@ export const dripSnapshot: MakeActor = ({ acted }) => ({
 
 export const withhold: MakeActor = ({ acted, victim }) => ({
   other: (frame, to, bytes) => {
-    const isMeant = frame?.kind === 'reply' || (frame?.kind === 'batch' && to !== victim)
+    const isMeant = frame?.kind === 'reply' || (carriesBatch(frame) && to !== victim)
     if (!isMeant) return [bytes]
     acted()
     return []

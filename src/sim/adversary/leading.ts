@@ -38,8 +38,8 @@ export const oversizeProposal: MakeActor = (tools) => {
       known.note(frame)
       return [bytes]
     },
-    heard: (frame) => {
-      known.note(frame)
+    heard: (frame, _, from) => {
+      known.note(frame, from)
       return values.echo(frame)
     },
   }

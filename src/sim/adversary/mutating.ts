@@ -2,6 +2,7 @@ import type { MakeActor, Tools } from '../../adversary/actor.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
 import { encodeFrame } from '../../protocol/codec/frame.js'
 import type { MessageKind, Signed } from '../../protocol/types/index.js'
+import { withFlippedBit } from './forwarding.js'
 import { BODY_FIELDS, ENVELOPE_FIELDS, type EnvelopeField, Mutator } from './mutate.js'
 
 const MUTATE_CHANCE = 0.3
@@ -23,10 +24,7 @@ export const mutate: MakeActor = (tools) => {
       if (!random.chance(GARBAGE_CHANCE)) return [bytes]
       count(`mutated.frame.${frame?.kind ?? 'unknown'}`)
       acted()
-      const changed = new Uint8Array(bytes)
-      const at = random.below(changed.length)
-      changed[at] = (changed[at] ?? 0) ^ (1 << random.below(8))
-      return [changed]
+      return [withFlippedBit(bytes, random)]
     },
   }
 }

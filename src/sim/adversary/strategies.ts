@@ -48,6 +48,18 @@ export const DRAWN_STRATEGIES = [
   'amnesia',
 ] as const
 
+/** The strategies that attack compression and spreading (rule L11). Only histories with uploads draw them. */
+export const SPREADING_STRATEGIES = [
+  /** Forwards no other author's piece. */
+  'mute-forwarder',
+  /** Forwards pieces with wrong data, paths or lengths, or under a root of its own. */
+  'false-pieces',
+  /** Sends pieces that restore no valid batch, floods of pieces, and compressed frames that break the limits. */
+  'false-author',
+  /** Keeps changing what its status says about unpacking and forwarding. */
+  'fickle-status',
+] as const
+
 /**
  * All strategies. Those that follow `DRAWN_STRATEGIES` are used only when `--strategy` or a search plan names them
  * explicitly.
@@ -79,10 +91,7 @@ export const STRATEGIES = [
   'acknowledge-early',
   /** Always claims to be catching up (rule L9). */
   'feign-catching-up',
-  /** Forwards no other author's piece (rule L11). */
-  'mute-forwarder',
-  /** Forwards pieces with wrong data, paths or lengths, or under a root of its own (rule L11). */
-  'false-pieces',
+  ...SPREADING_STRATEGIES,
 ] as const
 
 export type Strategy = (typeof STRATEGIES)[number]

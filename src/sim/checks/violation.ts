@@ -40,8 +40,10 @@ export type ViolationKind =
   | 'needless-change'
   /** A resource grew beyond its bound or was not released, or execution blocked the event loop for too long. */
   | 'bound'
-  /** A replica reported misbehaviour, lost blocks or lost votes, although no fault in the history explains that. */
+  /** A replica reported misbehaviour, lost blocks or lost votes, or punished a peer, and no fault explains that. */
   | 'accused'
+  /** A correct replica sent a peer a kind of frame that the peer's release cannot read. */
+  | 'unreadable'
   /** A correct replica contradicted its earlier messages. */
   | 'broken-promise'
   /** A correct replica took a step that the specification in spec/ forbids. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { BODY_FIELDS, ENVELOPE_FIELDS } from '../../../src/sim/adversary/mutate.js'
-import { DRAWN_STRATEGIES, STRATEGIES } from '../../../src/sim/adversary/strategies.js'
+import { DRAWN_STRATEGIES, SPREADING_STRATEGIES, STRATEGIES } from '../../../src/sim/adversary/strategies.js'
 import { LASTING } from '../../../src/sim/faults/fault.js'
 import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
 import { runSeed } from '../../../src/sim/search/run-seed.js'
@@ -41,7 +41,10 @@ const withAdversary = (strategy: (typeof STRATEGIES)[number], target: number): P
 }
 
 describe('a Byzantine replica', () => {
-  it.each(STRATEGIES)('follows its strategy without causing a violation: %s', async (strategy) => {
+  // Those that attack spreading need an upload, which spreading.test.ts gives them.
+  const general = STRATEGIES.filter((one) => !SPREADING_STRATEGIES.some((other) => other === one))
+
+  it.each(general)('follows its strategy without causing a violation: %s', async (strategy) => {
     let acted = 0
     // Snapshots are fetched rarely, and not always from the replica that serves them slowly.
     for (let i = 0; i < 8 && acted === 0; i++) {
@@ -76,15 +79,7 @@ describe('a Byzantine replica', () => {
       const kinds = rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind))
       expect(kinds.filter((kind) => LASTING.includes(kind))).toEqual([])
     }
-    const ofScenarios = [
-      'collude',
-      'straddle-views',
-      'botch-sync',
-      'acknowledge-early',
-      'feign-catching-up',
-      'mute-forwarder',
-      'false-pieces',
-    ]
-    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, ...ofScenarios].sort())
+    const ofScenarios = ['collude', 'straddle-views', 'botch-sync', 'acknowledge-early', 'feign-catching-up']
+    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, ...ofScenarios, ...SPREADING_STRATEGIES].sort())
   })
 })
