@@ -1,3 +1,4 @@
+import { HASH_LENGTH } from '../../../../base/crypto/hash-parts.js'
 import { TokenBucket } from '../../../../base/token-bucket.js'
 import { KIB, MIB } from '../../../../base/units.js'
 import type { Piece } from '../../../../protocol/codec/packed-frames.js'
@@ -23,6 +24,8 @@ const RECEIVER_MS_PER_SECOND = 30
 const DECODING_MS = 0.03
 /** A piece's copies may exceed any window by this much, because a batch holds at least one transaction. */
 const ANY_WINDOW_BYTES = 128 * KIB
+/** An allowance for a piece's other fields and for the transport's headers. */
+const FRAMING_BYTES = 96
 
 interface Queued {
   readonly piece: Piece
@@ -37,6 +40,8 @@ export interface ForwardingModules extends Pick<Dependencies, 'clock' | 'context
 }
 
 const sizeOf = ({ data }: Piece): number => data.length + KIB
+/** The window counts a piece's hashes and framing too, or tiny pieces would never fill it. */
+const wireBytes = ({ data, path }: Piece): number => data.length + HASH_LENGTH * (path.length + 1) + FRAMING_BYTES
 
 /**
  * Forwards other authors' pieces within the send window (rule L11), so that votes queue behind them no longer than
@@ -68,7 +73,7 @@ export class Forwarding {
       const { piece, atMs } = next
       const nowMs = clock.monotonicMs()
       const { view } = context.views.current
-      const bytes = piece.data.length * (view.replicas.length - 2)
+      const bytes = wireBytes(piece) * (view.replicas.length - 2)
       const isUseless = nowMs - atMs > FORWARDING_WAIT_MS_MAX || piece.view !== view.id
       const isTooLarge = this.#queuedBytes > QUEUED_BYTES_MAX || bytes > flights.window.bytes + ANY_WINDOW_BYTES
       if (isUseless || isTooLarge) onDropped()
