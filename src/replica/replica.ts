@@ -390,6 +390,7 @@ export class Replica implements ReplicaInterface {
     const { height, timeMs } = block.sealed.header
     this.#environment.counters.add('transactions', block.transactions.length)
     peering.time.refund(staged.value.batches)
+    ordering.assembly.onFinal(staged.value.batches)
     const changed = views.note(staged.changes)
     if (height === views.lastHeight() && ordering.cores.changing === undefined) ordering.cores.beginChange('view')
     intake.onFinal(block, staged)

@@ -53,7 +53,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'signatures-checked': 'Replica signatures checked',
   'signatures-made': 'Signatures made with the consensus key',
   snapshot: 'Snapshot parts fetched, transfer outcomes, and older snapshots retained for peers',
-  spreading: 'Batches sent or restored in pieces, and pieces and restored batches that were dropped for lack of room',
+  spreading:
+    'Batches sent or restored in pieces, pieces and restored batches dropped for lack of room, and pieces refused because their author wasted earlier ones',
   submissions: 'Transactions submitted to this replica by clients',
   'submissions-queued': 'Transactions that had to wait for their turn because the replica was overloaded',
   'tasks-ahead': 'Contract tasks that a worker thread ran ahead of execution',

@@ -40,7 +40,7 @@ export interface Ordering {
   /** The receivers of the peers' consensus frames. */
   readonly envelopes: PeerEnvelopes
   readonly batchIntake: Pick<BatchIntake, 'release' | 'take'>
-  readonly assembly: Pick<Assembly, 'take'>
+  readonly assembly: Pick<Assembly, 'onFinal' | 'take'>
   readonly ownVotes: OwnVotes
   readonly recoveries: Recoveries
   start(log: RestoredLog): Promise<void>

@@ -68,6 +68,11 @@ export const LINE_VALID_MS = 300_000
 /** Time after its own transactions last waited during which a replica does not offer to forward pieces, in ms. */
 export const BUSY_LANE_MS = 3_000
 /**
+ * Target for the queueing delay of spread batches and of forwarded pieces, in ms. It is below `TARGET_DELAY_MS`, because
+ * a block with such a batch also waits for the second hop.
+ */
+export const SPREADING_DELAY_MS = 55
+/**
  * Time for which a piece may wait for room on its forwarder's uplink.
  * @bound ms. Beyond the limit: It is not forwarded.
  */

@@ -29,6 +29,7 @@ function receiver() {
     clock,
     context,
     counters,
+    execution: { store: { get: (digest) => ({ lane: AUTHOR, bytes: new Uint8Array(Number(digest)) }) } },
     peering: { time, budgets: { isBanned: () => false }, ingress: { reject } },
     uplink: { forwardPiece: (piece) => seen.forwarded.push(piece) },
   })
@@ -78,6 +79,19 @@ describe('L11: a receiver of pieces', () => {
     for (let i = 0; i < count; i++) deliver(spread(length), [1])
     expect(deliver(batch, [4])).toEqual([])
     expect(deliver(batch, [5])).toEqual([batch.frame])
+  })
+
+  it.each([
+    ['become final', ['1000'], 300],
+    ['do not become final', ['100'], 30],
+  ])("forwards as many of an author's pieces as it should if they %s", (_, batches, count) => {
+    const { assembly, clock, deliver, forwarded } = receiver()
+    for (let i = 0; i < 300; i++) {
+      deliver(spread(), [AUTHOR, 1, 2, 3])
+      clock.advance(100)
+      assembly.onFinal(batches)
+    }
+    expect(forwarded.length).toBe(count)
   })
 
   it('forgets pieces after ten seconds', () => {

@@ -41,6 +41,7 @@ export class SendWindow {
   bytes = INITIAL_BYTES
   #roundTripMs = TARGET_DELAY_MS
   #isSlowStart = true
+  #slowStartBytesMax = WINDOW_BYTES_MAX
   #lowestRoundTripMs = Number.POSITIVE_INFINITY
   #testedMs = 0
   #probedMs = Number.NEGATIVE_INFINITY
@@ -52,6 +53,11 @@ export class SendWindow {
   /** The send rate that the window allows. */
   get bytesPerMs(): number {
     return this.bytes / this.#roundTripMs
+  }
+
+  /** Returns the part of the window that causes a shorter queueing delay than the target. */
+  bytesFor(delayMs: number): number {
+    return this.bytes - this.bytesPerMs * (TARGET_DELAY_MS - delayMs)
   }
 
   /**
@@ -75,7 +81,8 @@ export class SendWindow {
     // high-latency paths.
     const headroom = TARGET_DELAY_MS / Math.max(queuedMs, roundTripMs - this.#lowestRoundTripMs)
     const growth = Math.max(idealMs / roundTripMs, this.#isSlowStart && !wasAlone ? headroom : 0)
-    const estimate = bytes * Math.min(growth, GROWTH_MAX)
+    const bytesMax = this.#isSlowStart ? this.#slowStartBytesMax : Number.POSITIVE_INFINITY
+    const estimate = Math.min(bytes * Math.min(growth, GROWTH_MAX), bytesMax)
     this.#estimates = this.#estimates.filter(
       (older) => older.bytes > estimate && nowMs - older.atMs < GOOD_DELAY_VALID_MS,
     )
@@ -85,7 +92,7 @@ export class SendWindow {
     // round trip.
     const shrunk = Math.max(best, this.bytes - arrivedBytes / 2)
     const next = isCongested ? Math.min(this.bytes, shrunk) : Math.max(this.bytes, estimate)
-    if (next < this.bytes) this.#isSlowStart = false
+    if (next < this.bytes || next >= bytesMax) this.#isSlowStart = false
     this.bytes = Math.min(WINDOW_BYTES_MAX, Math.max(WINDOW_BYTES_MIN, next))
     this.#roundTripMs += (idealMs - this.#roundTripMs) / 4
     if (2 * estimate >= this.bytes) this.#testedMs = nowMs
@@ -109,8 +116,9 @@ export class SendWindow {
     this.#congestion = undefined
   }
 
-  /** Begins again with a probe. @param bytes a size that is known to fit. Without one, a slow start finds it */
+  /** Begins again with a probe. @param bytes a size that is known to fit. Without one, it grows back to its own */
   restart(bytes?: number): void {
+    this.#slowStartBytesMax = this.bytes
     this.bytes = bytes ?? Math.min(this.bytes, INITIAL_BYTES)
     this.#isSlowStart = bytes === undefined
     this.#lowestRoundTripMs = Number.POSITIVE_INFINITY
@@ -123,6 +131,7 @@ export class SendWindow {
     if (nowMs - this.#testedMs < UNFILLED_WINDOW_MS) return
     this.#testedMs = nowMs
     this.#isSlowStart = true
+    this.#slowStartBytesMax = WINDOW_BYTES_MAX
     this.#lowestRoundTripMs = Number.POSITIVE_INFINITY
     this.bytes = Math.max(this.bytes / 2, Math.min(this.bytes, INITIAL_BYTES))
   }

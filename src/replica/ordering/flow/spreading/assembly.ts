@@ -4,11 +4,12 @@ import { evictOldest } from '../../../../base/evict-oldest.js'
 import { memoize } from '../../../../base/memoize.js'
 import { MIB } from '../../../../base/units.js'
 import type { Piece } from '../../../../protocol/codec/packed-frames.js'
-import type { ReplicaId } from '../../../../protocol/types/index.js'
+import type { Digest, ReplicaId } from '../../../../protocol/types/index.js'
 import { transportMs } from '../../../peering/index.js'
 import type { Dependencies } from '../../dependencies.js'
 import { IN_TRANSIT_MS_MAX } from '../../timing.js'
 import type { Uplink } from '../uplink.js'
+import { AuthorYield } from './author-yield.js'
 import { restoreData } from './erasure-code.js'
 import { codeOf, forwardersOf, isPieceAt } from './pieces.js'
 
@@ -25,7 +26,8 @@ const WAITING_BYTES_MAX = 2 * MIB
 /** Number of restored and of forwarded batches that are remembered for each author. */
 const REMEMBERED_MAX = 512
 
-export interface AssemblyModules extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'peering'> {
+export interface AssemblyModules
+  extends Pick<Dependencies, 'clock' | 'context' | 'counters' | 'execution' | 'peering'> {
   readonly uplink: Pick<Uplink, 'forwardPiece'>
 }
 
@@ -69,6 +71,7 @@ interface Source {
 export class Assembly {
   readonly #modules: AssemblyModules
   readonly #gatherings = new Map<string, Gathering>()
+  readonly #yield = new AuthorYield()
   readonly #sources = new Map<ReplicaId, Source>()
   readonly #restoredOf = memoize((_: ReplicaId) => new Set<string>())
   readonly #forwardedOf = memoize((_: ReplicaId) => new Set<string>())
@@ -109,6 +112,12 @@ export class Assembly {
     return { author, bytes, spentMs: gathering.forwardingMs + elapsedMs(bytes.length) }
   }
 
+  /** Notes the batches of a final block. */
+  onFinal(batches: readonly Digest[]): void {
+    const { clock, execution } = this.#modules
+    this.#yield.onFinal(batches, (digest) => execution.store.get(digest), clock.monotonicMs())
+  }
+
   /** Drops the pieces whose batch was never completed. Called periodically. */
   check(): void {
     const nowMs = this.#modules.clock.monotonicMs()
@@ -120,11 +129,14 @@ export class Assembly {
 
   /** @returns the CPU time that the copies cost, in ms */
   #forward(key: string, piece: Piece, copies: number): number {
-    const { peering, uplink } = this.#modules
+    const { clock, counters, peering, uplink } = this.#modules
     const forwarded = this.#forwardedOf(piece.author)
     forwarded.add(key)
     evictOldest(forwarded, REMEMBERED_MAX)
-    if (!peering.time.mayWork(piece.author, 'pieces')) return 0
+    if (!peering.time.mayWork(piece.author, 'pieces') || !this.#yield.admit(piece, clock.monotonicMs())) {
+      counters.add('spreading.pieces-refused')
+      return 0
+    }
     uplink.forwardPiece(piece)
     return copies * transportMs(piece.data.length)
   }

@@ -6,7 +6,7 @@ import type { ReplicaId } from '../../../../protocol/types/index.js'
 import { sendFrame } from '../../../common/send-frame.js'
 import { hashingMs, transportMs } from '../../../peering/index.js'
 import type { Dependencies } from '../../dependencies.js'
-import { FORWARDING_WAIT_MS_MAX } from '../../timing.js'
+import { FORWARDING_WAIT_MS_MAX, SPREADING_DELAY_MS } from '../../timing.js'
 import type { Flights } from '../flights.js'
 
 /**
@@ -22,8 +22,8 @@ const QUEUED_BYTES_MAX = 2 * MIB
 const RECEIVER_MS_PER_SECOND = 30
 /** An allowance for decoding a piece, which its receiver measures. */
 const DECODING_MS = 0.03
-/** A piece's copies may exceed any window by this much, because a batch holds at least one transaction. */
-const ANY_WINDOW_BYTES = 128 * KIB
+/** A piece whose copies take more windows than this would hold up votes, so it is not forwarded. */
+const PIECE_WINDOWS_MAX = 2
 /** An allowance for a piece's other fields and for the transport's headers. */
 const FRAMING_BYTES = 96
 
@@ -44,7 +44,7 @@ const sizeOf = ({ data }: Piece): number => data.length + KIB
 const wireBytes = ({ data, path }: Piece): number => data.length + HASH_LENGTH * (path.length + 1) + FRAMING_BYTES
 
 /**
- * Forwards other authors' pieces within the send window (rule L11), so that votes queue behind them no longer than
+ * Forwards other authors' pieces within the send window (rule L11), so that votes queue behind them for less time than
  * behind this replica's own batches.
  *
  * Invariant: `#queue` is in order of arrival, and `#queuedBytes` is the sum of its sizes.
@@ -75,7 +75,7 @@ export class Forwarding {
       const { view } = context.views.current
       const bytes = wireBytes(piece) * (view.replicas.length - 2)
       const isUseless = nowMs - atMs > FORWARDING_WAIT_MS_MAX || piece.view !== view.id
-      const isTooLarge = this.#queuedBytes > QUEUED_BYTES_MAX || bytes > flights.window.bytes + ANY_WINDOW_BYTES
+      const isTooLarge = this.#queuedBytes > QUEUED_BYTES_MAX || bytes > PIECE_WINDOWS_MAX * flights.window.bytes
       if (isUseless || isTooLarge) onDropped()
       else if (isLaneWaiting || !this.#hasRoom(bytes, nowMs)) return
       else this.#send(piece, bytes, nowMs)
@@ -90,7 +90,7 @@ export class Forwarding {
     if (this.#budget.left(nowMs) < 0) return false
     if (flights.isDrained) return true
     const isDraining = this.#isBlocked && flights.window.isProbeDue(nowMs)
-    if (!isDraining && flights.bytes + bytes / 2 <= flights.window.bytes) return true
+    if (!isDraining && flights.bytes + bytes / 2 <= flights.window.bytesFor(SPREADING_DELAY_MS)) return true
     this.#isBlocked = true
     return false
   }
