@@ -54,7 +54,7 @@ export const UNQUEUED_SENDING_MS_MAX = 6_000
 
 /** Shortest period over which a lane's rate is measured, in ms. */
 export const RATE_PERIOD_MS = 400
-/** Time for which a full line is measured with whole batches before spreading is tried, in ms. */
+/** Time for which transactions wait despite compression, and whole batches are measured, before spreading is tried, in ms. */
 export const BASELINE_MS = 1_000
 /** Time over which spreading must beat whole batches while transactions wait, in ms. */
 export const COMPARISON_MS = 1_600

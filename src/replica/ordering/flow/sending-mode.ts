@@ -87,7 +87,8 @@ export class ModeChoice {
       if (period.isFull && rawRate < COMPRESSED_BYTES_PER_MS_MAX) this.#change('compressed', nowMs)
       return
     }
-    this.#keep(period, period.isFull, BASELINE_MS)
+    // Large transactions make the queue come and go, so waiting is enough once the line is known to be full.
+    this.#keep(period, period.isWaiting, BASELINE_MS)
     if (period.isFull || rawRate >= LIGHT_SHARE * this.#lineRate) this.#neededMs = nowMs
     if (nowMs - this.#neededMs >= LIGHT_LOAD_MS || nowMs - this.#measuredMs >= LINE_VALID_MS)
       this.#change('whole', nowMs)
