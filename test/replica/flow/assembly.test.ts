@@ -83,7 +83,7 @@ describe('L11: a receiver of pieces', () => {
 
   it.each([
     ['become final', ['1000'], 300],
-    ['do not become final', ['100'], 30],
+    ['do not become final', ['10'], 30],
   ])("forwards as many of an author's pieces as it should if they %s", (_, batches, count) => {
     const { assembly, clock, deliver, forwarded } = receiver()
     for (let i = 0; i < 300; i++) {

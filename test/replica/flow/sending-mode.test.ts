@@ -43,6 +43,24 @@ describe('L9 and L11: a lane', () => {
     expect(new Lane().offer(demand, 280)).toEqual(changes)
   })
 
+  it('tries spreading if transactions wait now and then on a busy line, but not on one that is mostly idle', () => {
+    const modeWithGapsAt = (demand) => {
+      const lane = new Lane()
+      lane.offer(900, 0.5)
+      for (const rate of [900, demand, 900]) {
+        const [rawBytes, isWaiting] = [400 * Math.min(rate, 200), rate === 900]
+        lane.choice.review(
+          { ms: 400, rawBytes, packedBytes: rawBytes / 2, isWaiting, isFull: false },
+          'beginning',
+          150,
+          2_000,
+        )
+      }
+      return lane.choice.mode
+    }
+    expect([modeWithGapsAt(170), modeWithGapsAt(5)]).toEqual(['spread', 'compressed'])
+  })
+
   it('does not compress on a fast line', () => {
     const lane = Object.assign(new Lane(), { rates: { whole: 12_000 } })
     expect(lane.offer(Infinity, 10)).toEqual([])

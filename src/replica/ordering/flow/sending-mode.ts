@@ -43,7 +43,7 @@ export class ModeChoice {
   /** When the load last needed the current mode. */
   #neededMs = 0
   #waitedMs = Number.NEGATIVE_INFINITY
-  /** The latest periods in a row in which transactions waited. */
+  /** The latest periods in the current mode. */
   #recent: Period[] = []
   #spreadSinceMs = 0
   #rampMs = 0
@@ -60,9 +60,8 @@ export class ModeChoice {
     if (period.isWaiting) this.#waitedMs = nowMs
     if (this.mode === 'spread') this.#judgeSpreading(period, support, nowMs)
     else this.#judgeLine(period, nowMs)
-    const isMeasured = this.mode === 'compressed' && sumOf(this.#recent, 'ms') >= BASELINE_MS
-    if (!isMeasured || support !== 'beginning' || nowMs < this.#retryMs) return
-    this.#lineRate = rateOf(this.#recent)
+    const isNeeded = this.mode === 'compressed' && this.#gainUnderPressure(BASELINE_MS) >= LIGHT_SHARE
+    if (!isNeeded || support !== 'beginning' || nowMs < this.#retryMs) return
     this.#spreadSinceMs = nowMs
     // The windows of the author and its forwarders need a few round trips to open.
     this.#rampMs = 3 * roundTripMs
@@ -79,36 +78,45 @@ export class ModeChoice {
 
   #judgeLine(period: Period, nowMs: number): void {
     const rawRate = period.rawBytes / period.ms
-    if (period.isFull) {
-      this.#lineRate = period.packedBytes / period.ms
-      this.#measuredMs = nowMs
-    } else this.#lineRate = Math.max(this.#lineRate, period.packedBytes / period.ms)
+    if (period.isFull) this.#measuredMs = nowMs
     if (this.mode === 'whole') {
-      if (period.isFull && rawRate < COMPRESSED_BYTES_PER_MS_MAX) this.#change('compressed', nowMs)
+      if (!period.isFull || rawRate >= COMPRESSED_BYTES_PER_MS_MAX) return
+      this.#lineRate = rateOf([period])
+      this.#change('compressed', nowMs)
       return
     }
-    // Large transactions make the queue come and go, so waiting is enough once the line is known to be full.
-    this.#keep(period, period.isWaiting, BASELINE_MS)
+    this.#keep(period, BASELINE_MS)
+    // A lane that did not wait throughout shows only that the line carries at least this much.
+    const least = this.#recent.every(({ isWaiting }) => isWaiting) ? 0 : this.#lineRate
+    if (sumOf(this.#recent, 'ms') >= BASELINE_MS) this.#lineRate = Math.max(least, rateOf(this.#recent))
     if (period.isFull || rawRate >= LIGHT_SHARE * this.#lineRate) this.#neededMs = nowMs
     if (nowMs - this.#neededMs >= LIGHT_LOAD_MS || nowMs - this.#measuredMs >= LINE_VALID_MS)
       this.#change('whole', nowMs)
   }
 
   #judgeSpreading(period: Period, support: Support, nowMs: number): void {
-    const gain = period.packedBytes / period.ms / this.#lineRate
-    this.#keep(period, period.isWaiting && nowMs - period.ms >= this.#spreadSinceMs + this.#rampMs, COMPARISON_MS)
-    if (period.isWaiting || gain >= LIGHT_SHARE) this.#neededMs = nowMs
-    const isCompared = sumOf(this.#recent, 'ms') >= COMPARISON_MS
+    if (nowMs - period.ms >= this.#spreadSinceMs + this.#rampMs) this.#keep(period, COMPARISON_MS)
+    if (period.isWaiting || rateOf([period]) >= LIGHT_SHARE * this.#lineRate) this.#neededMs = nowMs
+    const gain = this.#gainUnderPressure(COMPARISON_MS)
     if (support === 'none') this.fail('too few members take part', nowMs)
-    else if (isCompared && rateOf(this.#recent) < GAIN_MIN * this.#lineRate) this.fail('it is not faster', nowMs)
+    else if (gain < GAIN_MIN) this.fail('it is not faster', nowMs)
     else if (nowMs - this.#neededMs >= LIGHT_LOAD_MS) this.#endSpreading('the load is light', nowMs)
-    else if (isCompared && nowMs - this.#measuredMs >= (LINE_VALID_MS * rateOf(this.#recent)) / this.#lineRate)
-      this.#endSpreading('the line is measured again', nowMs)
+    else if (nowMs - this.#measuredMs >= gain * LINE_VALID_MS) this.#endSpreading('the line is measured again', nowMs)
   }
 
-  /** Extends the row of periods, and keeps as few as cover `ms`. A period that does not count ends the row. */
-  #keep(period: Period, counts: boolean, ms: number): void {
-    this.#recent = counts ? [...this.#recent, period] : []
+  /**
+   * Returns the recent rate as a multiple of the line's, or NaN unless transactions waited at both ends of that time.
+   * They need not wait throughout, because callers that send in large portions leave gaps even on a full line.
+   */
+  #gainUnderPressure(ms: number): number {
+    const recent = this.#recent
+    const isPressed = sumOf(recent, 'ms') >= ms && recent[0]?.isWaiting && recent.at(-1)?.isWaiting
+    return isPressed ? rateOf(recent) / this.#lineRate : Number.NaN
+  }
+
+  /** Adds a period, and keeps as few as cover `ms`. */
+  #keep(period: Period, ms: number): void {
+    this.#recent.push(period)
     while (sumOf(this.#recent.slice(1), 'ms') >= ms) this.#recent.shift()
   }
 

@@ -5,7 +5,7 @@ import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX } from '../../timing.js'
 /** A period lasts at least this long and this many blocks, so that a correct author's batches are final in the next. */
 const PERIOD_MS = 1_500
 const PERIOD_BLOCKS = 8
-/** The share of an author's spread bytes that must become final. */
+/** The share of a period's spread bytes that must become final in that period and the next. */
 const YIELD_MIN = 0.5
 /** Each batch counts this much more, because even empty pieces take room. */
 const OVERHEAD_BYTES = 256
