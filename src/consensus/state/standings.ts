@@ -5,7 +5,14 @@ import type { ReplicaId } from '../../protocol/types/index.js'
  * fetch it, and removes one otherwise.
  */
 const STRIKES_MAX = 3
-/** Duration of a lane's first loss of standing, in ms. */
+/**
+ * Duration of a loss of standing that counts only as a warning, in ms. A sudden load fills a correct author's
+ * connections unevenly, and peers fetch too early until the agreed round-trip time has followed.
+ */
+const WARNING_MS = 1_000
+/** A lane that offends again within this time after its warning is penalized, in ms. */
+const RELAPSE_MS = 10_000
+/** Duration of a lane's first penalty, in ms. */
 const LOST_MS = 60_000
 /** Maximum number of times that `LOST_MS` doubles for a repeat offender. */
 const LOST_DOUBLINGS_MAX = 3
@@ -34,9 +41,13 @@ export class Standings {
     standing.strikes += 1
     if (standing.strikes < STRIKES_MAX) return
     if (nowMs - standing.lostUntilMs >= CLEAN_MS) standing.losses = 0
+    standing.strikes = 0
+    if (standing.losses === 0 && nowMs - standing.lostUntilMs >= RELAPSE_MS) {
+      standing.lostUntilMs = nowMs + WARNING_MS
+      return
+    }
     standing.lostUntilMs = nowMs + LOST_MS * 2 ** Math.min(standing.losses, LOST_DOUBLINGS_MAX)
     standing.losses += 1
-    standing.strikes = 0
   }
 
   credit(lane: ReplicaId): void {

@@ -76,9 +76,20 @@ describe('L5: poorly distributed batches:', () => {
     expect(named([...shows(one, 0, 7), ...shows(one, 2, 7), ...one.wait(50)])).toContain(digest(7))
   })
 
-  it("a lane's first penalty lasts a minute, and each further penalty twice as long, up to eight minutes", () => {
+  it('a lane that offends only now and then loses its standing for a second each time', () => {
     const one = withoutStanding()
-    let number = 4
+    one.wait(12_000, 500)
+    for (const number of [4, 5, 6]) fetched(one, number)
+    expect(one.core.status().withoutStanding).toEqual([AUTHOR])
+    one.wait(1_000, 500)
+    expect(one.core.status().withoutStanding).toEqual([])
+  })
+
+  it("after that warning, a lane's first penalty lasts a minute, and each further one twice as long, up to eight", () => {
+    const one = withoutStanding()
+    one.wait(8_000, 500)
+    for (const number of [4, 5, 6]) fetched(one, number)
+    let number = 7
     for (const minutes of [1, 2, 4, 8, 8]) {
       one.wait(minutes * 60_000 - 5_000, 500)
       expect(one.core.status().withoutStanding).toEqual([AUTHOR])
