@@ -41,6 +41,7 @@ import { Executor } from '../src/replica/execution/executor.js'
 import { contextOf } from '../src/replica/index.js'
 import { Measures } from '../src/replica/peering/measures.js'
 import type { Measure } from './measure.js'
+import { benchPacking } from './micro-packing.js'
 import { instrumentPublicKey, pkiCases } from './micro-pki.js'
 import { benchTransport } from './micro-transport.js'
 import { type FuelCall, Refuelling, registrations } from './refuels.js'
@@ -87,6 +88,7 @@ export async function benchMicro(quick: boolean, say: (text: string) => void): P
   await codec(measure, world)
   await execution(measure, world, secret)
   await benchTransport(measure)
+  await benchPacking(measure)
   return micros
 }
 
