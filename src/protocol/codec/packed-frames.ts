@@ -1,6 +1,6 @@
 import { concatBytes } from '../../base/bytes.js'
 import { HASH_LENGTH } from '../../base/crypto/hash-parts.js'
-import { KIB } from '../../base/units.js'
+import { KIB, MIB } from '../../base/units.js'
 import { LIMITS, type ReplicaId, type ViewId } from '../types/index.js'
 import type { wire } from './wire.js'
 
@@ -10,7 +10,7 @@ import type { wire } from './wire.js'
  * Maximum size of a compressed frame once it is inflated. A larger frame travels uncompressed.
  * @bound bytes. Beyond the limit: The frame is rejected without being inflated.
  */
-export const INFLATED_BYTES_MAX = 2 * LIMITS.fetchReplyBytesMax
+export const INFLATED_BYTES_MAX = 8 * MIB
 /** Maximum size of a frame with one batch. */
 export const BATCH_FRAME_BYTES_MAX = LIMITS.batchBytesMax + KIB
 
