@@ -29,7 +29,10 @@ const SECTIONS = [
     'API and SDK',
     /^(node\/api|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(block-page|chain-page|channel|idempotency|receipt-code|view-links)/,
   ],
-  ['Replica', /^(replica|node(?!\/files)|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/recovery/],
+  [
+    'Replica',
+    /^(replica|node(?!\/files)|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/(packed-frames|recovery)/,
+  ],
   ['Names and addresses', /^(net|apps\/common\/postgres)\//],
   ['Gateway', /^apps\/gateway\//],
   ['Dashboard', /^dashboard\//],
