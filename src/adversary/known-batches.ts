@@ -12,7 +12,10 @@ import type { Tools } from './actor.js'
 /** Maximum number of batches to remember. The oldest are forgotten first. */
 const REMEMBERED_MAX = 500
 
-/** Returns whether an inflated frame pushes a batch, or a piece of one. */
+/**
+ * Returns whether an inflated frame pushes a batch, or a piece of one.
+ * @internal
+ */
 export const carriesBatch = (frame: Frame | undefined): boolean => frame?.kind === 'batch' || frame?.kind === 'piece'
 
 /** Remembers the most recently seen batches, and the lane of each. */

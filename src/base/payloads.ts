@@ -6,7 +6,10 @@ export const CONTENTS = ['random', 'readings'] as const
 /** What a benchmark's payloads hold. Links and ledgers compress, so its figures depend on that. */
 export type Content = (typeof CONTENTS)[number]
 
-/** Typical length of a reading, in bytes. */
+/**
+ * Typical length of a reading, in bytes.
+ * @internal
+ */
 export const READING_BYTES = 490
 
 /** Payloads are cut from supplies of this size, because one allocation for each would burden the load generator. */

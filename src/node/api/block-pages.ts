@@ -45,7 +45,7 @@ export function blockPageRoute(app: FastifyInstance, modules: RouteModules): voi
       }
       const first = JSON.stringify(provenBlockDocument(context.networkId, block))
       const following: string[] = []
-      const work = new ReadWork(request)
+      const work = new ReadWork(request, modules.nextTurn)
       const count = Number(request.query.following)
       let { length } = first
       while (following.length < count && length < PAGE_LENGTH_MAX) {

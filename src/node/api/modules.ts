@@ -117,6 +117,8 @@ export interface Metrics {
 
 /** The dependencies of the routes: the node's modules, plus the gate at which reads wait for a height. */
 export interface RouteModules extends ApiModules {
+  /** Lets other work run during a long read. Defaults to a turn of the event loop, which a simulation does not have. */
+  readonly nextTurn?: () => Promise<void>
   readonly gate: HeightGate
   readonly metrics: Metrics
   readonly reads?: ApiOptions['reads']

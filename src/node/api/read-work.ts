@@ -15,15 +15,22 @@ const STEPS_PER_TURN = 10
 /** The end of the queue of all long reads. Only one continues per turn, however many there are. */
 let lastTurn: Promise<void> = Promise.resolve()
 
+function queueForTurn(): Promise<void> {
+  lastTurn = lastTurn.then(() => setImmediate())
+  return lastTurn
+}
+
 /** Meters a read of many blocks, so that it neither exceeds its reader's rate limit nor holds up consensus. */
 export class ReadWork {
   readonly #request: FastifyRequest
+  readonly #nextTurn: () => Promise<void>
   #steps = 0
   #charged = 0
   #isAllowed = true
   #hasWaited = false
 
-  constructor(request: FastifyRequest) {
+  constructor(request: FastifyRequest, nextTurn: () => Promise<void> = queueForTurn) {
+    this.#nextTurn = nextTurn
     this.#request = request
   }
 
@@ -48,8 +55,7 @@ export class ReadWork {
       // A timer can fire a little early.
       if (this.#isAllowed) await setTimeout(waitMs + 2)
     }
-    lastTurn = lastTurn.then(() => setImmediate())
-    await lastTurn
+    await this.#nextTurn()
     this.#isAllowed &&= !this.#request.socket.destroyed
     return this.#isAllowed
   }

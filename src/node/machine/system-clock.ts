@@ -1,5 +1,5 @@
 import os from 'node:os'
-import { eventLoopUtilization } from 'node:perf_hooks'
+import perfHooks from 'node:perf_hooks'
 import type { Clock } from '../../protocol/ports.js'
 
 /** Intervals up to this many ms are assumed to be pure CPU time, which saves a system call. */
@@ -39,7 +39,7 @@ export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
   sleptMs,
   busyMs,
-  idleMs: () => eventLoopUtilization().idle,
+  idleMs: () => perfHooks.performance.eventLoopUtilization().idle,
   after(afterMs, callback) {
     const timer = setTimeout(callback, afterMs)
     return () => clearTimeout(timer)

@@ -64,7 +64,7 @@ export function chainRoutes(app: FastifyInstance, modules: RouteModules): void {
       const location = ledger.locate(params.id, Infinity)
       if (location === undefined) throw unknownTransaction(modules, params.id)
       await gate.reached(location.height, 'state/not-final')
-      const work = new ReadWork(request)
+      const work = new ReadWork(request, modules.nextTurn)
       const search = new ChainSearch(ledger, query, work)
       const start = search.at(location)
       if (start === undefined)
