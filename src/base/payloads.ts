@@ -23,10 +23,10 @@ export class Payloads {
   #bytes: Uint8Array = new Uint8Array(0)
   #text = ''
 
-  /** @param randomBytes a faster source of bytes. Without it, the same seed always gives the same payloads */
-  constructor(seed: number, randomBytes = (length: number): Uint8Array => this.#seededBytes(length)) {
+  /** @param drawBytes a faster source of bytes. Without it, the same seed always gives the same payloads */
+  constructor(seed: number, drawBytes = (length: number): Uint8Array => this.#seededBytes(length)) {
     this.#random = new Random(seed)
-    this.#supply = (length) => randomBytes(Math.max(length, SUPPLY_BYTES))
+    this.#supply = (length) => drawBytes(Math.max(length, SUPPLY_BYTES))
   }
 
   /** Returns random base64, which compression shortens by a quarter at most, or a reading, whatever its length. */

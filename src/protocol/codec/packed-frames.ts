@@ -32,6 +32,7 @@ export interface Piece {
   readonly data: Uint8Array
 }
 
+/** The length of an audit path in the largest view. */
 const PATH_HASHES_MAX = Math.ceil(Math.log2(LIMITS.replicasMax))
 
 export function deflatedFromWire({ data, length }: wire.Deflated): Deflated | undefined {

@@ -88,6 +88,20 @@ export const SPREADING_CHECK_MS = 100
 export const SPREADING_PAUSE_MS = 60_000
 /** Longest pause after spreading has failed, in ms. */
 export const SPREADING_PAUSE_MS_MAX = 32 * SPREADING_PAUSE_MS
+/** Queueing delay from which a line's queue counts as standing, in ms. */
+export const QUEUED_MS_MIN = TARGET_DELAY_MS / 3
+/** A lane that carries more than this many uncompressed bytes per ms is limited by CPU time as much as by its line. */
+export const COMPRESSED_BYTES_PER_MS_MAX = 10_000
+/**
+ * CPU time that this replica's forwarded pieces may cost each receiver. It is well within the receiver's budget for
+ * this replica's batches, so no author can get a forwarder throttled.
+ * @bound ms per second. Beyond the limit: The pieces wait.
+ */
+export const RECEIVER_MS_PER_SECOND = 30
+/** An allowance for decoding a piece, which its receiver measures, in ms. */
+export const PIECE_DECODING_MS = 0.03
+/** Shortest period in which an author's spread bytes are compared with its final ones, in ms. */
+export const YIELD_PERIOD_MS = 1_500
 
 // Roles
 

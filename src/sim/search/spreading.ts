@@ -10,7 +10,7 @@ const LIAR_CHANCE = 0.6
 /** Share of those histories with a member that runs release 0.9.0, and the time until which it may, in ms. */
 const OUTDATED_CHANCE = 0.25
 const OUTDATED_MS_MAX = 300_000
-/** Uploads take much CPU time, so only the first rounds have one. */
+/** Uploads take much CPU time, so only the first rounds have one. An ambush needs its round to itself. */
 const UPLOAD_ROUNDS = 4
 /** Possible speeds of the author's uplink, in Mbit/s. Most of its peers are faster. */
 const AUTHOR_MBIT = [0.5, 0.75] as const
@@ -35,7 +35,9 @@ export function withUploads(plan: Plan, random: Random): Plan {
   const first = random.below(plan.n)
   // After a failure, an author does not spread for a minute. So the members take turns.
   const rounds = plan.rounds.map((round, i) =>
-    i < UPLOAD_ROUNDS ? withUpload(round, (first + i) % plan.n, random) : round,
+    i < UPLOAD_ROUNDS && round.faults.every(({ kind }) => kind !== 'ambush')
+      ? withUpload(round, (first + i) % plan.n, random)
+      : round,
   )
   if (!random.chance(OUTDATED_CHANCE)) return { ...plan, rounds }
   const outdated = {

@@ -14,6 +14,7 @@ import { isInstalled, launchBrowser, violations } from '../../support/browser.js
 import { eventually } from '../../support/eventually.js'
 import { RealNetwork } from '../../support/real-network.js'
 import { checksumOf } from '../../support/wasi-program.js'
+import { withAlteredReceipt } from '../altered-page.js'
 import { overflowing, PHONE } from '../page-width.js'
 import { recordPrograms } from '../programs.js'
 import { BROWSER_STEPS, COMMANDS, VERDICTS } from '../tour.js'
@@ -225,10 +226,7 @@ test.skipIf(!isInstalled)('the list of blocks uses short pages on a phone, and p
 
 test.skipIf(!isInstalled)('the browser rejects a receipt that was modified in transit', async () => {
   const page = await open('instruments')
-  await page.route('**/v1/transactions/*', async (route) => {
-    const response = await route.fetch()
-    await route.fulfill({ response, body: (await response.text()).replace('"status": "done"', '"status": "refused"') })
-  })
+  await page.route('**/v1/chains/*', withAlteredReceipt)
   await page
     .getByRole('link', { name: /^meter-/ })
     .first()

@@ -24,6 +24,7 @@ import { recoveryFiles } from '../../apps/evidence/proofs/make-recovery.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, launchFullBrowser, violations } from '../../support/browser.js'
 import { RealNetwork } from '../../support/real-network.js'
+import { withAlteredReceipt } from '../altered-page.js'
 
 /** What readers of a receipt see in the browser, with a server and without one. */
 
@@ -536,16 +537,14 @@ test.skipIf(!isInstalled)(
   async () => {
     await show('logbook?name=probe')
     const rows = rowsOf(await download(csvButton('Entries of probe')))
-    await page.route(`**/v1/transactions/${rows[15]?.Transaction}*`, async (route) => {
-      const response = await route.fetch()
-      await route.fulfill({ response, body: (await response.text()).replace('"done"', '"refused"') })
-    })
+    // The first page has 20 entries.
+    await page.route(`**/v1/chains/${rows[20]?.Transaction}*`, withAlteredReceipt)
     await csvButton('Entries of probe').click()
     await page.getByRole('alert').getByText('Not saved').waitFor()
-    const file = await download(page.getByRole('button', { name: 'Save the first 15 rows' }))
+    const file = await download(page.getByRole('button', { name: 'Save the first 20 rows' }))
     expect([file, rowsOf(file)]).toEqual([
-      join(folder, 'Entries of probe (incomplete, first 15 rows).csv'),
-      rows.slice(0, 15),
+      join(folder, 'Entries of probe (incomplete, first 20 rows).csv'),
+      rows.slice(0, 20),
     ])
     await page.unrouteAll()
   },

@@ -1,4 +1,4 @@
-import { RATE_PERIOD_MS, TARGET_DELAY_MS } from '../timing.js'
+import { QUEUED_MS_MIN, RATE_PERIOD_MS } from '../timing.js'
 import type { Flight } from './flights.js'
 import type { Delivery } from './send-window.js'
 
@@ -17,8 +17,6 @@ export interface Period {
   readonly isFull: boolean
 }
 
-/** A queueing delay from which a queue counts, in ms. */
-const QUEUED_MS_MIN = TARGET_DELAY_MS / 3
 /** The share of a period's bytes that must have waited and queued for the line to count as full. */
 const FULL_SHARE = 0.8
 

@@ -4,6 +4,7 @@ import {
   BASELINE_MS,
   BUSY_LANE_MS,
   COMPARISON_MS,
+  COMPRESSED_BYTES_PER_MS_MAX,
   LIGHT_LOAD_MS,
   LINE_VALID_MS,
   SPREADING_PAUSE_MS,
@@ -11,8 +12,6 @@ import {
 } from '../timing.js'
 import type { Period } from './rate-meter.js'
 
-/** A lane that carries more than this uncompressed is limited by CPU time as much as by its line. */
-const COMPRESSED_BYTES_PER_MS_MAX = 10_000
 /** While transactions wait, spreading must carry this many times as much as whole batches did. */
 const GAIN_MIN = 1.1
 /** A load is light if the cheaper mode would need less than this share of the line. */
@@ -35,6 +34,8 @@ const rateOf = (periods: readonly Period[]): number => sumOf(periods, 'packedByt
  */
 export class ModeChoice {
   mode: SendingMode = 'whole'
+  /** Whether the lane spreads, but has not carried more than with whole batches yet. */
+  isOnTrial = false
   /** Why spreading last ended. */
   reason = ''
   /** What the line carries to each peer with whole batches, in bytes per ms, and when it was last seen full. */
@@ -49,6 +50,10 @@ export class ModeChoice {
   #rampMs = 0
   #retryMs = 0
   #pauseMs = SPREADING_PAUSE_MS
+
+  get lineRate(): number {
+    return this.#lineRate
+  }
 
   /** Whether the lane leaves room on the uplink for other authors' pieces. */
   hasRoom(nowMs: number): boolean {
@@ -97,6 +102,8 @@ export class ModeChoice {
   #judgeSpreading(period: Period, support: Support, nowMs: number): void {
     if (nowMs - period.ms >= this.#spreadSinceMs + this.#rampMs) this.#keep(period, COMPARISON_MS)
     if (period.isWaiting || rateOf([period]) >= LIGHT_SHARE * this.#lineRate) this.#neededMs = nowMs
+    if (sumOf(this.#recent, 'ms') >= COMPARISON_MS && rateOf(this.#recent) >= GAIN_MIN * this.#lineRate)
+      this.isOnTrial = false
     const gain = this.#gainUnderPressure(COMPARISON_MS)
     if (support === 'none') this.fail('too few members take part', nowMs)
     else if (gain < GAIN_MIN) this.fail('it is not faster', nowMs)
@@ -129,6 +136,7 @@ export class ModeChoice {
 
   #change(mode: SendingMode, nowMs: number): void {
     this.mode = mode
+    this.isOnTrial = mode === 'spread'
     this.#neededMs = nowMs
     this.#recent = []
   }

@@ -1,9 +1,8 @@
 import type { Piece } from '../../../../protocol/codec/packed-frames.js'
 import type { Batch, Digest, ReplicaId } from '../../../../protocol/types/index.js'
-import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX } from '../../timing.js'
+import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX, YIELD_PERIOD_MS } from '../../timing.js'
 
-/** A period lasts at least this long and this many blocks, so that a correct author's batches are final in the next. */
-const PERIOD_MS = 1_500
+/** A period also lasts this many blocks, so that a correct author's batches are final in the next. */
 const PERIOD_BLOCKS = 8
 /** The share of a period's spread bytes that must become final in that period and the next. */
 const YIELD_MIN = 0.5
@@ -48,7 +47,7 @@ export class AuthorYield {
       if (account !== undefined) account.final[1] += bytes.length + OVERHEAD_BYTES
     }
     this.#blocks += 1
-    if (this.#blocks < PERIOD_BLOCKS || nowMs - this.#sinceMs < PERIOD_MS) return
+    if (this.#blocks < PERIOD_BLOCKS || nowMs - this.#sinceMs < YIELD_PERIOD_MS) return
     this.#blocks = 0
     this.#sinceMs = nowMs
     for (const account of this.#accounts.values()) endPeriod(account, nowMs)

@@ -6,7 +6,7 @@ import type { ReplicaId } from '../../../../protocol/types/index.js'
 import { sendFrame } from '../../../common/send-frame.js'
 import { hashingMs, transportMs } from '../../../peering/index.js'
 import type { Dependencies } from '../../dependencies.js'
-import { FORWARDING_WAIT_MS_MAX, SPREADING_DELAY_MS } from '../../timing.js'
+import { FORWARDING_WAIT_MS_MAX, PIECE_DECODING_MS, RECEIVER_MS_PER_SECOND, SPREADING_DELAY_MS } from '../../timing.js'
 import type { Flights } from '../flights.js'
 
 /**
@@ -14,14 +14,6 @@ import type { Flights } from '../flights.js'
  * @bound bytes. Beyond the limit: The oldest is not forwarded.
  */
 const QUEUED_BYTES_MAX = 2 * MIB
-/**
- * CPU time that this replica's forwarded pieces may cost each receiver. It is well within the receiver's budget for
- * this replica's batches, so no author can get a forwarder throttled.
- * @bound ms per second. Beyond the limit: The pieces wait.
- */
-const RECEIVER_MS_PER_SECOND = 30
-/** An allowance for decoding a piece, which its receiver measures. */
-const DECODING_MS = 0.03
 /** A piece whose copies take more windows than this would hold up votes, so it is not forwarded. */
 const PIECE_WINDOWS_MAX = 2
 /** An allowance for a piece's other fields and for the transport's headers. */
@@ -98,7 +90,7 @@ export class Forwarding {
   #send(piece: Piece, bytes: number, nowMs: number): void {
     const { flights, receivers } = this.#modules
     const { length } = piece.data
-    this.#budget.spend(DECODING_MS + transportMs(length) + hashingMs(length), nowMs)
+    this.#budget.spend(PIECE_DECODING_MS + transportMs(length) + hashingMs(length), nowMs)
     const to = receivers().filter((peer) => peer !== piece.author)
     const transmission = flights.begin(true)
     const { sequence } = transmission
