@@ -1,14 +1,13 @@
 import { type Input, quorumOf } from '../consensus/index.js'
-import type { CarriedMessage } from '../protocol/codec/consensus.js'
-import { type Unpacked, unpackFrame } from '../protocol/codec/deflation.js'
+import { unpackFrame } from '../protocol/codec/deflation.js'
 import { encodeFrame, type Frame } from '../protocol/codec/frame.js'
 import { BATCH_FRAME_BYTES_MAX } from '../protocol/codec/packed-frames.js'
 import type { Status } from '../protocol/codec/peer-status.js'
 import type { TrafficClass } from '../protocol/ports.js'
-import type { Digest, ReplicaId } from '../protocol/types/index.js'
+import type { ReplicaId } from '../protocol/types/index.js'
+import { type Arrival, arrivalOf } from './arrival.js'
 import { sendFrame } from './common/send-frame.js'
 import type { Environment } from './common/subsystem.js'
-import type { FrameClass } from './options.js'
 import type { Restored } from './ordering/index.js'
 import { hashingMs, transportMs } from './peering/index.js'
 import { NON_VOTER_FRAME_MS } from './peering/timing.js'
@@ -25,66 +24,6 @@ const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
   'compare',
   'read-question',
 ])
-
-/**
- * Budget class of each kind of frame. An envelope's class depends on the message inside it, and a malformed frame's
- * class on the stream that carried it.
- */
-const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> = {
-  batch: 'batches',
-  deflated: 'batches',
-  piece: 'batches',
-  mark: 'batches',
-  acknowledgement: 'votes',
-  status: 'status',
-  pong: 'status',
-  fetch: 'pulls',
-  reply: 'pulls',
-  'snapshot-request': 'pulls',
-  'snapshot-reply': 'pulls',
-  'checkpoint-request': 'pulls',
-  'checkpoint-reply': 'pulls',
-  certificate: 'proofs',
-  installation: 'proofs',
-  evidence: 'proofs',
-  ask: 'pulls',
-  told: 'proofs',
-  recovery: 'proofs',
-  compare: 'pulls',
-  compared: 'pulls',
-  'read-question': 'pulls',
-  'read-index': 'pulls',
-}
-const CLASSES_OF_STREAMS: Readonly<Record<TrafficClass, FrameClass>> = {
-  consensus: 'votes',
-  batch: 'batches',
-  transfer: 'pulls',
-}
-
-/** A decoded frame, with the information needed to charge its sender for CPU time (rule P3). */
-interface Arrival {
-  readonly from: ReplicaId
-  readonly traffic: TrafficClass
-  readonly of: FrameClass
-  readonly bytes: number
-  readonly frame: Frame | undefined
-  readonly carried: CarriedMessage | undefined
-  readonly decodedMs: number
-  /**
-   * Whether the handling time is exempt from the usual charge, because it is useful first-time work or is charged
-   * elsewhere.
-   */
-  isFirst: boolean
-  /** Whether the whole frame is exempt from the charge, because it is a requested reply that its job takes for free. */
-  isFree: boolean
-  /**
-   * Header hash of the frame's newest block, if it is above the final height. The charge is refunded if that block is
-   * adopted.
-   */
-  brought: Digest | undefined
-  /** The frame that this piece has completed. */
-  restored: Restored | undefined
-}
 
 /**
  * Decodes incoming frames, charges them to their sender's budgets, and routes them to the right component.
@@ -328,23 +267,4 @@ export class PeerFrames {
     const votesLater = views.isVoter(from) && !views.current.members.has(from)
     this.#feed({ kind: 'status', from, status, votesLater, ...(finality === undefined ? {} : { finality }) })
   }
-}
-
-function arrivalOf(
-  from: ReplicaId,
-  traffic: TrafficClass,
-  { frame, bytes }: Unpacked,
-  decodedMs: number,
-  carried?: CarriedMessage,
-): Arrival {
-  const of = classOf(frame, carried, traffic)
-  const outcome = { isFirst: false, isFree: false, brought: undefined, restored: undefined }
-  return { from, traffic, of, bytes, frame, carried, decodedMs, ...outcome }
-}
-
-function classOf(frame: Frame | undefined, carried: CarriedMessage | undefined, traffic: TrafficClass): FrameClass {
-  if (frame !== undefined && frame.kind !== 'envelope') return CLASSES[frame.kind]
-  const kind = carried?.signed.message.kind
-  if (frame === undefined || kind === undefined) return CLASSES_OF_STREAMS[traffic]
-  return kind === 'stop-data' || kind === 'sync' ? 'proofs' : 'votes'
 }
