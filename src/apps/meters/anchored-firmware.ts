@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import type { CoreClient, VerifiedReceipt } from '../../client/index.js'
+import { CoreClient, type VerifiedReceipt } from '../../client/index.js'
 import {
   changesInSignedOrder,
   FIRMWARE_FORMATS,
@@ -34,6 +34,9 @@ export async function anchoredFirmware(
 ): Promise<AnchoredFirmware> {
   const wanted = records.filter(({ data }) => FIRMWARE_FORMATS.includes(String(data.format)))
   if (wanted.length < 2) return { changes: [], notCompared: 0 }
+  // Every replica would refuse an anonymous reader, one after the other.
+  const { identity, token } = CoreClient.partsOf(client).options
+  if (identity === undefined && token === undefined) return { changes: [], notCompared: wanted.length }
   const read: Anchored[] = []
   for (let start = 0, end = FIRST_READS; start < wanted.length; start = end, end += READS_AT_ONCE) {
     const part = wanted.slice(start, end).map(({ receipt }) => readAnchored(client, instrument, receipt.transaction))

@@ -492,7 +492,10 @@ describe('records', () => {
       const { exit, stderr } = await by('nmi', 'anchor', 'm-fw', `OCMF|${payload}|${JSON.stringify({ SD })}`)
       expect([exit, stderr.includes('firmware')], stderr).toEqual([0, MF === '9.8.7'])
     }
+    const requests = vi.spyOn(globalThis, 'fetch')
     const anonymous = await meter('readings', 'm-fw', '--json')
+    expect(requests.mock.calls.map(([url]) => String(url)).filter((url) => url.includes('/content'))).toEqual([])
+    requests.mockRestore()
     expect([anonymous.exit, anonymous.stderr]).toEqual([0, expect.stringContaining('of 3 records were not compared')])
     expect(lastJson(anonymous)).toMatchObject({ firmwareChanges: [], coverage: { firmwareNotCompared: 3 } })
     const listed = await by('nmi', 'readings', 'm-fw')
