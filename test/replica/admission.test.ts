@@ -25,6 +25,12 @@ function lengthMax(): number {
 }
 
 describe("a replica's admission queue", () => {
+  it('also holds the transactions that are on their way over a slow line', () => {
+    admission = new Admission({ monotonicMs: () => nowMs }, () => 500)
+    work(5_000)
+    expect(lengthMax()).toBeCloseTo(5_000, -2)
+  })
+
   it('holds half a second of transactions at the current throughput', () => {
     work(5_000)
     expect(lengthMax()).toBeCloseTo(2_500, -2)

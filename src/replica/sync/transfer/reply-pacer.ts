@@ -3,7 +3,7 @@ import type { Purpose } from '../../../protocol/codec/download.js'
 import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
 import { logThrottle } from '../../common/scheduling.js'
 import type { Dependencies } from '../dependencies.js'
-import { ORDERING_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
+import { ORDERING_MS, QUEUE_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
 import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
@@ -44,6 +44,13 @@ interface Requester {
   isSlow: boolean
   probe: Probe | undefined
   cancelPause: (() => void) | undefined
+}
+
+/** Judges a link by one reply. Jitter, or a round trip that is not measured yet, does not make it slow. */
+function isSlowAfter({ isSlow, size }: Requester, bytes: number, elapsedMs: number): boolean {
+  const sendingMs = elapsedMs - size.baseMs
+  if (isSlow) return bytes < REPLY_BYTES_MIN || bytes < SLOW_BYTES_PER_MS.until * sendingMs
+  return sendingMs >= QUEUE_MS && bytes < SLOW_BYTES_PER_MS.below * sendingMs
 }
 
 export interface ReplyPacerModules extends Dependencies {
@@ -93,10 +100,7 @@ export class ReplyPacer {
     const elapsedMs = ping === probe.ping ? clock.monotonicMs() - probe.sentMs : REPROBE_MS
     requester.probe = undefined
     requester.size.measure(probe.bytes, elapsedMs, peering.measures.shortestRoundTripTo(peer))
-    if (ping === probe.ping && probe.bytes >= REPLY_BYTES_MIN / 2) {
-      const { below, until } = SLOW_BYTES_PER_MS
-      requester.isSlow = probe.bytes < (requester.isSlow ? until : below) * (elapsedMs - requester.size.baseMs)
-    }
+    if (ping === probe.ping) requester.isSlow = isSlowAfter(requester, probe.bytes, elapsedMs)
     this.#pause(requester, this.#pauseMs(requester, elapsedMs))
     this.#serveNext(requester)
     return true

@@ -1,0 +1,81 @@
+import { describe, expect, it, vi } from 'vitest'
+import { Payloads } from '../../../src/base/payloads.js'
+import { Random } from '../../../src/base/random.js'
+import { decodeFrame } from '../../../src/protocol/codec/frame.js'
+import { PeerBudgets } from '../../../src/replica/peering/peer-budgets.js'
+import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
+import { createWorld } from '../../../src/sim/wide-area/experiment.js'
+import { Load } from '../../../src/sim/wide-area/load.js'
+import { settingsOf } from '../../../src/sim/wide-area/settings.js'
+
+/** Starts some of four replicas. `isLost` sees every frame that is sent. */
+async function network(settings, started = [0, 1, 2, 3]) {
+  const world = createWorld(settingsOf(settings))
+  const { scheduler } = world
+  const line = { isLost: (_from, _to, _frame) => false }
+  world.network.withhold = (from, to, bytes) => line.isLost(from, to, decodeFrame(world.crypto.suite.sha256, bytes))
+  for (const id of started) world.start(world.machine(id))
+  scheduler.after(1, () => undefined)
+  const run = (ms, isDone?) => scheduler.runUntil(scheduler.nowMs + ms, isDone)
+  await run(2_000)
+  const payloads = new Payloads(1)
+  const load = new Load(world, new Random(1), () => payloads.text('random', 4_000))
+  return { world, line, run, load, status: (id) => world.machine(id).running.replica.status() }
+}
+
+async function spreading() {
+  const net = await network({ uplinkMbit: 2 })
+  for (let i = 0; i < 30; i++) net.load.closedLoop(0)
+  await net.run(4_000)
+  expect(net.status(0).uplink.mode).toBe('spread')
+  return net
+}
+
+describe('L11: an author that spreads', () => {
+  it('sends its batches whole within a second if no piece is forwarded, and keeps the leader', async () => {
+    const { line, load, run, status } = await spreading()
+    let copies = 0
+    line.isLost = (from, _, { kind }) => {
+      if (from === 0 && kind === 'deflated') copies += 1
+      return from !== 0 && kind === 'piece'
+    }
+    const open = load.calls.filter(({ state }) => state === 'open')
+    await run(1_000)
+    expect([status(0).uplink.mode, copies > 0]).toEqual(['compressed', true])
+    await run(3_000)
+    expect(new Set(open.map(({ state }) => state))).toEqual(new Set(['final']))
+    expect([status(0).uplink.mode, status(0).regency]).toEqual(['compressed', 1])
+  })
+
+  it('pays for the signatures of its batches, and its forwarders do not', async () => {
+    const { run } = await spreading()
+    const charges = vi.spyOn(PeerBudgets.prototype, 'chargeFrame')
+    await run(1_000)
+    const payers = charges.mock.calls.filter(([, of, , checks]) => of === 'batches' && checks > 0).map(([peer]) => peer)
+    charges.mockRestore()
+    expect(new Set(payers)).toEqual(new Set([0]))
+  })
+})
+
+describe('L9: a download', () => {
+  it.each([
+    ['is compressed on a slow line', 5, true, true],
+    ['is not compressed on a fast line', 1_000, true, false],
+    ['is not compressed for a peer that does not announce it', 5, false, false],
+  ])('%s', async (_, slowDownlinkMbit, unpacks, isCompressed) => {
+    const lines = { uplinkMbit: 1_000, slow: [3], slowUplinkMbit: 1_000, slowDownlinkMbit }
+    const { world, line, load, run, status } = await network(lines, [0, 1, 2])
+    load.openLoop([0], 150, 2_000)
+    await run(3_000)
+    const { note } = PeerStatuses.prototype
+    const statuses = vi.spyOn(PeerStatuses.prototype, 'note').mockImplementation(function (from, it, atMs) {
+      note.call(this, from, { ...it, unpacks }, atMs)
+    })
+    const kinds = new Set()
+    line.isLost = (_, to, { kind }) => void (to === 3 && kinds.add(kind))
+    world.start(world.machine(3))
+    await run(6_000)
+    statuses.mockRestore()
+    expect([kinds.has('deflated'), status(3).finalized]).toEqual([isCompressed, status(0).finalized])
+  })
+})
