@@ -18,6 +18,7 @@ interface Modules {
   'protocol/codec/consensus': typeof import('../../src/protocol/codec/consensus.js')
   'protocol/codec/frame': typeof import('../../src/protocol/codec/frame.js')
   'replica/index': typeof import('../../src/replica/index.js')
+  'replica/ordering/flow/uplink': typeof import('../../src/replica/ordering/flow/uplink.js')
 }
 
 /** Where these modules are in the oldest commit that `check` compares with. */
