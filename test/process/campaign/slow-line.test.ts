@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { deflateRawSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Downlink } from '../../support/downlink.js'
 import { eventually } from '../../support/eventually.js'
@@ -13,8 +14,11 @@ const SPEEDS_MBIT = [2, 20]
 const VALUE_BYTES = 16_000
 /** Transactions that are submitted together, so that the blocks differ in size. */
 const BURSTS = [...Array<number>(40).fill(2), 120, ...Array<number>(20).fill(10)]
-/** Only the values count as needed. Headers, receipts, statuses and encryption count as overhead. */
-const NEEDED_BYTES = VALUE_BYTES * BURSTS.reduce((sum, count) => sum + count)
+const COMPRESSED_BYTES = deflateRawSync(randomBytes(VALUE_BYTES / 2).toString('hex'), { level: 1 }).length
+/** Only the compressed values count as needed. Headers, receipts, statuses and encryption count as overhead. */
+const NEEDED_BYTES = COMPRESSED_BYTES * BURSTS.reduce((sum, count) => sum + count)
+/** Each of three peers sends its first replies uncompressed, until they have shown that the line is slow. */
+const UNCOMPRESSED_BYTES = 3 * 256_000
 const DEDUP_WINDOW_MS = 20_000
 const [PRUNING, FULL, SLOW] = [[0, 1], 2, 3]
 
@@ -60,7 +64,7 @@ async function expectLittleOverhead(name: string, mbit: number, download: () => 
   const ratio = line.receivedBytes / NEEDED_BYTES
   process.stderr.write(`${name} at ${mbit} Mbit/s: ${ratio.toFixed(2)} times the needed bytes in ${seconds} s\n`)
   expect.soft(ratio, name).toBeGreaterThan(1)
-  expect.soft(ratio, name).toBeLessThanOrEqual(1.3)
+  expect.soft(ratio, name).toBeLessThanOrEqual(1.3 + UNCOMPRESSED_BYTES / NEEDED_BYTES)
 }
 
 beforeAll(async () => {
@@ -88,7 +92,7 @@ afterAll(async () => {
 })
 
 test.each(SPEEDS_MBIT)(
-  'T6: catch-up at %i Mbit/s downloads at most 30 per cent more than the payload',
+  'T6: catch-up at %i Mbit/s downloads at most 30 per cent more than the compressed payload',
   async (mbit) => {
     await expectLittleOverhead('catch-up', mbit, async () => {
       await startEmpty()
@@ -113,7 +117,7 @@ describe('after two voters have pruned their blocks', () => {
   })
 
   test.each(SPEEDS_MBIT)(
-    'T6: a snapshot and a backfill at %i Mbit/s each download at most 30 per cent more than the payload',
+    'T6: a snapshot and a backfill at %i Mbit/s each download at most 30 per cent more than the compressed payload',
     async (mbit) => {
       await processes.stop(FULL)
       await expectLittleOverhead('snapshot', mbit, async () => {
