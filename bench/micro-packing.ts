@@ -1,7 +1,7 @@
 import { nativeSuite } from '../src/base/crypto/native.js'
 import { Payloads } from '../src/base/payloads.js'
-import { Deflater, unpackFrame } from '../src/protocol/codec/deflation.js'
 import { encodeFrame } from '../src/protocol/codec/frame.js'
+import { Deflater, unpackFrame } from '../src/replica/common/deflation.js'
 import { restoreData } from '../src/replica/ordering/flow/spreading/erasure-code.js'
 import { cutFrame, isPieceAt } from '../src/replica/ordering/flow/spreading/pieces.js'
 import type { Measure } from './measure.js'

@@ -1,10 +1,10 @@
 import { Random } from '../base/random.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.js'
-import { unpackFrame } from '../protocol/codec/deflation.js'
 import { encodeFrame, type Frame } from '../protocol/codec/frame.js'
 import type { CodecContext } from '../protocol/codec/transaction.js'
 import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../protocol/ports.js'
 import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../protocol/types/index.js'
+import { unpackFrame } from '../replica/common/deflation.js'
 import type { ViewSchedule } from '../replica/index.js'
 import type { Actor, MakeActor, Tools } from './actor.js'
 

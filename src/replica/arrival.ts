@@ -1,8 +1,8 @@
 import type { CarriedMessage } from '../protocol/codec/consensus.js'
-import type { Unpacked } from '../protocol/codec/deflation.js'
 import type { Frame } from '../protocol/codec/frame.js'
 import type { TrafficClass } from '../protocol/ports.js'
 import type { Digest, ReplicaId } from '../protocol/types/index.js'
+import type { Unpacked } from './common/deflation.js'
 import type { FrameClass } from './options.js'
 import type { Restored } from './ordering/index.js'
 

@@ -1,10 +1,10 @@
 import { toHex } from '../base/bytes.js'
 import { nativeSuite } from '../base/crypto/native.js'
 import { decodeEnvelope } from '../protocol/codec/consensus.js'
-import { unpackFrame } from '../protocol/codec/deflation.js'
 import type { Frame } from '../protocol/codec/frame.js'
 import { decodeWire, wire } from '../protocol/codec/wire.js'
 import type { Certificate, Message } from '../protocol/types/index.js'
+import { unpackFrame } from '../replica/common/deflation.js'
 
 const { sha256 } = nativeSuite
 const CODEC = { networkId: new Uint8Array(32), sha256 }

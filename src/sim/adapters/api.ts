@@ -46,7 +46,14 @@ export function simApi(running: Running, runtime: Runtime): (request: SimRequest
   const route = (method: string) => (url: string, _options: object, handler: Handler) =>
     routes.push({ method, pattern: new RegExp(`^${url.replace(/:(\w+)/g, '(?<$1>[^/]+)')}$`), handler })
   const app = { get: route('GET'), post: route('POST'), addContentTypeParser() {} }
-  const modules = { replica, ledger, context, runtime, gate, nextTurn: () => process.delay(1) } as unknown as RouteModules
+  const modules = {
+    replica,
+    ledger,
+    context,
+    runtime,
+    gate,
+    nextTurn: () => process.delay(1),
+  } as unknown as RouteModules
   transactionRoutes(app as unknown as FastifyInstance, modules)
   readRoutes(app as unknown as FastifyInstance, modules)
   app.get('/v1/status', {}, async () => {

@@ -2,7 +2,6 @@ import type { Random } from '../../base/random.js'
 import { quorumOf } from '../../consensus/index.js'
 import { SPREADING_STRATEGIES, type Strategy } from '../adversary/strategies.js'
 import type { Fault, Round } from '../faults/fault.js'
-import type { Plan } from './plan.js'
 
 /** Share of the histories with limited links in which one member uploads, and of those in which a liar takes part. */
 const UPLOADS_CHANCE = 0.6
@@ -18,11 +17,19 @@ const UPLOAD_MS = 12_000
 /** An upload begins this long before the round's first fault, which then strikes while batches are spread, in ms. */
 const LEAD_MS = [2_000, 5_000, 8_000] as const
 
+/** The parts of a plan that uploads depend on. */
+interface History {
+  readonly n: number
+  readonly rounds: readonly Round[]
+  readonly lines?: readonly unknown[]
+  readonly adversaries?: readonly { readonly strategy: Strategy }[]
+}
+
 const isAboutSpreading = (strategy: Strategy | undefined): boolean =>
   SPREADING_STRATEGIES.some((one) => one === strategy)
 
 /** Returns whether a history gets uploads that make a member compress and spread its batches (rules L9 and L11). */
-export const drawsUploads = ({ n, lines, adversaries }: Plan, random: Random): boolean =>
+export const drawsUploads = ({ n, lines, adversaries }: History, random: Random): boolean =>
   quorumOf(n).f > 0 &&
   (isAboutSpreading(adversaries?.[0]?.strategy) || (lines !== undefined && random.chance(UPLOADS_CHANCE)))
 
@@ -31,7 +38,7 @@ export const drawLiar = (random: Random): Strategy | undefined =>
   random.chance(LIAR_CHANCE) ? random.pick(SPREADING_STRATEGIES) : undefined
 
 /** Makes one member at a time fill its uplink, sometimes in a network that is only partly upgraded. */
-export function withUploads(plan: Plan, random: Random): Plan {
+export function withUploads<Plan extends History>(plan: Plan, random: Random): Plan {
   const first = random.below(plan.n)
   // After a failure, an author does not spread for a minute. So the members take turns.
   const rounds = plan.rounds.map((round, i) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { unpackFrame } from '../../../src/protocol/codec/deflation.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
+import { unpackFrame } from '../../../src/replica/common/deflation.js'
 import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
 import { Uplink } from '../../../src/replica/ordering/flow/uplink.js'
 import { IN_TRANSIT_MS_MAX } from '../../../src/replica/ordering/timing.js'

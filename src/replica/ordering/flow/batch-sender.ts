@@ -1,7 +1,7 @@
 import { assert } from '../../../base/assert.js'
-import { Deflater } from '../../../protocol/codec/deflation.js'
 import { encodeFrame } from '../../../protocol/codec/frame.js'
 import type { Batch, ReplicaId } from '../../../protocol/types/index.js'
+import { Deflater } from '../../common/deflation.js'
 import { sendEncoded, sendFrame } from '../../common/send-frame.js'
 import type { SendingMode } from '../../common/status-types.js'
 import type { Dependencies } from '../dependencies.js'
