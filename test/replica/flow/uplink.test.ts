@@ -4,7 +4,7 @@ import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { unpackFrame } from '../../../src/replica/common/deflation.js'
 import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
 import { Uplink } from '../../../src/replica/ordering/flow/uplink.js'
-import { IN_TRANSIT_MS_MAX } from '../../../src/replica/ordering/timing.js'
+import { BASE_DELAY_VALID_MS, IN_TRANSIT_MS_MAX, UNFILLED_WINDOW_MS } from '../../../src/replica/ordering/timing.js'
 import { transportMs, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.js'
 
 const PEERS = [1, 2, 3]
@@ -338,6 +338,24 @@ describe("L11: another author's pieces", () => {
     line.saturate(100)
     line.saturate(3_000, { pieceBytes: 5_000 })
     expect([line.pieceBytes, line.uplink.forwards]).toEqual([0, false])
+  })
+
+  it('do not hold up the lane before a probe if their acknowledgements are lost', () => {
+    const line = new Line({ oneWayMs: 100 })
+    line.saturate(4_000)
+    line.saturate(1_000, { sends: false })
+    line.uplink.unblocked()
+    line.nowMs += UNFILLED_WINDOW_MS
+    const batch = line.publish(0.6 * line.uplink.windowBytes)
+    line.nowMs += BASE_DELAY_VALID_MS
+    line.unpacking = PEERS
+    line.uplink.forwardPiece(pieceOf(4_000))
+    expect(line.pieceBytes).toBeGreaterThan(0)
+    // The unused window is halved, so the lane must wait for its batch.
+    line.uplink.check()
+    expect(line.uplink.room(Infinity)).toBe(0)
+    line.uplink.finalized(batch.number)
+    expect(line.uplink.room(Infinity)).toBeGreaterThan(0)
   })
 
   it('are not forwarded if one would block the line', () => {
