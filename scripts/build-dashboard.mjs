@@ -10,7 +10,6 @@ import { leanCurves } from './lean-curves.mjs'
 import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { pureDoors } from './pure-doors.mjs'
-import { withoutLookups } from './without-lookups.mjs'
 
 // With any other value, Vite builds for development, and the files get other hashes.
 process.env.NODE_ENV = 'production'
@@ -149,7 +148,6 @@ const common = {
     withoutLong,
     leanCurves,
     leanProtobuf,
-    withoutLookups,
     withoutDevices,
     withoutChannels,
     withoutQuorums,

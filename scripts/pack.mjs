@@ -15,7 +15,6 @@ import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { pureDoors } from './pure-doors.mjs'
 import { sbomText } from './sbom.mjs'
-import { withoutLookups } from './without-lookups.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const compiled = join(root, 'dist/src')
@@ -134,7 +133,6 @@ async function client() {
     leanCurves,
     leanProtobuf,
     withoutBulkProofs,
-    withoutLookups,
     withoutNodeShortcuts,
     withoutRecordParsers,
     await onlyErrorsOf(draft),

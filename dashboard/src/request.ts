@@ -2,6 +2,7 @@ import { LightClient } from '../../src/client/light-client.js'
 import type { NodeStatus } from '../../src/node/api/responses.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
+import { allowingStale } from '../../src/protocol/codec/stale-header.js'
 import { BASE, dropSecret, READER, type Reader } from './session.js'
 
 /** How long a read's signature and the measured clock offset stay valid, in ms. */
@@ -59,6 +60,8 @@ async function sendAs(reader: Reader, path: string, init: RequestInit = {}): Pro
   return send(path, { ...init, headers })
 }
 
+const READS_STATE = /^\/v1\/(entries|query|state)\b/
+
 const isUnauthorized = (error: unknown): boolean => (error as { readonly code?: unknown }).code === 'api/unauthorized'
 
 /**
@@ -68,7 +71,7 @@ const isUnauthorized = (error: unknown): boolean => (error as { readonly code?: 
 export async function refusalOf(reader: Reader): Promise<string | undefined> {
   known = undefined
   try {
-    await sendAs(reader, '/v1/entries?prefix=identity/&limit=1')
+    await sendAs(reader, allowingStale('/v1/entries?prefix=identity/&limit=1'))
     return undefined
   } catch (error) {
     if (!isUnauthorized(error)) throw error
@@ -80,7 +83,9 @@ export async function refusalOf(reader: Reader): Promise<string | undefined> {
  * Sends a request on behalf of the signed-in user. If the replica no longer accepts the user, the tab signs out.
  * @throws Error with the problem that the replica reports, and its `code`
  */
-export async function request(path: string, init: RequestInit = {}): Promise<Response> {
+export async function request(wanted: string, init: RequestInit = {}): Promise<Response> {
+  // An operator needs the dashboard most while the replica is behind, and every page then says so.
+  const path = READS_STATE.test(wanted) ? allowingStale(wanted) : wanted
   if (READER === undefined || path === '/v1/status') return send(path, init)
   try {
     return await sendAs(READER, path, init)

@@ -26,6 +26,7 @@ interface NodeModules {
     getDefaultResultOrder(): string
   }
   readonly 'node:fs': { readFileSync(path: string): Uint8Array }
+  readonly 'node:http': { readonly globalAgent: { readonly options?: { readonly proxyEnv?: unknown } } }
   readonly 'node:module': {
     createRequire(url: string): { resolve(name: string): string }
     readonly SourceMap: new (map: object) => { findEntry(line: number, column: number): SourceMapEntry }

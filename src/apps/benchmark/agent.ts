@@ -12,6 +12,7 @@ import { EtalonError } from '../../base/errors.js'
 import { RELEASE } from '../../base/release.js'
 import { CoreClient } from '../../client/index.js'
 import { askReplica } from '../../client/transport/ask.js'
+import { dial } from '../../client/transport/dial.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import { forkReplica } from '../../node/cluster/fork-replica.js'
 import { type Admission, admitObservers } from '../../node/cluster/local-observers.js'
@@ -267,7 +268,7 @@ export class Agent {
   }
 
   async counters(url: string): Promise<Counters> {
-    const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
+    const response = await dial(`${url}/metrics`, { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
     const lines = (await response.text()).split('\n')
     const counter = (name: string): number => Number(lines.find((it) => it.startsWith(`${name} `))?.split(' ')[1] ?? 0)
     return { bytesSent: counter('etalon_bytes_total{kind="sent"}'), transactions: counter('etalon_transactions_total') }

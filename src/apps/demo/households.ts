@@ -2,6 +2,7 @@ import { createPrivateKey, sign } from 'node:crypto'
 import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { DAY_MS } from '../../base/units.js'
+import { dial } from '../../client/transport/dial.js'
 import { replaceFile } from '../../platform/replace-file.js'
 import { approveType, enroll } from './enrollment.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
@@ -96,8 +97,8 @@ export async function saveSeries(gateway: string, [first]: readonly Household[],
   return true
 }
 
-export async function callDemoGateway(url: string, request?: RequestInit): Promise<string> {
-  const answer = await fetch(url, request)
+export async function callDemoGateway(url: string, request: RequestInit = {}): Promise<string> {
+  const answer = await dial(url, request)
   const text = await answer.text()
   if (answer.ok) return text
   const { code, detail } = JSON.parse(text) as { readonly code: string; readonly detail: string }

@@ -5,9 +5,11 @@ import { setTimeout } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { Random } from '../../base/random.js'
 import { CoreClient, type Identity, type VerifiedReceipt } from '../../client/index.js'
+import { askReplica } from '../../client/transport/ask.js'
 import type { Entries } from '../../node/api/responses.js'
 import type { LocalCluster } from '../../node/cluster/local-cluster.js'
 import { createSigner } from '../../node/keys/signer.js'
+import { allowingStale } from '../../protocol/codec/stale-header.js'
 import { dispensersScene } from './dispensers.js'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
 import { fuelScene } from './fuel.js'
@@ -123,8 +125,9 @@ export class DemoWorld {
   async #hasEntry(prefix: string): Promise<boolean> {
     const [first] = this.#cluster.running()
     const headers = first === undefined ? {} : { authorization: `Bearer ${this.#cluster.token(first.organization)}` }
-    const response = await fetch(`${first?.url}/v1/entries?limit=1&prefix=${encodeURIComponent(prefix)}`, { headers })
-    return ((await response.json()) as Entries).entries.length > 0
+    // A replica that has just started counts as cut off, but its own entries show what an earlier run has played.
+    const path = allowingStale(`/v1/entries?limit=1&prefix=${encodeURIComponent(prefix)}`)
+    return ((await askReplica(`${first?.url}`, path, { headers })) as Entries).entries.length > 0
   }
 
   #stage(scene: string): Stage {

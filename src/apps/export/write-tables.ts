@@ -25,7 +25,7 @@ export async function addToTables(
   say: Say,
   onProgress: Say,
 ): Promise<{ readonly manifest: Manifest; readonly added: number }> {
-  const folder = new TableFolder(out, { network, fileFormat: format, from: from ?? Math.min(oldest, to) })
+  const folder = new TableFolder(out, { network, fileFormat: format, from: from ?? 1 })
   const before = folder.manifest
   const next = before.to + 1
   try {
@@ -35,11 +35,11 @@ export async function addToTables(
     if (before.fillingFrom !== undefined)
       say(`filling the new tables for the blocks ${before.fillingFrom} to ${before.to}`)
     await folder.fill((height) => onProgress(`  filling block ${height} of ${before.to}`))
-    if (doubt !== undefined && from === undefined && next === before.from) throw doubt
     const isBelowGap = older.some((range) => range.from <= next && to <= range.to)
     if (next < oldest && next <= to && !isBelowGap) {
       const message = `the export needs block ${next}, but the blocks below ${oldest} are pruned`
-      const remedy = 'Read a replica or a data folder that keeps all blocks, or export the rest to a new folder.'
+      const skip = `${next === before.from ? 'pass' : 'export the rest to a new folder with'} --from ${oldest}`
+      const remedy = `Read a replica or a data folder that keeps all blocks. For tables that lack all earlier events, ${skip}.`
       throw doubt ?? new EtalonError('block/pruned', message, { remedy })
     }
     if (from === undefined && before.from > 1) {

@@ -43,8 +43,8 @@ export async function compare(
 /** Returns the final height of a replica, or `undefined` if it does not answer. */
 export async function finalizedHeight(url: string): Promise<Height | undefined> {
   try {
-    const response = await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(TIMEOUT_MS) })
-    return ((await response.json()) as NodeStatus).finalized
+    const status = await askReplica(url, '/v1/status', { signal: AbortSignal.timeout(TIMEOUT_MS) })
+    return (status as NodeStatus).finalized
   } catch {
     return undefined
   }

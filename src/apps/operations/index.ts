@@ -36,6 +36,7 @@ export {
 } from './recovery/statement.js'
 export {
   areHealthy,
+  failureText,
   healthOf,
   isHealthy,
   type Row,

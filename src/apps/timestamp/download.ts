@@ -1,3 +1,6 @@
+import { fetchOnce } from '../../client/transport/dial.js'
+import { NotSent } from '../../client/transport/dial-errors.js'
+
 /**
  * Timeout for fetching an authority's response, or a certificate or revocation list named in its token, including
  * redirects.
@@ -56,7 +59,8 @@ export async function download(address: string, post?: Post): Promise<Buffer> {
 }
 
 function send(url: URL, request: RequestInit): Promise<Response> {
-  return fetch(url, { ...request, redirect: 'manual' }).catch((error: Error) => {
+  return fetchOnce(url.href, request).catch((thrown: Error) => {
+    const error = thrown instanceof NotSent ? (thrown.cause as Error) : thrown
     throw error.cause instanceof Error && error.cause.message !== '' ? error.cause : error
   })
 }

@@ -25,7 +25,7 @@ const verify = checking('verify')
 
 const declared = reading('export')
   .enablePositionalOptions()
-  .option('--from <height>', 'first block (default: the oldest one kept)')
+  .option('--from <height>', 'first block (default: the oldest one kept, or block 1 for new tables)')
   .option('--to <height>', 'last block (default: the newest final one)')
   .option('--out <file>', 'file to write, or folder with --format (required)')
   .option('--format <format>', 'write tables as parquet or csv, resuming any earlier export in the folder')

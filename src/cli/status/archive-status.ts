@@ -5,6 +5,7 @@ import { timeText } from '../../base/time-text.js'
 import { queryWith } from '../../client/transport/ask.js'
 import { TokenWithheld } from '../../client/transport/bearer-token.js'
 import type { QueryResult } from '../../node/api/responses.js'
+import { allowingStale } from '../../protocol/codec/stale-header.js'
 import type { NetworkOptions } from '../command.js'
 import { askingAs } from '../connect/read-access.js'
 import { errorDocument } from '../output.js'
@@ -38,7 +39,7 @@ export async function archivesOf(
     const endMs = performance.now() + LISTING_MS_MAX
     const archives = await listArchives(async (name, args) => {
       if (performance.now() > endMs) throw new EtalonError('client/unreachable', `${best.url} is too slow`)
-      return ((await ask(best.url, `/v1/query/pki/${name}`, queryWith(args))) as QueryResult).value
+      return ((await ask(best.url, allowingStale(`/v1/query/pki/${name}`), queryWith(args))) as QueryResult).value
     }, Date.now())
     // Format inside the `try`, so that a malformed record cannot fail the command.
     return { archives, lines: archiveLines(archives) }

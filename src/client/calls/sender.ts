@@ -35,7 +35,7 @@ export type Delivery =
 export interface SenderModules {
   encode(args: object): Promise<EncodedTransaction>
   /** One function per replica that opens a channel to it, in order of preference. */
-  readonly replicas: readonly (() => Promise<Pick<Channel, 'submit' | 'close'>>)[]
+  readonly replicas: readonly (() => Promise<Pick<Channel, 'submit' | 'close'> & { readonly inFlightMax?: number }>)[]
   /**
    * Asks the other replicas about a transaction that one has rejected, by submitting it like
    * `EtalonClient.submitEncoded`.
@@ -79,6 +79,8 @@ export class Sender {
    */
   #threshold = IN_FLIGHT_MAX
   #inFlight = 0
+  /** The limit of the current channel. */
+  #inFlightMax = IN_FLIGHT_MAX
   #finals = 0
   /**
    * The number of times that the window has been reduced. Each call notes it when it is sent, so that a burst of
@@ -124,7 +126,7 @@ export class Sender {
   }
 
   #admit(): void {
-    while (this.#waiting.length > 0 && this.#inFlight < Math.floor(this.#window)) {
+    while (this.#waiting.length > 0 && this.#inFlight < Math.min(Math.floor(this.#window), this.#inFlightMax)) {
       this.#inFlight += 1
       this.#waiting.shift()?.()
     }
@@ -140,6 +142,7 @@ export class Sender {
       const connecting = this.#connect()
       const channel = await connecting
       if (stopping.aborted) break
+      this.#inFlightMax = channel?.inFlightMax ?? IN_FLIGHT_MAX
       const round = this.#round
       this.#watch(connecting)
       let answer = await channel?.submit(transaction)

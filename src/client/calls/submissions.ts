@@ -6,7 +6,14 @@ import type { Digest } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
 import type { Blocks } from '../reads/blocks.js'
 import { unproven } from '../reads/state-answer.js'
-import { confirmedRefusal, type FailedAttempt, mayHaveArrived, type Round, wasAnswered } from '../transport/attempts.js'
+import {
+  causesNote,
+  confirmedRefusal,
+  type FailedAttempt,
+  mayHaveArrived,
+  type Round,
+  wasAnswered,
+} from '../transport/attempts.js'
 import { busyMs, waitToRetry } from '../transport/busy-retry.js'
 import { gather } from '../transport/gather.js'
 import { type Requests, readJson } from '../transport/requests.js'
@@ -113,8 +120,9 @@ export class Submissions {
     if (!mayBeKept) throw error
     const refusal = attempts.findLast((attempt) => wasAnswered(attempt) && !mayHaveArrived(attempt))
     const reason = refusal && `${refusal.url} refused it (${refusal.error.code}: ${refusal.error.message})`
-    // A token's replica may be the only one that fails, which the network's status does not show.
-    const own = this.#hasToken && error.code === 'client/unreachable' ? `; ${error.message}` : ''
+    // The network's status shows neither a failing proxy, nor that a token's replica is the only one that fails.
+    const isLocal = error.code === 'client/unexpected-answer' || (this.#hasToken && error.code === 'client/unreachable')
+    const own = isLocal ? `; ${error.message}` : causesNote(attempts)
     throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()) + own, error, refusal?.error.code)
   }
 

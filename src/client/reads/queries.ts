@@ -1,7 +1,15 @@
 import { EtalonError } from '../../base/errors.js'
+import { allowingStale } from '../../protocol/codec/stale-header.js'
 import type { Height } from '../../protocol/types/index.js'
 import { queryWith } from '../transport/ask.js'
-import { type FailedAttempt, lackedToken, lackedTokenNote, plausiblyLong, staleAttempt } from '../transport/attempts.js'
+import {
+  causesNote,
+  type FailedAttempt,
+  lackedToken,
+  lackedTokenNote,
+  plausiblyLong,
+  staleAttempt,
+} from '../transport/attempts.js'
 import { type Question, type Requests, readJson } from '../transport/requests.js'
 import {
   type Agreement,
@@ -118,13 +126,16 @@ export class Queries {
   }
 
   async #round(
-    read: UnprovenRead,
+    wanted: UnprovenRead,
     terms: ReadTerms,
     earlier: readonly Reply[],
   ): Promise<{ readonly value: Agreement } | Undecided> {
     const requests = this.#requests
     const { least, signal } = terms
     const urls = await requests.ordered()
+    // A stale replica may confirm the answer of a current one.
+    const allowsStale = !terms.rejectStale || urls.length > 1
+    const read = allowsStale ? { ...wanted, pathAt: (height: Height) => allowingStale(wanted.pathAt(height)) } : wanted
     const rule = (): AgreementRule => ({ ...this.#rule(read, terms), urls })
     let replies: readonly Reply[] = []
     const agreement = (more: readonly Reply[] = []): Agreement | undefined =>
@@ -251,5 +262,17 @@ function noAgreement(replies: readonly Reply[], rule: AgreementRule): EtalonErro
   }
   const remedy =
     'Pass the addresses of all voters, and see `etalon status`. To trust one replica, give only its address.'
-  return new EtalonError('client/no-quorum', text, { cause: attempts[0]?.error, ...(trust === 'usual' && { remedy }) })
+  const message = text + causesNote(attempts) + outageNote(attempts, rule)
+  return new EtalonError('client/no-quorum', message, {
+    cause: attempts[0]?.error,
+    ...(trust === 'usual' && { remedy }),
+  })
+}
+
+/** Explains why one outage stops a client with exactly f + 1 addresses, although a client with fewer goes on. */
+function outageNote(attempts: readonly FailedAttempt[], rule: AgreementRule): string {
+  const { trust, urls, witnesses } = rule
+  const down = attempts.filter(({ elsewhere }) => elsewhere).map(({ url }) => url)
+  if (trust !== 'usual' || needsNoWitness(rule) || urls.length !== witnesses || down.length === 0) return ''
+  return `; with exactly f + 1 = ${witnesses} addresses, all must answer, and ${down.join(' and ')} did not`
 }

@@ -1,11 +1,12 @@
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { viewHash } from '../../protocol/codec/block.js'
+import { allowingStale } from '../../protocol/codec/stale-header.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import type { Height, ReplicaId, View } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import type { LightClient } from '../light-client.js'
-import type { FailedAttempt } from '../transport/attempts.js'
+import { causesNote, type FailedAttempt } from '../transport/attempts.js'
 import { gather } from '../transport/gather.js'
 import { type Answer, type Requests, readJson } from '../transport/requests.js'
 import { sharedRounds } from '../transport/shared-rounds.js'
@@ -59,7 +60,10 @@ export class QuorumReads {
     if ('value' in round) return round.value
     const errors = round.attempts.map(({ error }) => error)
     const refusal = errors.find(({ code }) => code === 'api/unauthorized')
-    throw refusal ?? new EtalonError('client/no-quorum', round.shortfall, { cause: errors.at(-1) })
+    throw (
+      refusal ??
+      new EtalonError('client/no-quorum', round.shortfall + causesNote(round.attempts), { cause: errors.at(-1) })
+    )
   }
 
   async #round(key: string): Promise<{ readonly value: QuorumState } | Shortfall> {
@@ -79,7 +83,8 @@ export class QuorumReads {
       // does not count.
       throw new UnknownView()
     }
-    const path = `/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`
+    // A quorum's newest answer is current, even if some of its members are stale.
+    const path = allowingStale(`/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`)
     const { votes } = quorumOf(view.replicas.length)
     // Refresh the view in parallel with the read, to save a round trip. The answers only count if the view turns out to
     // be current.

@@ -1,5 +1,6 @@
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
+import { allowingStale } from '../../protocol/codec/stale-header.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import { viewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Height } from '../../protocol/types/index.js'
@@ -8,6 +9,7 @@ import { type Abandonment, cancelled } from '../calls/time-limit.js'
 import type { LightClient } from '../light-client.js'
 import type { FailedAttempt } from '../transport/attempts.js'
 import { type Patience, type Requests, readJson } from '../transport/requests.js'
+import { staleError } from '../transport/stale.js'
 import { atLeast, fileAnswer, readStateAnswer, type VerifiedState } from './state-answer.js'
 import type { StateFile } from './state-file.js'
 
@@ -41,15 +43,17 @@ const statePath = (key: string, least: Height): string => withMinHeight(`/v1/sta
 /** Reads the newest state from the first replica that proves it. @throws EtalonError `read/behind` */
 async function readNewest<T>(requests: Requests, key: string, terms: ReadTerms, read: (text: string) => T): Promise<T> {
   const { least, rejectStale, signal } = terms
-  const path = statePath(key, least)
+  const path = rejectStale ? statePath(key, least) : allowingStale(statePath(key, least))
   const round = await requests.whileBusy(() => requests.askAll(path, { rejectStale, signal }, read), terms)
   if ('value' in round) return round.value
   throw (rejectStale && behindError(round.attempts)) || requests.errorOf(round.attempts)
 }
 
 /** Returns the error of a stale replica, which says more than the failures of the others. */
-export const behindError = (attempts: readonly FailedAttempt[]): EtalonError | undefined =>
-  attempts.find(({ error, stale }) => stale !== undefined && error.code === 'read/behind')?.error
+export function behindError(attempts: readonly FailedAttempt[]): EtalonError | undefined {
+  const { url, stale } = attempts.find((it) => it.stale !== undefined && it.error.code === 'read/behind') ?? {}
+  return url === undefined || stale === undefined ? undefined : staleError(url, stale)
+}
 
 export function readState(
   requests: Requests,

@@ -2,8 +2,10 @@ import { EtalonError } from '../../base/errors.js'
 import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
 import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import type { FailedAttempt } from './attempts.js'
-import { fetchReplica, resolvedFirst, shownAddress } from './connections.js'
+import { errorOf, type FailedAttempt } from './attempts.js'
+import { resolvedFirst } from './connections.js'
+import { dial } from './dial.js'
+import { dialError } from './dial-errors.js'
 import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from './response-text.js'
 import { staleError } from './stale.js'
 
@@ -41,6 +43,8 @@ export async function askReplica(
   throw EtalonError.reported(code, detail, typeof remedy === 'string' ? remedy : 'See docs/reference/errors.md.')
 }
 
+const NO_REPLICA: readonly string[] = ['client/unreachable', 'client/unexpected-answer']
+
 /** Tries the addresses in turn until a replica can be reached. */
 export async function askFirst<T>(urls: readonly string[], ask: (url: string) => Promise<T>) {
   const attempts: FailedAttempt[] = []
@@ -48,22 +52,22 @@ export async function askFirst<T>(urls: readonly string[], ask: (url: string) =>
     try {
       return { url, answer: await ask(url) }
     } catch (error) {
-      if (!(error instanceof EtalonError && error.code === 'client/unreachable')) throw error
+      if (!(error instanceof EtalonError && NO_REPLICA.includes(error.code))) throw error
       attempts.push({ url, error, elsewhere: true })
     }
   }
-  throw attempts.at(-1)?.error
+  throw errorOf(attempts)
 }
 
 async function answerOf(url: string, path: string, init: RequestInit) {
   try {
-    const response = await fetchReplica(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
+    const response = await dial(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
     const { ok, status, headers } = response
     const text = await responseText(response, MAY_BE_LONG.test(path) ? LONG_RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX)
     return { ok, status, text, stale: headers.get(STALE_HEADER) }
   } catch (cause) {
     if (cause instanceof ResponseTooLong) throw unexpected(`${url}: ${cause.message}`)
-    throw new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
+    throw dialError(url, cause)
   }
 }
 

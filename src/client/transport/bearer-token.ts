@@ -61,13 +61,10 @@ export class BearerToken {
     return this.urls.includes(url) ? { authorization: `Bearer ${this.#secret}` } : {}
   }
 
-  /**
-   * Adds the token to a request, if this address may receive it. Such a request follows no redirect, because `fetch`
-   * would take the token to any path of the same origin, which may lead to another organization's replica.
-   */
+  /** Adds the token to a request, if this address may receive it. */
   attach<Init extends RequestInit>(url: string, init: Init): Init {
     if (!this.urls.includes(url)) return init
-    return { ...init, headers: { ...init.headers, ...this.headersFor(url) }, redirect: 'manual' }
+    return { ...init, headers: { ...init.headers, ...this.headersFor(url) } }
   }
 }
 

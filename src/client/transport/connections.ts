@@ -2,34 +2,50 @@ import { nodeProcess } from '../../base/node-process.js'
 import { inForeground, names } from '../../net/names.js'
 
 /**
- * In Node, host names are resolved through `names`, so that one hanging DNS lookup does not delay the others. Browsers
- * do their own lookups.
+ * Chooses the undici dispatcher through which Node connects. Host names are resolved through `names` where possible, so
+ * that one hanging DNS lookup does not delay the others. Browsers do all this themselves.
  */
 
+export interface DispatchOptions {
+  readonly origin: string
+  readonly path: string
+  readonly upgrade?: string | undefined
+  readonly [option: string]: unknown
+}
+
+interface Controller {
+  abort(reason: Error): void
+}
+
+type ResponseHeaders = Readonly<Record<string, string | undefined>>
+
+export interface DispatchHandler {
+  onRequestStart?(controller: Controller): void
+  onRequestUpgrade?(controller: Controller, status: number, headers: ResponseHeaders, socket: { destroy(): void }): void
+  onResponseStart?(controller: Controller, status: number, headers: ResponseHeaders): void
+  onResponseError?(controller: Controller, error: Error): void
+}
+
 interface Dispatcher {
-  dispatch(options: object, handler: unknown): unknown
+  dispatch(options: DispatchOptions, handler: DispatchHandler): unknown
   readonly constructor: new (options?: object) => Dispatcher
 }
 
-/**
- * Caches the replacement for each global `fetch` dispatcher, or `undefined` if that dispatcher is customized and must
- * be kept.
- */
+/** Caches the replacement for each global dispatcher, or `undefined` if that one is customized and must be kept. */
 const replacements = new WeakMap<Dispatcher, Dispatcher | undefined>()
-
-export const socketOptions = (): object => names.socketOptions()
 
 /**
  * Returns a URL's DNS name. Returns `undefined` in a browser, or if the URL is invalid or its host is `localhost` or an
  * IP address.
  */
-function nameOf(url: string): string | undefined {
+export function nameOf(url: string): string | undefined {
   if (nodeProcess === undefined || !URL.canParse(url)) return undefined
   const { hostname } = new URL(url)
   return /^(localhost|[\d.]*|\[.*)$/.test(hostname) ? undefined : hostname
 }
 
 function globalDispatcher(): Dispatcher | undefined {
+  if (nodeProcess === undefined) return undefined
   // Accessing `Response` makes Node load its `fetch` implementation, which creates the global dispatcher.
   void Response.name
   return Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.2'))
@@ -39,16 +55,34 @@ function globalDispatcher(): Dispatcher | undefined {
  * Returns a dispatcher that uses our DNS resolver. Returns `undefined` if there is no global undici agent, as in a
  * browser, or if the application has configured its own, for example with a proxy or a certificate.
  */
-function dispatcher(): Dispatcher | undefined {
+function resolvingDispatcher(): Dispatcher | undefined {
   const global = globalDispatcher()
   if (global?.constructor.name !== 'Agent') return undefined
   if (!replacements.has(global))
-    replacements.set(global, isDefault(global) ? new global.constructor({ connect: socketOptions() }) : undefined)
+    replacements.set(global, isDefault(global) ? new global.constructor({ connect: names.socketOptions() }) : undefined)
   return replacements.get(global)
 }
 
-/** Returns whether `fetch` has a proxy or other settings of its own, which a plain socket would ignore. */
-export const hasCustomDispatcher = (): boolean => dispatcher() === undefined
+/**
+ * Returns a dispatcher with the proxies of NODE_USE_ENV_PROXY that always opens a tunnel, or `undefined` if `fetch` has
+ * other settings. Node's own gives a plain `http` request to the proxy itself, which then drops a WebSocket's upgrade.
+ */
+function tunnellingDispatcher(): Dispatcher | undefined {
+  const global = globalDispatcher()
+  if (global?.constructor.name !== 'EnvHttpProxyAgent') return undefined
+  if (nodeProcess?.getBuiltinModule('node:http').globalAgent.options?.proxyEnv !== nodeProcess?.env) return undefined
+  if (!replacements.has(global)) replacements.set(global, new global.constructor({ proxyTunnel: true }))
+  return replacements.get(global)
+}
+
+/** Returns the dispatcher for a request, which has the settings of `fetch`. Returns `undefined` outside Node. */
+export function dispatcherFor({
+  origin,
+  upgrade,
+}: Pick<DispatchOptions, 'origin' | 'upgrade'>): Dispatcher | undefined {
+  const resolving = nameOf(origin) === undefined ? undefined : resolvingDispatcher()
+  return resolving ?? (upgrade === undefined ? undefined : tunnellingDispatcher()) ?? globalDispatcher()
+}
 
 /**
  * Returns whether an undici agent has default settings. They are stored under symbol keys. If those cannot be found,
@@ -64,25 +98,10 @@ function isDefault(agent: Dispatcher): boolean {
   return agent.dispatch === fresh.dispatch && ['options', 'factory'].every(isUnchanged)
 }
 
-/**
- * Disables the five-minute header timeout of Node's `fetch`, because a measuring program may run for ten minutes. The
- * caller's signal limits the wait instead.
- */
-const withoutTimeout = (inner: Dispatcher | undefined): Pick<Dispatcher, 'dispatch'> | undefined =>
-  inner && { dispatch: (options, handler) => inner.dispatch({ ...options, headersTimeout: 0 }, handler) }
-
-/** Calls the global `fetch` for a replica's URL, with etalon's own DNS resolver where possible. */
-export function fetchReplica(url: string, init: RequestInit): Promise<Response> {
-  const own = nameOf(url) === undefined ? undefined : dispatcher()
-  const chosen = url.includes('/v1/attestations/') ? withoutTimeout(own ?? globalDispatcher()) : own
-  const response = fetch(url, chosen === undefined ? init : ({ ...init, dispatcher: chosen } as object))
-  return own === undefined ? response : inForeground(response)
-}
-
 /** Moves URLs whose host names do not resolve to the end of the list. New names are looked up in parallel. */
 export async function resolvedFirst(urls: readonly string[]): Promise<readonly string[]> {
   const hosts = urls.map(nameOf)
-  if (urls.length < 2 || hosts.every((name) => name === undefined) || dispatcher() === undefined) return urls
+  if (urls.length < 2 || hosts.every((name) => name === undefined) || resolvingDispatcher() === undefined) return urls
   const resolves = await inForeground(Promise.all(hosts.map((name) => name === undefined || names.hasAddresses(name))))
   return [...urls.filter((_, i) => resolves[i]), ...urls.filter((_, i) => !resolves[i])]
 }

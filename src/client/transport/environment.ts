@@ -1,6 +1,6 @@
 import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-import { fetchReplica } from './connections.js'
+import { dial } from './dial.js'
 import { RESPONSE_BYTES_MAX, responseText } from './response-text.js'
 import type { StaleMark } from './stale.js'
 
@@ -16,7 +16,7 @@ export interface ClientClock {
 
 /** The platform services that a client uses. */
 export interface Environment {
-  /** Replaces the global `fetch`, for example to use a proxy or a client certificate. */
+  /** Replaces the global `fetch`, for example to use a proxy or a client certificate. It must not follow redirects. */
   readonly fetch?: (url: string, init: RequestInit) => Promise<Response>
   /** Replaces the system clocks and timers, for simulations. */
   readonly clock?: ClientClock
@@ -42,10 +42,10 @@ export const pause = (clock: ClientClock, ms: number): Promise<void> =>
 
 /**
  * Sends a request and reads its whole answer. Rejects after the timeout, or when the signal of `init` aborts.
- * @throws ResponseTooLong
+ * @throws ResponseTooLong, and the errors of `dial`
  */
 export async function fetchText(
-  { clock = machineClock, fetch: send = fetchReplica }: Environment,
+  { clock = machineClock, fetch: send }: Environment,
   url: string,
   init: RequestInit,
   timeoutMs: number,
@@ -57,7 +57,7 @@ export async function fetchText(
   const cancel = clock.after(timeoutMs, abort)
   init.signal?.addEventListener('abort', abort)
   try {
-    const response = await send(url, { ...init, signal: request.signal })
+    const response = await dial(url, { ...init, signal: request.signal }, send)
     // A replacement for `fetch` may return no headers.
     const stale = response.headers?.get(STALE_HEADER) ?? undefined
     const staleCode = response.headers?.get(STALE_CODE_HEADER) ?? undefined

@@ -1,13 +1,14 @@
 import { type CryptoSuite, defaultSuite } from '../../base/crypto/index.js'
 import type { EtalonError } from '../../base/errors.js'
-import { USER_AGENT_HEADER } from '../../base/release.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import type { LightClient } from '../light-client.js'
 import { errorOf } from './attempts.js'
 import { NO_OTHER_REPLICA } from './bearer-token.js'
 import { Channel, type WebSocketLike } from './channel.js'
-import { socketOptions } from './connections.js'
-import { type RequestOptions, Requests } from './requests.js'
+import { dialSocket, socketUrl } from './dial.js'
+import { hasCause } from './dial-errors.js'
+import { HttpChannel } from './http-channel.js'
+import { type RequestOptions, Requests, readJson } from './requests.js'
 
 /** Opens channels, and moves on to the next replica if one fails. */
 
@@ -17,28 +18,61 @@ export interface DialOptions extends RequestOptions {
 }
 
 /** Returns a function for each replica that opens a channel to it, in order of preference. */
-export function dialersOf(
+export const dialersOf = (
   options: DialOptions,
   light: LightClient,
-  known?: Requests,
-): readonly (() => Promise<Channel>)[] {
+  requests: Requests,
+): readonly (() => Promise<Channel>)[] =>
+  forEachReplica(options, light, requests, (base) => openChannel(options, light, requests, base))
+
+/** Like `dialersOf`, but falls back to HTTP for a replica that answers requests, and yet lets no WebSocket through. */
+export function bulkDialersOf(
+  options: DialOptions,
+  light: LightClient,
+): readonly (() => Promise<Channel | HttpChannel>)[] {
+  const requests = new Requests(options, light, (options.suite ?? defaultSuite).sha256)
+  return forEachReplica(options, light, requests, async (base) => {
+    try {
+      return await openChannel(options, light, requests, base)
+    } catch (error) {
+      if (!hasCause(error)) throw error
+      await requests.valueOf(base, '/v1/status', { as: 'nobody' }, readJson)
+      return new HttpChannel(base, requests, light)
+    }
+  })
+}
+
+function forEachReplica<T>(
+  options: DialOptions,
+  light: LightClient,
+  requests: Requests,
+  open: (base: string) => Promise<T>,
+): readonly (() => Promise<T>)[] {
   // Refuse format-2 networks, because their channel encoded certificates differently.
   refuseFormat2(light.genesis)
-  const { sha256 } = options.suite ?? defaultSuite
-  const requests = known ?? new Requests(options, light, sha256)
-  const { clock, timeoutMs, urls, token } = requests
-  const bases = token?.urls ?? urls
+  const { urls, token } = requests
   const keepsOrder = token !== undefined || options.webSocket !== undefined
   let ordered: Promise<readonly string[]> | undefined
-  return bases.map((preferred, i) => async () => {
+  return (token?.urls ?? urls).map((preferred, i) => async () => {
     if (!keepsOrder) ordered ??= requests.ordered()
-    const base = (await ordered)?.[i] ?? preferred
-    const url = `${base.replace(/^http/, 'ws')}/v1/channel`
-    const socket = await socketOf(options, url, token?.headersFor(base) ?? {})
-    return await Channel.connect(socket, url, light, sha256, { clock, timeoutMs }).catch((error: EtalonError) => {
-      if (token !== undefined && options.tokenUrls !== undefined) error.message += `, and ${NO_OTHER_REPLICA}`
-      throw error
-    })
+    return await open((await ordered)?.[i] ?? preferred)
+  })
+}
+
+async function openChannel(
+  options: DialOptions,
+  light: LightClient,
+  requests: Requests,
+  base: string,
+): Promise<Channel> {
+  const { token } = requests
+  const url = `${base}/v1/channel`
+  const headers = token?.headersFor(base) ?? {}
+  const socket = options.webSocket?.(socketUrl(url), headers) ?? (await dialSocket(url, headers))
+  const { sha256 } = options.suite ?? defaultSuite
+  return await Channel.connect(socket, socketUrl(url), light, sha256, requests).catch((error: EtalonError) => {
+    if (token !== undefined && options.tokenUrls !== undefined) error.message += `, and ${NO_OTHER_REPLICA}`
+    throw error
   })
 }
 
@@ -59,23 +93,4 @@ export function inTurn<T>(dialers: readonly (() => Promise<T>)[], signal?: Abort
       }
     }
   }
-}
-
-async function socketOf(
-  options: DialOptions,
-  url: string,
-  headers: Readonly<Record<string, string>>,
-): Promise<WebSocketLike> {
-  if (options.webSocket !== undefined) return options.webSocket(url, headers)
-  // This import resolves to the `ws` package in Node. package.json maps it to a replacement in browsers.
-  const { default: WebSocket } = await import('#web-socket')
-  // Masking only exists to protect proxies from browser scripts. A zero mask saves both sides a pass over the bytes.
-  const generateMask = (mask: Uint8Array): unknown => mask.fill(0)
-  const settings = {
-    headers: { ...USER_AGENT_HEADER, ...headers },
-    perMessageDeflate: false,
-    generateMask,
-    ...socketOptions(),
-  }
-  return new WebSocket(url, settings) as unknown as WebSocketLike
 }

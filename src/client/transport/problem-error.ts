@@ -13,7 +13,11 @@ interface Problem {
 const TEXT_LENGTH_MAX = 16_384
 
 /** Reads the body of a replica's error response. */
-export function problemError(text: string, status: number): Pick<FailedAttempt, 'error' | 'observer' | 'retryAfterMs'> {
+export function problemError(
+  url: string,
+  text: string,
+  status: number,
+): Pick<FailedAttempt, 'error' | 'observer' | 'retryAfterMs'> {
   let problem: Problem = {}
   try {
     problem = JSON.parse(text) ?? {}
@@ -24,7 +28,7 @@ export function problemError(text: string, status: number): Pick<FailedAttempt, 
     typeof value === 'string' ? value.slice(0, TEXT_LENGTH_MAX) : otherwise
   const error = EtalonError.reported(
     textOr(problem.code, 'client/unexpected-answer'),
-    textOr(problem.detail, `HTTP status ${status}`),
+    textOr(problem.detail, `${url} answered with HTTP status ${status}`),
     textOr(problem.remedy, 'see docs/reference/errors.md'),
   )
   const { retryAfterMs } = problem

@@ -31,7 +31,7 @@ export async function fetchViewsPage(
 ): Promise<ViewsPage> {
   const address = `${url}/v1/views?after=${after}`
   const { status, text, stale } = await fetchText(environment, address, { signal }, timeoutMs, PAGE_BYTES_MAX)
-  if (status !== 200) throw problemError(text, status).error
+  if (status !== 200) throw problemError(url, text, status).error
   const { view, links, observer } = JSON.parse(text) as Readonly<Record<string, unknown>>
   const list = readViewLinks(sha256, links, PAGE_LINKS_MAX)
   return { ...list, view: Number(view), isObserver: observer === true, isStale: stale !== undefined }

@@ -8,10 +8,11 @@ import { finalityDocument } from '../../protocol/codec/view-links.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import { loadFinalBlock } from '../../replica/index.js'
 import { blockPageRoute, refusePruned } from './block-pages.js'
-import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
+import { observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { recentBlocks } from './recent-block.js'
 import type * as responses from './responses.js'
+import { demandState, StateParameters, type StateQuery } from './stale-answers.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 import { viewsAnswer } from './views.js'
 
@@ -38,14 +39,14 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
 
   app.get<{
     Params: { '*': string }
-    Querystring: MinHeightQuery & { readonly settled?: 'true'; readonly recent?: 'true' }
+    Querystring: StateQuery & { readonly settled?: 'true'; readonly recent?: 'true' }
   }>(
     '/v1/state/*',
     {
       schema: {
         summary: 'Returns the value of a state key, or its absence, with a proof',
         querystring: Type.Object({
-          ...MinHeight.properties,
+          ...StateParameters.properties,
           settled: Type.Optional(
             Type.Literal('true', {
               description:
@@ -65,7 +66,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       if (query.minHeight === '1' && ledger.tip().header.height === 0 && hasCustomContracts(modules.context.genesis))
         modules.replica.requestBlock()
       if (query.recent === 'true') await recentBlock(params['*'])
-      await atLeast(modules, query)
+      await demandState(modules, query)
       // For a quorum read, first wait for the blocks that this replica has accepted, because another replica may
       // already have acknowledged them to a client.
       if (query.settled === 'true') await modules.gate.settled()
@@ -73,17 +74,17 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     },
   )
 
-  app.post<{ Params: { contract: string; query: string }; Body: unknown; Querystring: MinHeightQuery }>(
+  app.post<{ Params: { contract: string; query: string }; Body: unknown; Querystring: StateQuery }>(
     '/v1/query/:contract/:query',
     {
       schema: {
         summary: 'Runs a contract query, with JSON arguments in the body',
         params: Type.Object({ contract: Type.String({ maxLength: 64 }), query: Type.String({ maxLength: 64 }) }),
-        querystring: MinHeight,
+        querystring: StateParameters,
       },
     },
     async ({ params, body, query, socket }): Promise<responses.QueryResult> => {
-      await atLeast(modules, query)
+      await demandState(modules, query)
       const { height } = ledger.tip().header
       const hasHungUp = (): boolean => socket.destroyed
       const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height, hasHungUp)
@@ -164,14 +165,14 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
   )
 }
 
-interface EntriesQuery extends MinHeightQuery {
+interface EntriesQuery extends StateQuery {
   readonly prefix: string
   readonly after?: string
   readonly limit?: string
 }
 
 const EntriesQuerySchema = Type.Object({
-  ...MinHeight.properties,
+  ...StateParameters.properties,
   prefix: Type.String({
     pattern: '^[a-z0-9][a-z0-9._-]*/',
     maxLength: KEY_LENGTH_MAX,
@@ -195,7 +196,7 @@ function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
       },
     },
     async ({ query }): Promise<responses.Entries> => {
-      await atLeast(modules, query)
+      await demandState(modules, query)
       const { prefix, after, limit = ENTRIES_MAX } = query
       const { height } = ledger.tip().header
       const entries = await ledger.list(prefix, Number(limit), after)

@@ -1,6 +1,8 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
+import Type from 'typebox'
 import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import type { ApiModules } from './modules.js'
+import { type ApiModules, atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
+import { ProblemError } from './problems.js'
 import type { Problem } from './responses.js'
 
 /** Routes whose responses depend on the newest block. */
@@ -22,6 +24,36 @@ const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
   'transaction/outcome-unknown',
   'transaction/unknown',
 ])
+
+/** The parameters of every route that reads the state. */
+export const StateParameters = Type.Object({
+  ...MinHeight.properties,
+  allowStale: Type.Optional(
+    Type.Literal('true', { description: 'answer from old state if this replica is behind or cut off' }),
+  ),
+})
+
+export interface StateQuery extends MinHeightQuery {
+  readonly allowStale?: 'true'
+}
+
+const RETRY_AFTER_MS = 1_000
+
+/**
+ * Waits until the state is as new as the request demands. Every route that reads the state calls this first.
+ * @throws ProblemError `read/behind`, or `replica/busy` if too many reads are waiting
+ */
+export async function demandState(modules: RouteModules, query: StateQuery): Promise<void> {
+  await atLeast(modules, query)
+  if (query.allowStale === 'true' || modules.replica.status().stale === undefined) return
+  // `markStaleProblem` adds the reason and the headers.
+  throw ProblemError.reported({
+    code: 'read/behind',
+    detail: 'the request does not allow old state',
+    remedy: 'Use another replica, or retry later. To read old state anyway, as in an audit, add `allowStale=true`.',
+    retryAfterMs: RETRY_AFTER_MS,
+  })
+}
 
 /**
  * Adds the stale headers to the responses of the `AT_TIP` routes and to the latest block, while the replica is behind or

@@ -1,4 +1,4 @@
-import { fetchReplica } from '../../client/transport/connections.js'
+import { dial } from '../../client/transport/dial.js'
 import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../../client/transport/response-text.js'
 import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 
@@ -7,7 +7,7 @@ import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
  * would be slow to parse. A legitimate response is only large if it holds view links.
  */
 export async function fetchFromVoter(url: string, init: RequestInit, bytesMax = RESPONSE_BYTES_MAX): Promise<Response> {
-  const response = await fetchReplica(url, init)
+  const response = await dial(url, init)
   const body = Buffer.from(await responseText(response, bytesMax))
   if (isTooDenseForLinks(body)) throw new ResponseTooLong('its response has too many values')
   return new Response(body.length > 0 ? body : null, response)

@@ -1,11 +1,10 @@
-import WebSocket from 'ws'
 import { EtalonError } from '../../base/errors.js'
-import { USER_AGENT_HEADER } from '../../base/release.js'
 import type { LightClient } from '../../client/light-client.js'
 import { unproven } from '../../client/reads/state-answer.js'
 import type { FailedAttempt } from '../../client/transport/attempts.js'
 import { Channel, type WebSocketLike } from '../../client/transport/channel.js'
-import { hasCustomDispatcher, socketOptions } from '../../client/transport/connections.js'
+import { dialSocket } from '../../client/transport/dial.js'
+import { NotSent, Unreachable } from '../../client/transport/dial-errors.js'
 import { isElsewhere, type Requests } from '../../client/transport/requests.js'
 import { CHANNEL_MESSAGE_BYTES_MAX } from '../../protocol/codec/channel.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
@@ -18,10 +17,6 @@ import { reportedProblem } from '../api/problems.js'
  * @bound transactions. Beyond the limit: The voter counts as busy.
  */
 export const FORWARDED_REQUESTS_MAX = 64
-/**
- * Request timeout, in ms. It is longer than `fetch`'s 10 s connection timeout, which should fire first, because a
- * connection timeout proves that nothing was sent.
- */
 const REQUEST_TIMEOUT_MS = 15_000
 /** Delay before redialling a failed channel, in ms. */
 const REDIAL_MS = 5_000
@@ -39,7 +34,7 @@ export class VoterLink {
   readonly #url: string
   readonly #modules: LinkModules
   readonly #posts = new Set<AbortController>()
-  #socket: WebSocket | undefined
+  #socket: WebSocketLike | undefined
   #channel: Promise<Channel | undefined> | undefined
   /**
    * When to dial again, on the monotonic clock. A failed dial sets it, and a successful one clears it. While it is set,
@@ -59,9 +54,8 @@ export class VoterLink {
    */
   async send(transaction: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
     const url = this.#url
-    // Use HTTP if the client wants proof of expiry (`settles`), which a channel cannot request. Also use it if `fetch`
-    // is configured with a proxy, which a channel would bypass.
-    const channel = settles || hasCustomDispatcher() ? undefined : await this.#open()
+    // Use HTTP if the client wants proof of expiry (`settles`), which a channel cannot request.
+    const channel = settles ? undefined : await this.#open()
     if (channel === undefined) return await this.#post(transaction, settles)
     const answer = await channel.submit(transaction)
     if (answer.kind === 'final') return undefined
@@ -75,14 +69,14 @@ export class VoterLink {
 
   close(): void {
     this.#isClosed = true
-    this.#socket?.terminate()
+    this.#socket?.terminate?.()
     for (const post of this.#posts) post.abort()
   }
 
   async #post({ id, bytes }: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
     const url = this.#url
     const { light, requests } = this.#modules
-    if (this.#isClosed) return unsent(url, 'is no longer in use')
+    if (this.#isClosed) return unsent(url)
     if (this.#posts.size >= FORWARDED_REQUESTS_MAX) return busy(url, BUSY_RETRY_MS)
     const post = new AbortController()
     this.#posts.add(post)
@@ -100,10 +94,10 @@ export class VoterLink {
     })
     this.#posts.delete(post)
     if ('value' in answer) return undefined
-    const { code, message } = answer.error
+    const { code } = answer.error
     if (code === 'api/too-many-requests') return busy(url, answer.retryAfterMs ?? BUSY_RETRY_MS)
-    // An unexpected response probably came from a proxy, so treat the transaction as not sent.
-    return code === 'client/unexpected-answer' && !answer.elsewhere ? unsent(url, `answers with ${message}`) : answer
+    // A proxy's answer says nothing about the transaction, so another voter may still accept it.
+    return code === 'client/unexpected-answer' ? { ...answer, elsewhere: true } : answer
   }
 
   #open(): Promise<Channel | undefined> | undefined {
@@ -115,11 +109,10 @@ export class VoterLink {
   #dial(): Promise<Channel | undefined> {
     const { light, requests, sha256 } = this.#modules
     const connect = async (): Promise<Channel> => {
-      const headers = { ...USER_AGENT_HEADER, ...HEADERS }
-      const settings = { headers, perMessageDeflate: false, maxPayload: 4 * CHANNEL_MESSAGE_BYTES_MAX }
-      const address = `${this.#url.replace(/^http/, 'ws')}/v1/channel`
-      this.#socket = new WebSocket(address, { ...settings, ...socketOptions() })
-      return await Channel.connect(this.#socket as unknown as WebSocketLike, this.#url, light, sha256, requests)
+      this.#socket = await dialSocket(`${this.#url}/v1/channel`, HEADERS, 4 * CHANNEL_MESSAGE_BYTES_MAX)
+      const channel = Channel.connect(this.#socket, this.#url, light, sha256, requests)
+      if (this.#isClosed) this.#socket.terminate?.()
+      return await channel
     }
     const forget = (): undefined => {
       this.#channel = undefined
@@ -139,14 +132,12 @@ export class VoterLink {
 }
 
 /** Returns the failure for an attempt that got no response. The voter may still have received the transaction. */
-export function silence(url: string): FailedAttempt {
-  return { url, error: new EtalonError('client/unreachable', `${url} does not answer`), elsewhere: true }
-}
+export const silence = (url: string): FailedAttempt => ({ url, error: new Unreachable(url), elsewhere: true })
 
-/** An attempt that never reached the voter. It is marked as `ECONNREFUSED`, so that `mayHaveArrived` returns false. */
-function unsent(url: string, why: string): FailedAttempt {
-  const cause = { cause: { code: 'ECONNREFUSED' } }
-  return { url, error: new EtalonError('client/unreachable', `${url} ${why}`, { cause }), elsewhere: true }
+/** Returns the failure of a link that was closed before it could send. */
+function unsent(url: string): FailedAttempt {
+  const cause = new Error('closed', { cause: new Error('it is no longer in use') })
+  return { url, error: new Unreachable(url, new NotSent(cause)), elsewhere: true }
 }
 
 function busy(url: string, retryAfterMs: number): FailedAttempt {

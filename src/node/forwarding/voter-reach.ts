@@ -1,6 +1,6 @@
 import { MIB } from '../../base/units.js'
 import type { FailedAttempt } from '../../client/transport/attempts.js'
-import { shownAddress } from '../../client/transport/connections.js'
+import { dialError } from '../../client/transport/dial-errors.js'
 import { fetchText } from '../../client/transport/environment.js'
 import { readJson } from '../../client/transport/requests.js'
 import type { Clock, Logger } from '../../protocol/ports.js'
@@ -45,8 +45,8 @@ export async function checkVoter(url: string, network: string, signal?: AbortSig
     if (own.network !== undefined && own.network !== network) return { url, problem: `${url} runs another network` }
     const isReplica = posted.code === 'api/invalid-request' || posted.code === 'api/too-many-requests'
     return isReplica ? { url } : { url, problem: `${url} answers submissions with HTTP status ${posted.status}` }
-  } catch {
-    return { url, problem: `${shownAddress(url)} does not answer` }
+  } catch (error) {
+    return { url, problem: dialError(url, error).message }
   }
 }
 
@@ -55,6 +55,9 @@ export const forwardingProblem = (targets: readonly ForwardingTarget[]): string 
   targets.length > 0 && targets.every(({ problem }) => problem !== undefined)
     ? targets.map(({ problem }) => problem).join('; ')
     : undefined
+
+/** The errors of an address that does not lead to a voter. */
+const NO_VOTER: readonly string[] = ['client/unreachable', 'client/unexpected-answer', 'replica/following']
 
 /** Tracks which voters an observer can reach, based on periodic checks and on the transactions that it forwards. */
 export class VoterReach {
@@ -79,7 +82,7 @@ export class VoterReach {
    * unless it comes from a replica that is not voting.
    */
   noteAttempt(url: string, attempt: FailedAttempt | undefined): void {
-    const hasFailed = attempt?.error.code === 'client/unreachable' || attempt?.error.code === 'replica/following'
+    const hasFailed = attempt !== undefined && NO_VOTER.includes(attempt.error.code)
     this.#note(hasFailed ? { url, problem: attempt.error.message } : { url })
   }
 

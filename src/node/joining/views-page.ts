@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
-import { fetchReplica } from '../../client/transport/connections.js'
+import { dial } from '../../client/transport/dial.js'
+import { dialError } from '../../client/transport/dial-errors.js'
 import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
@@ -50,7 +51,11 @@ export function sourceAt(url: string): ViewSource {
     peerId: '',
     host: new URL(url).hostname.replace(/^\[|\]$/g, ''),
     async ask(after, signal, onChunk) {
-      const response = await fetchReplica(`${url.replace(/\/+$/, '')}/v1/views?after=${after}`, { signal })
+      const response = await dial(`${url.replace(/\/+$/, '')}/v1/views?after=${after}`, { signal }).catch(
+        (error: unknown) => {
+          throw dialError(url, error)
+        },
+      )
       const chunks: Uint8Array[] = []
       let bytes = 0
       for await (const chunk of response.body ?? []) {

@@ -1,3 +1,4 @@
+import { hasCause } from '../../client/transport/dial-errors.js'
 import { webSocketAddress } from '../../net/peer-address.js'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
 import { BadAnswer, type ViewSource } from '../../p2p/view-stream.js'
@@ -258,6 +259,7 @@ export class VoterSearch {
 
 function reasonOf(error: unknown, source: ViewSource | undefined): string {
   if (error instanceof BadAnswer || error instanceof DialError) return error.message
+  if (hasCause(error)) return (error as Error).message
   if (source === undefined || source.peerId === '') return 'no answer'
   if ((error as Error).name === 'UnsupportedProtocolError') return 'it runs another network'
   return 'it closed the connection, probably because no vote has admitted this replica'

@@ -9,3 +9,6 @@ export const STALE_CODE_HEADER = 'etalon-stale-code'
  * codes.
  */
 export type StaleCode = 'catching-up' | 'cut-off' | 'cut-off-and-behind' | 'disk-hung' | 'halted' | 'recovering'
+
+/** Adds the parameter with which a query, or a read of the state, accepts the answer of a stale replica. */
+export const allowingStale = (path: string): string => `${path}${path.includes('?') ? '&' : '?'}allowStale=true`

@@ -10,8 +10,8 @@ from .verify import UnknownView
 from .verify.certificate import Chain, final_header
 from .verify.faults import MissingView, reported_as, require
 
-HEIGHT_PATH = "/v1/state/etalon%2Fheight?settled=true"
-"""Any key would do. Only the header of the answer matters."""
+HEIGHT_PATH = "/v1/state/etalon%2Fheight?settled=true&allowStale=true"
+"""Any key would do, because only the header matters. A quorum's newest one is current, even if some are stale."""
 RETRY_SECONDS = 0.05
 
 

@@ -11,7 +11,7 @@ from ._fresh import RETRY_SECONDS
 from ._query_results import result_in
 from ._reads import encode_arguments, from_height
 from ._replicas import BUSY, Replicas, most_telling
-from ._stale import STALE_RETRY_SECONDS, BehindError, stale_wait
+from ._stale import STALE_RETRY_SECONDS, BehindError, allowing_stale, stale_wait
 from ._steps import Answer, Sleep, Steps
 from .errors import EtalonError
 
@@ -37,6 +37,9 @@ class Queries:
     ) -> Steps[Any]:
         replicas, body = self._replicas, encode_arguments(args)
         path = f"/v1/query/{quote(contract, safe='')}/{quote(query, safe='')}{from_height(min_height)}"
+        # A stale replica may confirm the answer of a current one.
+        if not reject_stale or trust == "fresh" or len(replicas.urls) > 1:
+            path = allowing_stale(path)
 
         def rule() -> Rule:
             believed = replicas.token_urls if trust == "usual" else []
@@ -116,8 +119,9 @@ class Queries:
 
 def _failure(answers: list[Answer], rule: Rule) -> EtalonError:
     ran = [it for it in answers if rule.ran_query(it)]
-    if ran and rule.reject_stale and not rule.current(answers):
-        return BehindError(ran)
+    behind = ran or [it for it in answers if it.stale and it.code == "read/behind"]
+    if behind and rule.reject_stale and not rule.current(answers):
+        return BehindError(behind)
     errors = [error for it in answers if (error := rule.error_of(it)) is not None]
     if not ran and (rule.trust == "usual" or all(it.code == "api/unauthorized" for it in errors)):
         return most_telling(errors)
@@ -125,6 +129,8 @@ def _failure(answers: list[Answer], rule: Rule) -> EtalonError:
     what = "the replicas contradict each other"
     if not rule.needs_no_witness:
         what = f"no {rule.witnesses} replicas gave the same answer"
+        if rule.trust == "usual" and len(ran) < len(rule.urls) == rule.witnesses:
+            what += f"; with exactly f + 1 = {rule.witnesses} addresses, all must answer"
     error = EtalonError("client/no-quorum", f"{what} ({told})")
     if rule.trust == "usual":
         error.remedy = "Pass the addresses of all voters. To trust one replica, give only its address."

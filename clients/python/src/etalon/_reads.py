@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from ._replicas import Replicas, most_telling, unproven
-from ._stale import STALE_RETRY_SECONDS, BehindError, stale_wait
+from ._stale import STALE_RETRY_SECONDS, BehindError, allowing_stale, stale_wait
 from ._steps import Answer, Sleep, Steps
 from .content import TransactionContent, _read_content
 from .errors import EtalonError
@@ -125,6 +125,7 @@ class Reads:
             return replace(state, value=with_decimals(state.value))
 
         path, start = f"/v1/state/{quote(key, safe='')}{from_height(min_height)}", time.monotonic()
+        path = path if reject_stale else allowing_stale(path)
         while True:
             try:
                 return (yield from self._replicas.first(path, accept, reject_stale=reject_stale))

@@ -23,6 +23,11 @@ class BehindError(EtalonError):
         self.answers = answers
 
 
+def allowing_stale(path: str) -> str:
+    """Adds the parameter with which a query, or a read of the state, accepts the answer of a stale replica."""
+    return f"{path}{'&' if '?' in path else '?'}allowStale=true"
+
+
 def stale_wait(answers: list[Answer], timeout: float) -> float:
     """Returns the seconds that a read waits for one of these replicas to become current. It is 0 if none is stale."""
     codes = {it.stale_code for it in answers if it.stale}

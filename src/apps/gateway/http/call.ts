@@ -1,4 +1,7 @@
 import { EtalonError, usage } from '../../../base/errors.js'
+import { dial } from '../../../client/transport/dial.js'
+import { dialError, isUntrusted } from '../../../client/transport/dial-errors.js'
+import { ResponseTooLong } from '../../../client/transport/response-text.js'
 import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 
 /** Calls the HTTP routes of a running gateway. */
@@ -31,14 +34,16 @@ export async function callGateway(
   const url = new URL(`${baseOf(gateway)}${path}`)
   for (const [name, value] of Object.entries(query)) if (value !== undefined) url.searchParams.set(name, value)
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
-  const sent = { headers, signal: AbortSignal.timeout(GATEWAY_CALL_MS_MAX), redirect: 'manual' } as const
+  const sent = { headers, signal: AbortSignal.timeout(GATEWAY_CALL_MS_MAX) }
   const noAnswer = (cause: string): EtalonError =>
     new EtalonError('gateway/no-answer', `no usable response from ${gateway}: ${cause}`)
-  const { ok, status, text } = await fetch(url, sent)
+  const { ok, status, text } = await dial(url.href, sent)
     .then(async (answer) => ({ ok: answer.ok, status: answer.status, text: await textOf(answer) }))
-    .catch((error: Error) => {
-      const { message, code } = (error.cause ?? error) as NodeJS.ErrnoException
-      throw noAnswer(message || `${code}`)
+    .catch((error: unknown) => {
+      if (error instanceof ResponseTooLong) throw noAnswer(error.message)
+      const failure = dialError(gateway, error)
+      const { message, cause, remedy } = failure
+      throw new EtalonError('gateway/no-answer', message, { cause, ...(isUntrusted(failure) && { remedy }) })
     })
   if (ok) return text
   const { code, detail, remedy } = (parseJson(text) ?? {}) as Readonly<Record<string, unknown>>
@@ -60,7 +65,8 @@ async function textOf({ body }: Response): Promise<string> {
   let bytes = 0
   for await (const chunk of body ?? []) {
     bytes += chunk.length
-    if (bytes > GATEWAY_ANSWER_BYTES_MAX) throw new Error(`it has more than ${GATEWAY_ANSWER_BYTES_MAX} bytes`)
+    if (bytes > GATEWAY_ANSWER_BYTES_MAX)
+      throw new ResponseTooLong(`it has more than ${GATEWAY_ANSWER_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -23,7 +23,7 @@ import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import { TIMER_MS_MAX } from '../../../base/units.js'
 import { Sender } from '../../../client/calls/sender.js'
-import { dialersOf } from '../../../client/transport/failover.js'
+import { bulkDialersOf } from '../../../client/transport/failover.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import type { SubmitOptions } from '../../command.js'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.js'
@@ -151,7 +151,7 @@ function senderOf(
   stopping: AbortSignal,
   abandoned: AbortSignal,
 ): Sender {
-  const replicas = dialersOf({ urls, suite: nativeSuite, ...submitter }, client.light)
+  const replicas = bulkDialersOf({ urls, suite: nativeSuite, ...submitter }, client.light)
   return new Sender({
     encode: (args) => client.encode('pki', method, args),
     replicas,

@@ -1,0 +1,54 @@
+import type { EncodedTransaction } from '../calls/transaction.js'
+import type { LightClient } from '../light-client.js'
+import { unproven } from '../reads/state-answer.js'
+import { mayHaveArrived, wasAnswered } from './attempts.js'
+import type { Submitted } from './channel.js'
+import type { Requests } from './requests.js'
+
+/**
+ * Maximum number of transactions in flight during a bulk submission that cannot open a WebSocket. Each takes a
+ * connection.
+ * @bound transactions. Beyond the limit: Further rows wait.
+ */
+const POSTS_MAX = 32
+
+/** Stands in for a channel with one request per transaction, because many proxies let no WebSocket through. */
+export class HttpChannel {
+  readonly inFlightMax = POSTS_MAX
+  readonly #url: string
+  readonly #requests: Requests
+  readonly #light: LightClient
+  readonly #posts = new Set<AbortController>()
+
+  constructor(url: string, requests: Requests, light: LightClient) {
+    this.#url = url
+    this.#requests = requests
+    this.#light = light
+  }
+
+  /** Like `Channel.submit`. */
+  async submit({ id, bytes }: Pick<EncodedTransaction, 'id' | 'bytes'>): Promise<Submitted> {
+    const post = new AbortController()
+    this.#posts.add(post)
+    const headers = { 'content-type': 'application/octet-stream' }
+    const body = bytes as Uint8Array<ArrayBuffer>
+    const question = { method: 'POST', headers, body, signal: post.signal, as: 'token' } as const
+    const answer = await this.#requests.askOne(this.#url, '/v1/transactions', question, (text) => {
+      const read = this.#light.readReceipt(text)
+      if ('problem' in read || read.proven.receipt.transaction !== id)
+        throw unproven(`${this.#url} sent a wrong receipt`)
+      return read.proven
+    })
+    this.#posts.delete(post)
+    if ('value' in answer) return { kind: 'final', proven: answer.value }
+    if (mayHaveArrived(answer) || !wasAnswered(answer)) return { kind: 'lost' }
+    const { error, retryAfterMs = 0 } = answer
+    const code = error.code === 'api/too-many-requests' ? 'replica/busy' : error.code
+    return { kind: 'refused', code, detail: error.message, retryAfterMs }
+  }
+
+  /** Transactions in flight end as `lost`. */
+  close(): void {
+    for (const post of this.#posts) post.abort()
+  }
+}
