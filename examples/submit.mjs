@@ -3,7 +3,8 @@ import { EtalonClient, parseGenesis, readMemberKey } from 'etalon/client'
 
 const genesis = parseGenesis(readFileSync('.etalon/up/genesis.json', 'utf8'))
 const identity = readMemberKey(readFileSync('.etalon/up/maker/admin.key.json', 'utf8'))
-const client = new EtalonClient({ genesis, identity, urls: ['http://127.0.0.1:8001', 'http://127.0.0.1:8002'] })
+const urls = [8001, 8002, 8003, 8004].map((port) => `http://127.0.0.1:${port}`)
+const client = new EtalonClient({ genesis, identity, urls })
 
 const receipt = await client.submit('logbook', 'record', {
   category: 'verification',

@@ -29,7 +29,7 @@ curl http://127.0.0.1:8001/v1/calls/logbook/append \\
 The response is the receipt with its proof; \`etalon verify\` checks it. The replica vouches for the client, so this works only at its own organization's replica.
 To [retry safely](../how-to/retry-safely.md), send an \`Idempotency-Key\` and \`validUntil\`, and repeat both. On this route, \`transaction/expired\` proves that the call never executed.
 
-With \`minHeight\`, a request waits up to a few seconds for the replica to finalize that height.
+With \`minHeight\`, a request waits up to a few seconds for the replica to finalize that height. A replica that is behind or cut off [serves its state only on request](clients.md#stale-answers).
 
 `
 

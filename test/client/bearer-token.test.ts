@@ -100,7 +100,7 @@ it('follows no redirect with a token, even within the same origin', async () => 
   await once(server, 'listening')
   const urls = [`http://127.0.0.1:${(server.address() as AddressInfo).port}/own`]
   const client = new EtalonClient({ genesis: GENESIS, urls, token: 'secret' })
-  await expect(client.content(ID)).rejects.toMatchObject({ message: 'HTTP status 307' })
+  await expect(client.content(ID)).rejects.toMatchObject({ message: expect.stringContaining('/own redirects to') })
   expect(paths).toEqual([`/own/v1/transactions/${ID}/content`])
 })
 

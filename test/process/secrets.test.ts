@@ -54,7 +54,7 @@ it("a replica's token does not follow a redirect to another server, in a request
   const options = { genesis: testGenesis(1), urls: [own.url], identity, token: 'secret', suite: nativeSuite }
   const client = new EtalonClient({ ...options, timeoutMs: 200_000 })
   const entry = { category: 'a', subject: 'b', payload: 'c' }
-  await expect(client.submit('logbook', 'append', entry)).rejects.toThrow('HTTP status 307')
+  await expect(client.submit('logbook', 'append', entry)).rejects.toThrow('redirects to')
   await expect(client.channel()).rejects.toThrow()
   expect(stranger.kindsWith('content-type')).toEqual([])
   expect(own.kindsWith('authorization')).toEqual(['request', 'upgrade'])

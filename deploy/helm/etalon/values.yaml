@@ -66,7 +66,8 @@ affinity: {}
 gateway:
   enabled: false
   replicas: 2
-  # One API address for each replica. With fewer than f + 1, the gateways have to believe these replicas.
+  # One API address for each voter. With exactly f + 1, one outage stops the gateways. With fewer, they have to believe
+  # these replicas.
   urls: []
   # Name of an existing Secret with the entries member.key.json, operator.token and sender.token.
   # All its entries are files in /etc/etalon/gateway, so `args` and `env` can name further ones.

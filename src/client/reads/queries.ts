@@ -90,17 +90,22 @@ export class Queries {
 
   /** @throws EtalonError `client/no-quorum`, `read/behind`, or the refusal that the replicas agree on */
   query({ contract, query, args }: QueryCall, trust: Trust, terms: ReadTerms): Promise<QueryOutcome> {
-    const pathAt = (least: Height): string => `/v1/query/${contract}/${query}?minHeight=${least}`
+    const pathAt = (least: Height): string => this.#path(`/v1/query/${contract}/${query}?minHeight=${least}`, terms)
     return this.read({ trust, init: queryWith(args), pathAt, valueIn: ({ value }) => value }, terms)
   }
 
   /** Returns a page of the state. @throws EtalonError like `query` */
   async entries(prefix: string, after: string | undefined, trust: Trust, terms: ReadTerms): Promise<readonly Entry[]> {
     const page = new URLSearchParams({ prefix, ...(after === undefined ? {} : { after }) })
-    const pathAt = (least: Height): string => `/v1/entries?${page}&minHeight=${least}`
+    const pathAt = (least: Height): string => this.#path(`/v1/entries?${page}&minHeight=${least}`, terms)
     const valueIn: UnprovenRead['valueIn'] = ({ entries }) =>
       (entries as readonly Entry[]).map(({ key, value }) => ({ key: `${key}`, value }))
     return (await this.read({ trust, init: {}, pathAt, valueIn }, terms)).value as readonly Entry[]
+  }
+
+  /** Asks for old state only if it can be of use. A stale replica may confirm the answer of a current one. */
+  #path(path: string, { rejectStale }: ReadTerms): string {
+    return rejectStale && this.#requests.urls.length === 1 ? path : allowingStale(path)
   }
 
   /** Returns the answer that enough replicas agree on. @throws EtalonError like `query` */
@@ -126,16 +131,13 @@ export class Queries {
   }
 
   async #round(
-    wanted: UnprovenRead,
+    read: UnprovenRead,
     terms: ReadTerms,
     earlier: readonly Reply[],
   ): Promise<{ readonly value: Agreement } | Undecided> {
     const requests = this.#requests
     const { least, signal } = terms
     const urls = await requests.ordered()
-    // A stale replica may confirm the answer of a current one.
-    const allowsStale = !terms.rejectStale || urls.length > 1
-    const read = allowsStale ? { ...wanted, pathAt: (height: Height) => allowingStale(wanted.pathAt(height)) } : wanted
     const rule = (): AgreementRule => ({ ...this.#rule(read, terms), urls })
     let replies: readonly Reply[] = []
     const agreement = (more: readonly Reply[] = []): Agreement | undefined =>

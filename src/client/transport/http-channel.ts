@@ -1,7 +1,6 @@
 import type { EncodedTransaction } from '../calls/transaction.js'
 import type { LightClient } from '../light-client.js'
 import { unproven } from '../reads/state-answer.js'
-import { mayHaveArrived, wasAnswered } from './attempts.js'
 import type { Submitted } from './channel.js'
 import type { Requests } from './requests.js'
 
@@ -26,7 +25,7 @@ export class HttpChannel {
     this.#light = light
   }
 
-  /** Like `Channel.submit`. */
+  /** Like `Channel.submit`. A request that fails counts as a refusal, which proves nothing either, but has a cause. */
   async submit({ id, bytes }: Pick<EncodedTransaction, 'id' | 'bytes'>): Promise<Submitted> {
     const post = new AbortController()
     this.#posts.add(post)
@@ -41,7 +40,7 @@ export class HttpChannel {
     })
     this.#posts.delete(post)
     if ('value' in answer) return { kind: 'final', proven: answer.value }
-    if (mayHaveArrived(answer) || !wasAnswered(answer)) return { kind: 'lost' }
+    if (post.signal.aborted) return { kind: 'lost' }
     const { error, retryAfterMs = 0 } = answer
     const code = error.code === 'api/too-many-requests' ? 'replica/busy' : error.code
     return { kind: 'refused', code, detail: error.message, retryAfterMs }

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { fetchReplica } from '../../../src/client/transport/connections.js'
+import { dial } from '../../../src/client/transport/dial.js'
 
 it("an attestation can take longer than the default timeout of Node's fetch", async () => {
   void Response.name
@@ -18,9 +18,9 @@ it("an attestation can take longer than the default timeout of Node's fetch", as
   await once(server, 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 
-  const attestation = fetchReplica(`${url}/v1/attestations/flat/1.0.0`, { method: 'POST', body: 'raw' })
+  const attestation = dial(`${url}/v1/attestations/flat/1.0.0`, { method: 'POST', body: 'raw' })
   const [, response] = (await once(server, 'request')) as [unknown, ServerResponse]
-  await expect(fetchReplica(`${url}/v1/status`, {})).rejects.toMatchObject({
+  await expect(dial(`${url}/v1/status`, {})).rejects.toMatchObject({
     cause: { code: 'UND_ERR_HEADERS_TIMEOUT' },
   })
   response.end('signed')

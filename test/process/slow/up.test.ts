@@ -116,7 +116,7 @@ test('examples/submit.mjs gets a final receipt from the network that `etalon up`
     const urls = [...text.matchAll(/replica \d.* (http:\S+)/g)].map(([, url]) => url)
     const program = readFileSync(join(root, 'examples/submit.mjs'), 'utf8')
       .replaceAll('.etalon/up', folder)
-      .replace(/urls: \[.*\]/, `urls: ${JSON.stringify(urls)}`)
+      .replace(/const urls = .*/, `const urls = ${JSON.stringify(urls)}`)
     example = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { cwd: root, encoding: 'utf8' })
     process.kill(-pid, 'SIGINT')
   })
