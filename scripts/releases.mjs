@@ -19,6 +19,7 @@ export const RELEASES = [
   '7b6623d',
   '86d0d8d',
   'f575f63',
+  '63e3b76',
 ]
 
 /**
