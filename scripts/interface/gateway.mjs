@@ -93,11 +93,10 @@ export async function observeGateway(main, [record, afterGap], beside) {
       }
       if (printed.url === undefined) throw new Error(`the gateway did not start: ${line}`)
       const bodies = { good: record, forged: record.replace('"message":"', '$&1'), unreadable: 'no record', afterGap }
-      // Up to 0.9.0, a gateway wrote no token.
       const file = printed.operatorTokenFile
-      const headers = file ? { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` } : {}
+      const headers = { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` }
       for await (const fact of answerFacts(printed.url, bodies, headers)) facts.push(fact)
-      await beside(`--gateway ${printed.url}${file ? ` --token-file ${file}` : ''}`)
+      await beside(`--gateway ${printed.url} --token-file ${file}`)
       const metrics = await (await fetch(`${printed.url}/metrics`, { headers })).text()
       const openApi = await (await fetch(`${printed.url}/openapi.json`)).json()
       return { facts: [...facts, ...shapeFacts('etalon gateway', printed)], metrics, openApi }

@@ -12,6 +12,7 @@ import { tallySource } from '../tally-source.mjs'
 import { observeBenchmark } from './benchmark.mjs'
 import { shapeFacts } from './facts.mjs'
 import { observeGateway } from './gateway.mjs'
+import { observeService } from './service.mjs'
 
 const LIMITS = {
   brake: {
@@ -272,6 +273,49 @@ fuel inspect --pump: 2 stadt/${SHORT} --passed as:nmi
 fuel verdict stadt/${SHORT}:
 `
 
+/** Command lines for an authority's register: its lists, a dispenser's way back into use, and suspensions by case. */
+const REGISTER_COMMANDS = `
+meter import --without-keys: devices.csv --region stadt --public as:nmi
+meter inspect --list: inspections.csv --zone UTC as:nmi
+meter inspect --dry-run: --list inspections.csv --zone UTC as:nmi
+meter license: R-17 --kind dispenser --since 2020-01-01 --last-valid-day 2999-12-31 --verify-within 30d --zone UTC as:nmi
+meter license --list: licences.csv --zone UTC as:nmi
+meter inspect --failed: 5101 --error -1.2 --deadline-in 30d as:nmi
+meter show nmi::5101:
+meter status nmi::5101: exit:1
+meter list --due: 2999-01 --registrar nmi
+meter repair: 5101 --repairer R-17 --seal S-1 as:nmi
+meter repair --list: repairs.csv --zone UTC as:nmi
+meter inspect --passed: 5101 --valid-for 2y --certificate C-1 as:nmi
+meter inspect --withdraw: 1 5102 --reason mistaken as:nmi
+meter license --revoke: R-17 --reason negligence as:nmi
+meter suspend --case: fraud nmi::5102 --reason tampered as:nmi
+meter suspend --case: recall nmi::5102 --reason recalled as:nmi
+meter resume --case: recall nmi::5102 as:nmi
+meter list --status: suspended
+meter show nmi::5102:
+meter proof nmi::5101: --out dispenser-proof.json
+meter check dispenser-proof.json:
+fuel verdict stadt/1001:
+meter import --close-missing: edition.csv --without-keys --region stadt as:nmi
+`
+
+/** The authority's files. The later edition moves and sells one scale, and lacks the other. */
+const REGISTER_FILES = {
+  devices: 'DeviceID,StoreID,Type,Serial,Pump\n5101,1001,dispenser,A-1,1\n5102,1001,scale,B-2,\n5103,1001,scale,B-3,\n',
+  edition: 'DeviceID,StoreID,OwnerID\n5101,1001,\n5102,1002,K-8\n',
+  inspections: 'instrument,date,result,last-valid-day\n5102,2025-03-01,pass,2999-12-31\n5103,2025-03-01,fail,\n',
+  licences: 'repairer,kind,since,last-valid-day\nR-18,scale,2020-01-01,2999-12-31\n',
+  repairs: 'instrument,date,repairer\n5103,2025-03-02,R-18\n',
+}
+
+/** Command lines for a version that retires a device parameter. */
+const RETIREMENT_COMMANDS = `
+measure propose --retire-parameter: tareGram platform-2 3.0.0 @tare.json --vector gross.json --source algorithm.js --code net-mass.js --certificate DE-7 as:maker
+measure show platform-2: 3.0.0
+measure approve platform-2 3.0.0: --code net-mass.js as:notified
+`
+
 const SMART_METER = fileURLToPath(new URL('../../examples/smart-meter.mjs', import.meta.url))
 /** Has an observer's evidence, which takes a faulty quorum to produce. */
 const OBSERVED = fileURLToPath(new URL('../../test/fixtures/5a07349/observed', import.meta.url))
@@ -279,6 +323,9 @@ const WAIT_MS_MAX = 300_000
 
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
+
+/** The colon after the words that name an answer. Ids such as `nmi::5101` have colons too. */
+const END_OF_NAME = /:(?= |$)/
 
 const ROUTES = ['status', 'health', 'genesis', 'views', 'evidence', 'blocks/latest', 'state/identity/none']
 
@@ -317,10 +364,10 @@ async function commandAnswers(run, lines) {
   for (const line of lines.split('\n').filter(Boolean)) {
     const [, words, exit = 0] = /^(.*?)(?: exit:(\d))?$/.exec(line)
     const args = words
-      .replace(':', '')
+      .replace(END_OF_NAME, '')
       .replace(/as:(\w+)/, '--key $1/admin.key.json')
       .split(' ')
-    answers.push(...shapeFacts(`etalon ${line.split(':')[0]}`, await answerOf(run, args, Number(exit))))
+    answers.push(...shapeFacts(`etalon ${line.split(END_OF_NAME)[0]}`, await answerOf(run, args, Number(exit))))
   }
   return answers
 }
@@ -420,6 +467,25 @@ async function pumpAnswers(run, load) {
   return commandAnswers(run, PUMP_COMMANDS)
 }
 
+/** @param {(args: string[]) => Promise<number | undefined>} run */
+function registerAnswers(run) {
+  for (const [name, text] of Object.entries(REGISTER_FILES)) writeFileSync(`${name}.csv`, text)
+  return commandAnswers(run, REGISTER_COMMANDS + RETIREMENT_COMMANDS)
+}
+
+/** Notes a page of the first blocks, and one of a subject's log entries. @param {string} url of a replica */
+async function pageAnswers(url) {
+  const get = async (route) => {
+    const response = await fetch(`${url}/v1/${route}`)
+    if (!response.ok) throw new Error(`GET /v1/${route} failed: ${await response.text()}`)
+    return parse(await response.text())
+  }
+  const { last } = JSON.parse(Buffer.from((await get('state/logbook/subjects/meter-17')).value, 'base64').toString())
+  const chain = await get(`chains/${last}?event=logbook/recorded&field=subject&value=meter-17&place=inSubject`)
+  const blocks = await get('blocks/1/receipts?following=1')
+  return [...shapeFacts('GET /v1/blocks/1/receipts?following', blocks), ...shapeFacts('GET /v1/chains', chain)]
+}
+
 /**
  * Starts the admitted observer, and notes what it and its voter say about it.
  * @param {string} voterUrl @param {(path: string) => Promise<any>} load
@@ -492,7 +558,8 @@ export async function observe(load, main) {
     answers.push(...(await deviceAnswers(run)))
     await awaitHistoryWarning(node)
     answers.push(...(await commandAnswers(run, COUNTER_COMMANDS + CORRECTION_COMMANDS)))
-    answers.push(...(await recallAnswers(run)), ...(await pumpAnswers(run, load)), ...(await observeBenchmark(main)))
+    answers.push(...(await recallAnswers(run)), ...(await pumpAnswers(run, load)), ...(await registerAnswers(run)))
+    answers.push(...(await pageAnswers(node.url)), ...(await observeService(load)), ...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {
     await node?.stop()

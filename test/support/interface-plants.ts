@@ -222,6 +222,24 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     'grown: added?.()',
     'answers GET /v1/status: has lost .added=object',
   ],
+  'a removed member of a block page': [
+    'node/api/block-pages.js',
+    '"following":[',
+    '"later":[',
+    'answers GET /v1/blocks/1/receipts?following: has lost .following=array',
+  ],
+  "a removed member of a log's checkpoints": [
+    'node/embedded/log/registry/log-registry.js',
+    'stable, stalled }',
+    'stable, overdue: stalled }',
+    'answers service GET /v1/status .checkpoints []: has lost .stalled=boolean',
+  ],
+  'a removed member of an inspection': [
+    'cli/commands/meter/visits.js',
+    '{ outranked: rejection',
+    '{ overruled: rejection',
+    'answers etalon meter inspect --passed: has lost .outranked=boolean',
+  ],
   "a removed member of a type approval's list": [
     'cli/commands/meter/list-approval.js',
     'count: all.length',
