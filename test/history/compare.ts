@@ -7,9 +7,18 @@ import { runAlgorithms } from './generate/algorithms.js'
 import { runCalibrations } from './generate/calibrations.js'
 import { runCity } from './generate/city.js'
 import { runDeployments } from './generate/deployments.js'
-import { ALL_CONTRACTS, contractOf, generate, hasPrograms, hasSurveys, storesCode } from './generate/generate.js'
+import {
+  ALL_CONTRACTS,
+  contractOf,
+  generate,
+  hasPrograms,
+  hasRegister,
+  hasSurveys,
+  storesCode,
+} from './generate/generate.js'
 import { enact, genesisWith } from './generate/network.js'
 import { runPrograms } from './generate/programs.js'
+import { runRegister } from './generate/register.js'
 import { runSurveys } from './generate/surveys.js'
 import { World } from './generate/world.js'
 import { Machine } from './machine.js'
@@ -20,6 +29,7 @@ const CALLS_PER_SEED = 2_400
 /** A round lasts one to four months, so the results of most rounds expire. */
 const SURVEY_ROUNDS = 16
 const CODE_ROUNDS = 12
+const REGISTER_ROUNDS = 100
 
 /** Counts what was compared. */
 export class Tally {
@@ -81,6 +91,7 @@ export async function compareSeed(
   if (hasPrograms(driver)) await driver.aside(() => runPrograms(world, CODE_ROUNDS))
   if ('calibrate' in contractOf(driver, 'measuring').methods)
     await driver.aside(() => runCalibrations(world, CODE_ROUNDS))
+  if (hasRegister(driver)) await driver.aside(() => runRegister(world, REGISTER_ROUNDS))
   if ('observers' in contractOf(driver, 'governance').queries) await driver.aside(() => listObservers(driver))
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
 }

@@ -3,10 +3,11 @@ import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { Driver } from './driver.js'
 import { fileOf, writeHistory } from './files.js'
-import { datesCalibrations } from './generate/calibrations.js'
-import { generate, hasPrograms, storesCode } from './generate/generate.js'
+import { datesCalibrations, retiresParameters } from './generate/calibrations.js'
+import { generate, hasPrograms, hasRegister, storesCode } from './generate/generate.js'
 import { guardsTakeovers } from './generate/governance.js'
 import { genesisWith } from './generate/network.js'
+import { runRegister } from './generate/register.js'
 import { World } from './generate/world.js'
 import { declaredBy } from './reach.js'
 import { readCaptured, runCaptured } from './scenarios/captured.js'
@@ -19,6 +20,7 @@ import { measuringScenario } from './scenarios/measuring.js'
 import { measuringCodeScenario } from './scenarios/measuring-code.js'
 import { measuringDevicesScenario } from './scenarios/measuring-devices.js'
 import { measuringProgramsScenario } from './scenarios/measuring-programs.js'
+import { measuringRetirementsScenario } from './scenarios/measuring-retirements.js'
 import { measuringRevisionsScenario } from './scenarios/measuring-revisions.js'
 import { pkiScenario } from './scenarios/pki.js'
 import { privacyScenario } from './scenarios/privacy.js'
@@ -51,6 +53,8 @@ const PLANS: Readonly<Record<string, Plan>> = {
   privacy: { scenario: privacyScenario, calls: 200, others: { pki: 0.2 } },
   runtime: { scenario: runtimeScenario, calls: 0 },
 }
+
+const REGISTER_ROUNDS = 300
 
 export interface Recording {
   readonly build: Build
@@ -92,6 +96,10 @@ export async function record({ build, release, name, folder, captured }: Recordi
     await measuringDevicesScenario(await start('devices', genesisWith(1)))
   if (subject === 'measuring' && datesCalibrations(driver))
     await measuringRevisionsScenario(await start('revisions', genesisWith(1)))
+  if (subject === 'measuring' && retiresParameters(driver))
+    await measuringRetirementsScenario(await start('retirements', genesisWith(1)))
+  if (subject === 'pki' && hasRegister(driver))
+    await runRegister(new World(await start('register', genesisWith(1)), 99), REGISTER_ROUNDS)
   if (subject === 'governance' && guardsTakeovers(driver))
     await governanceTakeoverScenario(await start('takeover', genesisWith(1)))
   for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {

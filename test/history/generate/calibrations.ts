@@ -11,6 +11,10 @@ import { sha256, type World } from './world.js'
 export const datesCalibrations = (driver: Driver): boolean =>
   JSON.stringify(contractOf(driver, 'measuring').methods.calibrate?.args ?? {}).includes('"fromCounter"')
 
+/** Returns whether a version can retire device parameters, as it can from measuring 1.5.0 on. */
+export const retiresParameters = (driver: Driver): boolean =>
+  JSON.stringify(contractOf(driver, 'measuring').methods.approve?.args).includes('"retiredParameters"')
+
 /** Measures with counters in any order while a device value changes, which measuring allows from version 1.3.0 on. */
 export async function runCalibrations(world: World, rounds: number): Promise<void> {
   const { driver } = world

@@ -18,9 +18,9 @@ import type { Draft, Drafter, Repertoire, World } from './world.js'
 export function someInstrument(world: World, ...statuses: readonly string[]) {
   const record = world.some<InstrumentRecord>(
     'pki/instruments',
-    (it) => statuses.length === 0 || statuses.includes(standingOf(it, defaultKey(it))),
+    (it) => it.keys.length > 0 && (statuses.length === 0 || statuses.includes(standingOf(it, defaultKey(it)))),
   )
-  if (record === undefined) return undefined
+  if (record === undefined || record.keys.length === 0) return undefined
   const wanted = world.maybe(0.2, world.between(1, record.keys.length + 1))
   const key = record.keys[(wanted ?? defaultKey(record)) - 1]
   const end = world.driver.get<{ key?: number; counters?: CountersRecord }>(`pki/records/${record.instrument}`)

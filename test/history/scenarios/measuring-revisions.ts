@@ -47,11 +47,12 @@ async function firstCounters(driver: Driver): Promise<void> {
   await driver.must(calibrate('maker', 0, { system: 'flat' }), calibrate('body', 1, { system: 'flat' }))
   const forged = { parametersHash: parametersHash(nativeSuite, { k: 4, gain: 0 }) }
   await driver.must(measureAttested(driver, { system: 'metered', version: '2.0.0', counter: 5, forged }))
-  await driver.must(calibrate('body', 1))
+  // From 1.5.0 on, this call and the other one without a counter are refused.
+  await driver.block([calibrate('body', 1)])
   await tryGains(driver, [4, 6])
   await driver.must(calibrate('body', 2, { fromCounter: 10 }))
   await tryGains(driver, [9, 10])
-  await driver.must(calibrate('watch', 3))
+  await driver.block([calibrate('watch', 3)])
   await tryGains(driver, [9, 10])
   await driver.must(calibrate('watch', 2, { fromCounter: 3 }))
   await tryGains(driver, [2, 3, 10])

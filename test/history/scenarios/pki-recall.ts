@@ -50,7 +50,7 @@ async function fullHistory(driver: Driver): Promise<void> {
 }
 
 /** Switches to a version of pki, by default the one of the genesis. */
-async function switchTo(driver: Driver, version = driver.genesis.contracts?.pki): Promise<void> {
+export async function switchTo(driver: Driver, version = driver.genesis.contracts?.pki): Promise<void> {
   const { BUILT_IN_CONTRACTS, codeHashOf, suite } = driver.build
   const found = BUILT_IN_CONTRACTS.find((it) => it.name === 'pki' && it.version === version)
   await enact(driver, { kind: 'contract', contract: 'pki', version, code: found && codeHashOf(found, suite), from: 0 })

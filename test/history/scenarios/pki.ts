@@ -1,7 +1,7 @@
 import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
 import { batchStatement, recordStatement, timedRecordStatement } from '../../../src/metrology/rules/pki/statements.js'
 import type { Call, Driver } from '../driver.js'
-import { contractOf } from '../generate/generate.js'
+import { contractOf, hasRegister } from '../generate/generate.js'
 import { keyTexts, pemOf } from '../generate/key-texts.js'
 import { ODD_JSON } from '../generate/mutate.js'
 import { call, keyAt, P256_ORDER } from '../generate/network.js'
@@ -12,6 +12,7 @@ import { pkiField } from './pki-field.js'
 import { pkiLife } from './pki-life.js'
 import { enliven, pkiLimits } from './pki-limits.js'
 import { pkiRecall } from './pki-recall.js'
+import { pkiRegister } from './pki-register.js'
 
 const P256 = keyAt('p256', 1)
 
@@ -292,4 +293,5 @@ export async function pkiScenario(driver: Driver): Promise<void> {
   if (contractOf(driver, 'pki').version !== '2.0.0') await pkiField(driver)
   if ('transfer' in contractOf(driver, 'pki').methods) await pkiLife(driver)
   if ('byApproval' in contractOf(driver, 'pki').queries) await pkiRecall(driver)
+  if (hasRegister(driver)) await pkiRegister(driver)
 }

@@ -4,6 +4,8 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import { RELEASE } from '../../../src/base/release.js'
 import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
+import { CONDITION_EVENTS } from '../../../src/metrology/rules/pki/condition.js'
+import { LEGAL_STATUSES } from '../../../src/metrology/rules/pki/legal-status.js'
 import { shortOrLong } from '../../support/search.js'
 import { THIS_BUILD } from '../build.js'
 import { fileOf, type History, historyNames, readHistory } from '../files.js'
@@ -28,10 +30,12 @@ const PINNED: Readonly<Record<string, string>> = {
   'measuring@1.2.0': '41a0d09b25b63604ad36cf30bad080da4aa785bdcbd747707f7ccd8a7c2ac0cd',
   'measuring@1.3.0': 'd5bad979958d2dfdcdd5cedcd2c53d5058eadcd52b88f06076bf24b0ebc1df2a',
   'measuring@1.4.0': '0a0c187b8bac88a1e9c34c3275fdc1573edfd0cdb969f6e40da0fedab7aad432',
+  'measuring@1.5.0': 'aa73b88379b3c4a8dfdb530a282e80f05bbffdcd41557ad35aa09b7b4cb6edb4',
   'pki@2.0.0': 'e3529eddb77cb4de122a6bed4fa894755582eb2ca582124c5e8e7f52a36329ab',
   'pki@2.1.0': '2c609e0f81325cbb18e150614b9420092cb4833fd7f139b1a9e8302a916dbc6f',
   'pki@2.2.0': '46c03393555e472f0ce1c87db51754ca0e10204459dca561f3b40fcae0925c97',
   'pki@2.3.0': '61301903ff6f8bd522e72452c63b76486a2060c0a9141ae0540361c51648abd2',
+  'pki@2.4.0': 'ea51a2014605d9ae4d3bb163fe8500695c9e803ca104f3e48310fe59e0c539f7',
   'privacy@1.0.0': 'b836040d870255583ef8cb91f8e7f2c6e5bceca85a576a53a85e0013fc5f9d5a',
   'runtime@1e5742b': '0934907bc0f6d59ab809b4d52bcc10171dda63eed2b0d54a104b3cd671a14f91',
 }
@@ -43,6 +47,14 @@ const UNREACHABLE: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'measuring@1.0.0': {
     'query measuring.reevaluate refuses measuring/other-code': 'a version of the contract never loses an algorithm',
+  },
+  'pki@2.4.0': {
+    'method pki.breakSeal emits pki/seal-renewed': 'a broken seal never puts an instrument back into use',
+    'method pki.breakSeal refuses pki/history-full': 'it has room beyond that of all entries that can be repeated',
+    'method pki.retire emits pki/serial-listed': 'an instrument without keys is listed when it is entered',
+    'method pki.setVerification emits pki/seal-broken': 'a period never takes an instrument out of use',
+    'method pki.setVerification emits pki/seal-renewed': 'a period ends neither a rejection nor a broken seal',
+    'method pki.suspend refuses pki/history-full': 'an open suspension needs no room',
   },
 }
 
@@ -159,6 +171,17 @@ describe('the recorded histories', () => {
 
   it('include the reserved suspensions that pki 2.3.0 added', () => {
     expect(eventsOf('pki@2.3.0', 'pki/suspended').map(({ reserved }) => reserved)).toContain(true)
+  })
+
+  it('cover every legal status of pki 2.4.0, and each kind of entry that can be withdrawn', () => {
+    const statuses = eventsOf('pki@2.4.0', 'pki/status-judged').flatMap(({ changes }) => changes.map((it) => it.status))
+    expect(new Set(statuses)).toEqual(new Set(LEGAL_STATUSES))
+    const withdrawn = eventsOf('pki@2.4.0', 'pki/entry-withdrawn').map(({ event }) => event)
+    expect(new Set(withdrawn)).toEqual(new Set(CONDITION_EVENTS))
+  })
+
+  it('include the retired parameters that measuring 1.5.0 added', () => {
+    expect(stored('measuring@1.5.0', 'measuring/software/', 'retiredParameters')).toContain('offset')
   })
 
   it('cover every verdict on a pump in fuel 1.3.0', () => {
