@@ -57,6 +57,28 @@ export async function inventClub(load, folder) {
   writeFileSync(join(folder, 'register.csv'), registerText(stations, true))
 }
 
+const DAY_MS = 86_400_000
+
+/** Returns a time as a spreadsheet's number of days. @type {(time: string) => string} */
+const serialDate = (time) =>
+  ((Date.parse(`${time.slice(0, 10)}T12:00:00Z`) - Date.UTC(1899, 11, 30)) / DAY_MS).toFixed(1)
+
+/**
+ * Returns a register of eight stations, and a statement that numbers nozzles instead of pumps and has serial dates.
+ * @param {(path: string) => Promise<any>} load imports a module in dist/src of the build
+ * @returns {Promise<{ register: string, statement: string }>}
+ */
+export async function inventNozzles(load) {
+  const { inventStations, registerText, statementLines } = await load('apps/fuel/invented/statements.js')
+  const { Random } = await load('base/random.js')
+  const random = new Random(6)
+  const stations = inventStations(random, 8, 0.003)
+  const fleet = { vehicles: 12, refuels: 20, ...lastSixMonths(), noise: 0.01, habit: 0.002, shortage, pump: twoPumps() }
+  const [titles, ...rows] = statementLines(random, stations, { ...fleet, name: 'E', method: 'level' })
+  const dated = rows.map((row) => row.split(',')).map((cells) => cells.with(2, serialDate(cells[2])).join(','))
+  return { register: registerText(stations), statement: [titles.replace(',Pump', ',Bico'), ...dated].join('') }
+}
+
 /** The characters of Windows-1252 that the statements below use, and that Latin-1 lacks. */
 const WINDOWS_1252 = { '€': '\x80', Š: '\x8a', '–': '\x96' }
 

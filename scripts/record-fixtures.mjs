@@ -4,31 +4,36 @@
 import { execFileSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, constants } from 'node:zlib'
 import { archives, bills, timestamps } from './fixtures/archives.mjs'
+import { checkpoints } from './fixtures/checkpoints.mjs'
 import { codeFiles, deployExamples, lifeOfCode } from './fixtures/code.mjs'
 import { damage } from './fixtures/damage.mjs'
 import { gap } from './fixtures/gap.mjs'
 import { log } from './fixtures/log.mjs'
 import { observers } from './fixtures/observers.mjs'
 import { profile } from './fixtures/profile.mjs'
-import { calibrations, expiredVerification, programs } from './fixtures/programs.mjs'
+import { calibrations, expiredVerification, programs, retiredParameter } from './fixtures/programs.mjs'
 import { recall } from './fixtures/recall.mjs'
+import { register } from './fixtures/register.mjs'
 import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
-import { club, pumps, surveys } from './fixtures/surveys.mjs'
+import { club, nozzles, pumps, surveys } from './fixtures/surveys.mjs'
 import { RELEASES, releasedBuild } from './releases.mjs'
 
 /** @typedef {(studio: Studio) => Promise<void>} Step */
 
 const FOUR = ['nmi', 'notified', 'maker', 'utility']
 const QUORUM = FOUR.slice(0, 3)
-/** Every start creates the reserve of the log, 17 MB of random bytes, and removes the checkpoints, which are hard links. */
-const LEFT_OUT = ['scratch', 'wal.reserve', 'checkpoints']
+/**
+ * Every start creates the reserve of the log, 17 MB of random bytes, and removes the ledger's checkpoints, which are hard
+ * links. The checkpoints of services are kept.
+ */
+const LEFT_OUT = ['/scratch', '/wal.reserve', '/ledger/checkpoints']
 
 /** @type {(studio: Studio, replicas: number) => Promise<void>} */
 async function found({ json, pruning, run, write }, replicas) {
@@ -235,10 +240,19 @@ async function record86d0d8d(studio, added = []) {
   ])
 }
 
-/** Adds a network with a log of commands, surveys of pumps in Windows-1252, and a recalled type. @type {Step} */
-async function recordF575f63(studio) {
+/**
+ * Adds a network with a log of commands, surveys of pumps in Windows-1252, and a recalled type.
+ * @param {Studio} studio @param {Step[]} added what a later release records besides
+ */
+async function recordF575f63(studio, added = []) {
   await log(studio)
-  await record86d0d8d(studio, [pumps, recall])
+  await record86d0d8d(studio, [pumps, ...added, recall])
+}
+
+/** Adds a pruned network with checkpoints, a register, a survey of nozzles, and a retired parameter. @type {Step} */
+async function record63e3b76(studio) {
+  await checkpoints(studio)
+  await recordF575f63(studio, [register, nozzles, () => retiredParameter(studio, FOUR)])
 }
 
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
@@ -286,7 +300,7 @@ function keep({ build, folder }, target) {
     const content = entry.isFile() ? readFileSync(path) : Buffer.alloc(0)
     if (content.includes(folder) || content.includes(build)) throw new Error(`${path} contains a path of this machine`)
   }
-  cpSync(folder, target, { recursive: true, filter: (path) => !LEFT_OUT.includes(basename(path)) })
+  cpSync(folder, target, { recursive: true, filter: (path) => !LEFT_OUT.some((end) => path.endsWith(end)) })
 }
 
 /**
@@ -316,6 +330,7 @@ const record = {
   '7b6623d': record7b6623d,
   '86d0d8d': record86d0d8d,
   f575f63: recordF575f63,
+  '63e3b76': record63e3b76,
 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))

@@ -16,9 +16,9 @@ const rowsOf = (path: string): readonly string[][] =>
     .split('\n')
     .map((line) => line.split(','))
 
-/** These files have the same format as those of f575f63, so only the campaigns open them. */
+/** These files have the same format as those of 63e3b76, so only the campaigns open them. */
 const OPENED = releasesSince('26fc2e1').filter(
-  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(OPENED)('the benchmark results of %s', (release) => {

@@ -123,6 +123,26 @@ const KINDS = [
       'tables/parquet/station_credits',
     ],
   },
+  {
+    since: '63e3b76',
+    stored: [
+      'checkpoints/network/maker/data/checkpoints',
+      'network/nmi/data/ledger/IN-USE',
+      'nozzles/report.json',
+      'programs/retired.json',
+      'register/5101.json',
+      'register/due.csv',
+      'register/rejected-1.json',
+      'tables/parquet/instrument_cases',
+      'tables/parquet/instrument_inspections',
+      'tables/parquet/instrument_register',
+      'tables/parquet/instrument_repairs',
+      'tables/parquet/instrument_statuses',
+      'tables/parquet/instrument_withdrawals',
+      'tables/parquet/measuring_retired_parameters',
+      'tables/parquet/repairer_licences',
+    ],
+  },
 ]
 
 describe('every release', () => {

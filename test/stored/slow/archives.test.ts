@@ -30,9 +30,9 @@ async function exportedRows(folder: string): Promise<readonly object[]> {
   }
 }
 
-/** These archives have the same format as those of f575f63, so only the campaigns open them. */
+/** These archives have the same format as those of 26fc2e1 or 63e3b76, so only the campaigns open them. */
 const RELEASES = releasesSince('f2da1a4').filter(
-  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(RELEASES)('the gateway archives of %s', (release) => {

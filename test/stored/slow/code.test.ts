@@ -18,8 +18,10 @@ interface Runs {
   readonly taximeter: readonly { readonly trip: object; readonly run: object }[]
 }
 
-/** These files have the same format as those of f575f63, so only the campaigns run them. */
-const OPENED = releasesSince('7129efe').filter((release) => isLong || !['7b6623d', '86d0d8d'].includes(release))
+/** These files have the same format as those of 63e3b76, so only the campaigns run them. */
+const OPENED = releasesSince('7129efe').filter(
+  (release) => isLong || !['7b6623d', '86d0d8d', 'f575f63'].includes(release),
+)
 
 describe.each(OPENED)('the code files of %s', (release) => {
   const at = copy(release)

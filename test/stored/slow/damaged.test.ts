@@ -10,6 +10,7 @@ import { readConfig } from '../../../src/node/config/config.js'
 import { startNode } from '../../../src/node/create-node.js'
 import { eventually } from '../../support/eventually.js'
 import { silent } from '../../support/in-process.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { changeJson, etalon, fixtureCopies, jsonOf, type Place } from '../support.js'
 
@@ -25,7 +26,10 @@ function lostBlock(at: Place): readonly object[] {
   return [{ from: height, to: height }]
 }
 
-describe.each(releasesSince('86d0d8d'))("release %s's ledger with a replaced table and damage marks", (release) => {
+/** The ledger of f575f63 has the same files as that of 63e3b76, so only the campaigns open it. */
+const OPENED = releasesSince('86d0d8d').filter((release) => isLong || release !== 'f575f63')
+
+describe.each(OPENED)("release %s's ledger with a replaced table and damage marks", (release) => {
   it('still lists the lost block, in the status of a replica without peers and in `ledger verify`', async () => {
     const at = copy(release)
     // Read the marks themselves, because a start would find so recent a loss again without them.

@@ -13,7 +13,7 @@ const configOf = (name: string): string => `--config /deployed/network/${name}/c
 
 /** Later releases deployed the same code, so only the campaigns resume these ledgers. */
 const RELEASES = releasesSince('7129efe').filter(
-  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(RELEASES)("release %s's ledger with deployed code", (release) => {

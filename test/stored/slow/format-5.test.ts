@@ -33,11 +33,13 @@ const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stat
   '7b6623d': { tip: 264, transactions: 572, stateKeys: 655, crashed: 6 },
   '86d0d8d': { tip: 271, transactions: 620, stateKeys: 663, crashed: 6 },
   f575f63: { tip: 272, transactions: 615, stateKeys: 697, crashed: 6 },
+  '63e3b76': { tip: 296, transactions: 656, stateKeys: 762, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
-/** These ledgers have the same formats as those of 33160e8 and f575f63, so only the campaigns resume them. */
+/** These ledgers have the same formats as those of 33160e8 and 63e3b76, so only the campaigns resume them. */
 const RESUMED = FIXTURES.filter(
-  ({ release }) => isLong || !['f2da1a4', '26fc2e1', '7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  ({ release }) =>
+    isLong || !['f2da1a4', '26fc2e1', '7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 afterEach(() => {

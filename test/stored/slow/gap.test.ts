@@ -15,8 +15,10 @@ const CONFIG = '--config /gap/network/utility/config.json'
 const DATA = 'gap/network/utility/data'
 const WHOLE = { holds: true, replayed: true, oldest: 1, problems: [] }
 
-/** These ledgers have the same format as those of f575f63, so only the campaigns open them. */
-const OPENED = releasesSince('7b6623d').filter((release) => isLong || !['7b6623d', '86d0d8d'].includes(release))
+/** These ledgers have the same format as those of 63e3b76, so only the campaigns open them. */
+const OPENED = releasesSince('7b6623d').filter(
+  (release) => isLong || !['7b6623d', '86d0d8d', 'f575f63'].includes(release),
+)
 
 describe.each(OPENED)("release %s's ledger with a gap in its blocks", (release) => {
   it('still verifies as before, and `ledger import` adds exactly the missing blocks', async () => {

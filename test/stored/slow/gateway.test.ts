@@ -41,9 +41,9 @@ async function anchoredAbove(tip: number, client: EtalonClient): Promise<number>
   return records
 }
 
-/** These folders have the same format as those of f575f63, so only the campaigns open them. */
+/** These folders have the same format as those of f2da1a4 or 63e3b76, so only the campaigns open them. */
 const RELEASES = releasesSince('33160e8').filter(
-  (release) => isLong || !['26fc2e1', '7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['26fc2e1', '7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(RELEASES)('the gateways of %s', (release) => {

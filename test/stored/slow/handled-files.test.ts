@@ -10,8 +10,10 @@ import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
 
 const copy = fixtureCopies()
 
-/** These files have the same format as those of f575f63, so only the campaigns open them. */
-const OPENED = RELEASES.filter((release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release))
+/** These files have the same format as those of 63e3b76, so only the campaigns open them. */
+const OPENED = RELEASES.filter(
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
+)
 
 describe.each(OPENED)('the files of %s', (release) => {
   const at = copy(release)

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { defineLog } from '../../../src/contracts/index.js'
 import { startNetwork } from '../../../src/index.js'
+import { isLong } from '../../support/search.js'
 import { etalon, fixtureCopies, textOf } from '../support.js'
 
 /** test/fixtures/README.md describes these files. */
@@ -23,7 +24,10 @@ function collect(node, after) {
   return { service, blocks }
 }
 
-describe.each(releasesSince('f575f63'))("release %s's ledger with a log of commands", (release) => {
+/** The ledger of f575f63 has the same format as that of 63e3b76, so only the campaigns resume it. */
+const OPENED = releasesSince('f575f63').filter((release) => isLong || release !== 'f575f63')
+
+describe.each(OPENED)("release %s's ledger with a log of commands", (release) => {
   it('gives a new service every command, resumes a service after its stored block, and takes new commands', async () => {
     const at = copy(release)
     const stored = JSON.parse(textOf(at('printed/log-applied.json')))

@@ -21,9 +21,9 @@ function startObserver(at: Place, folder: string) {
   return startNode({ ...config, api: { ...config.api, port: 0 } }, { logger: silent })
 }
 
-/** These files have the same format as those of f575f63, so only the campaigns open them. */
+/** These files have the same format as those of 63e3b76, so only the campaigns open them. */
 const OPENED = releasesSince('5a07349').filter(
-  (release) => isLong || !['5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(OPENED)('the observers of %s', (release) => {

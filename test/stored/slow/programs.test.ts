@@ -23,6 +23,7 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
           ['recalibrated', '10.24'],
         ]),
     ...(releasesSince('86d0d8d').includes(release) ? [['expired', '10.23']] : []),
+    ...(releasesSince('63e3b76').includes(release) ? [['retired', '10.23']] : []),
   ])('verify, and are recomputed offline from their saved files: %s', async (name, amount) => {
     const receipt = `/programs/${name}.json`
     const verified = await etalon(at, `verify ${receipt} G`)
@@ -42,8 +43,10 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
   })
 })
 
-/** These releases have the same profile as f575f63, so only the campaigns check their recordings. */
-const PROFILES = releasesSince('7b6623d').filter((release) => isLong || !['7b6623d', '86d0d8d'].includes(release))
+/** These releases have the same profile as 63e3b76, so only the campaigns check their recordings. */
+const PROFILES = releasesSince('7b6623d').filter(
+  (release) => isLong || !['7b6623d', '86d0d8d', 'f575f63'].includes(release),
+)
 
 describe.each(PROFILES)('WebAssembly profile 1, as recorded by %s,', (release) => {
   const at = copy(release)
@@ -62,8 +65,8 @@ describe.each(PROFILES)('WebAssembly profile 1, as recorded by %s,', (release) =
   })
 })
 
-/** 86d0d8d recorded the same calibrations as f575f63, so only the campaigns resume its network. */
-it.each(releasesSince('7b6623d').filter((release) => isLong || release !== '86d0d8d'))(
+/** These releases recorded the same calibrations as 63e3b76, so only the campaigns resume their networks. */
+it.each(releasesSince('7b6623d').filter((release) => isLong || !['86d0d8d', 'f575f63'].includes(release)))(
   'the recalibrated instrument of %s keeps its calibration log and values, and still rejects a counter that was already used',
   async (release) => {
     const at = copy(release)
@@ -85,6 +88,30 @@ it.each(releasesSince('7b6623d').filter((release) => isLong || release !== '86d0
         calibration: { revision, values: { volumePpm } },
         finding: { amounts: [{ amount }] },
       })
+    })
+  },
+)
+
+it.each(releasesSince('63e3b76'))(
+  'the version of %s that retires a parameter still ignores its stored value',
+  async (release) => {
+    const at = copy(release)
+    const retirement = jsonOf(at('receipts/measuring-retirement.json'))
+    expect(retirement.result).toMatchObject({ software: 'estate', version: '2.0.0', retiredParameters: ['volumePpm'] })
+    for (const name of ORGANIZATIONS)
+      changeJson(at(`network/${name}/config.json`), { attestation: { timeMsMax: 300_000 } })
+    await resume(at, 'network', async (_, urls) => {
+      const run = (line: string) => etalon(at, `${line} --url ${urls.join(' --url ')} G`)
+      expect((await run('measure identify house-15')).json).toMatchObject({
+        ...jsonOf(at('printed/identify-retired.json')),
+        calibration: { values: { volumePpm: 1_200 } },
+        ignoredValues: [],
+      })
+      const keys = '--instrument-key /programs/hm-15.pem --key /network/utility/admin.key.json'
+      const rawData = `@${at('programs/retired.json.data/raw-data')}`
+      const { json } = await run(`measure run house-15 2.0.0 ${rawData} --counter 2 ${keys} --out /2.json`)
+      // With the stored value, the amount would be 10.24.
+      expect(json.result).toMatchObject({ finding: { amounts: [{ amount: '10.23' }] } })
     })
   },
 )

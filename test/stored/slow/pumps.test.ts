@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf } from '../support.js'
 
@@ -11,7 +12,10 @@ const copy = fixtureCopies()
 /** The day after the reports, when their results had not expired. */
 const THEN_MS = Date.UTC(2025, 0, 7)
 
-describe.each(releasesSince('f575f63'))('the surveys of pumps of %s', (release) => {
+/** Only f575f63 has reports with version 4 of the reading rules. nozzles.test.ts repeats a later one. */
+const OPENED = releasesSince('f575f63').filter((release) => isLong || release === 'f575f63')
+
+describe.each(OPENED)('the surveys of pumps of %s', (release) => {
   const at = copy(release)
 
   it.each([

@@ -14,11 +14,13 @@ describe.each(releasesSince('f575f63'))('the recalled type of %s', (release) => 
     ['recalled-1', 'suspended', 1],
     ['recalled-2', 'active', 0],
   ])('has a proof that still shows %s as %s', async (id, status, exit) => {
-    const printed = jsonOf(at(`printed/${id}.json`))
-    const checked = await etalon(at, `meter check /recall/${id}.json --at ${new Date(printed.timeMs).toISOString()} G`)
-    expect(checked).toMatchObject({ exit, json: { ...printed, status } })
+    // The release answered for the time of its check, which the proof does not cover. It does cover its last event.
+    const { timeMs } = (await etalon(at, `verify /recall/${id}.json G`)).json.value.history.at(-1)
+    const checked = await etalon(at, `meter check /recall/${id}.json --at ${new Date(timeMs).toISOString()} G`)
+    expect(checked).toMatchObject({ exit, json: { ...jsonOf(at(`printed/${id}.json`)), timeMs, status } })
   })
 
+  // Each release recorded it under another version of pki.
   it('keeps its instruments on the resumed network, where only the NMI can lift its reserved suspension', async () => {
     await resume(at, 'network', async (_, [url]) => {
       const run = async (line: string) => (await etalon(at, `${line} --url ${url} G`)).json
@@ -36,7 +38,7 @@ describe.each(releasesSince('f575f63'))('the recalled type of %s', (release) => 
       const lift = (organization: string) =>
         run(`meter resume recalled-1 --key /network/${organization}/admin.key.json`)
       expect(await lift('notified')).toMatchObject({ status: 'refused', code: 'pki/suspension-reserved' })
-      expect(await lift('nmi')).toMatchObject({ status: 'done', events: [{ name: 'pki/resumed' }] })
+      expect(await lift('nmi')).toMatchObject({ status: 'done', events: expect.arrayContaining([expect.objectContaining({ name: 'pki/resumed' })]) })
     })
   })
 })

@@ -13,8 +13,10 @@ const FLEETS = ['nmi', 'utility'] as const
 /** The day after the reports, when their results had not expired. */
 const THEN_MS = Date.UTC(2025, 0, 7)
 
-/** These files have the same format and calculation as those of 5a07349, so only the campaigns open them. */
-const RELEASES = releasesSince('26fc2e1').filter((release) => isLong || !['26fc2e1', '7129efe'].includes(release))
+/** These files have the same format and calculation as those of 5a07349 or 63e3b76, so only the campaigns open them. */
+const RELEASES = releasesSince('26fc2e1').filter(
+  (release) => isLong || !['26fc2e1', '7129efe', 'f575f63'].includes(release),
+)
 
 describe.each(RELEASES)('the fuel surveys of %s', (release) => {
   it.each(FLEETS)('give the same results for the fuel card statement of %s', async (fleet) => {

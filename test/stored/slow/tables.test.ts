@@ -26,7 +26,7 @@ async function freshTables(at: Place, options = '') {
 
 /** The exports of 33160e8 lack every table that these lack, so only the campaigns continue them. */
 const RELEASES = releasesSince('33160e8').filter(
-  (release) => isLong || !['f2da1a4', '7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['f2da1a4', '7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(RELEASES)('the exported tables of %s', (release) => {

@@ -20,9 +20,9 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-/** These files have the same format as those of f575f63, so only the campaigns open them. */
+/** These files have the same format as those of 63e3b76, so only the campaigns open them. */
 const OPENED = releasesSince('f2da1a4').filter(
-  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d'].includes(release),
+  (release) => isLong || !['7129efe', '5a07349', '7b6623d', '86d0d8d', 'f575f63'].includes(release),
 )
 
 describe.each(OPENED)('the time stamps of %s', (release) => {
