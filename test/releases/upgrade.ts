@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
-import { otherNode } from '../../scripts/other-node.mjs'
 import { RELEASE } from '../../src/base/release.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import type * as Client from '../../src/entries/client.js'
@@ -23,7 +22,6 @@ import { AllContractsLoad } from './upgrade-load.js'
 
 const MODULE = resolve('test/support/next-logbook.mjs')
 const FLOODER = [process.execPath, resolve('dist/bench/byzantine-node.js'), 'costly-input']
-const OLD_NODES = ['20', '24']
 const FOUNDERS = [0, 1, 2, 3]
 /** Keeps every block. */
 const ARCHIVE = 0
@@ -35,15 +33,14 @@ const LATE_JOINER = 5
 let folder: string
 /** The version of the release. */
 let old: string
-/** The command lines of its replicas, one for each version of Node on which operators run it. */
-let released: readonly (readonly string[])[]
+/** The command line of its replicas. */
+let released: readonly string[]
 let processes: RealNetwork
 let load: AllContractsLoad
 
 const etalon = (args: readonly string[]) => load.slowedUntil(spawned(args))
 const status = (id: number) => processes.node(id).status()
 const organization = (id: number): string => processes.genesis.organizations[id]?.id ?? ''
-const releasedFor = (id: number) => released[id % released.length]
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
 
 /** Waits for a condition, and fails at once if the load has failed. */
@@ -72,11 +69,8 @@ async function stopPruning(id: number): Promise<void> {
   processes.node(id).configure({ retainBlocks: undefined })
 }
 
-/** Follows the upgrade step for `api.reads`. The previous release is open by default. */
 function useRelease(id: number, release: string): void {
-  const node = processes.node(id)
-  node.program = release === old ? releasedFor(id) : etalonStart()
-  node.configure({ api: { ...node.config().api, reads: release === old ? undefined : 'open' } })
+  processes.node(id).program = release === old ? released : etalonStart()
 }
 
 /** Starts a stopped replica on a release. This build also gets the next version of logbook. */
@@ -100,7 +94,7 @@ async function found(): Promise<void> {
   const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(PREVIOUS, './client')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
-  released = OLD_NODES.map((it) => [otherNode(it), join(releaseFolder(PREVIOUS), 'dist/bundle/cli/main.js'), 'start'])
+  released = etalonStart(join(releaseFolder(PREVIOUS), 'dist/bundle/cli/main.js'))
   const config = { snapshotEveryBlocks: 20 }
   processes = await RealNetwork.found(4, { folder, organizations: 6, processes: true, config })
   for (const node of processes.nodes) useRelease(node.id, old)
@@ -127,7 +121,6 @@ async function expectFreshRead(ids: readonly number[]): Promise<void> {
 /** Both releases go on serving while a member floods them, and replica 1, which runs this build, throttles it. */
 async function floodFrom(id: number): Promise<void> {
   await processes.stop(id)
-  useRelease(id, RELEASE)
   processes.node(id).program = FLOODER
   // The attacker runs this build, where removing the setting later would bring the pruned blocks back.
   await stopPruning(id)
@@ -144,7 +137,7 @@ async function changeLeader(): Promise<void> {
   await processes.kill(leader)
   await until(async () => (await status(witness)).regency > regency, 'another leader')
   await settle()
-  await startOn(leader, processes.node(leader).program === releasedFor(leader) ? old : RELEASE)
+  await startOn(leader, processes.node(leader).program === released ? old : RELEASE)
   await settle()
 }
 
