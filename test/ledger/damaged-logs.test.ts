@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto'
-import { cpSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { unlessDamaged } from '../../src/base/damage.js'
 import { salvageLedger, verifyLedger } from '../../src/ledger/index.js'
+import { CLEAN_STOP_FILE } from '../../src/ledger/level/clean-stop.js'
 import { DAMAGED_LOGS_MAX, damagedLogsOf } from '../../src/ledger/level/damaged-logs.js'
 import { encodeLog, readLog } from '../../src/ledger/level/log-records.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -85,6 +86,7 @@ describe('a hole in the log of the state', () => {
 
   it('is found if a log lacks whole writes at its end', async () => {
     const { path, log, writes } = copy()
+    rmSync(join(path, CLEAN_STOP_FILE))
     writeFileSync(log, encodeLog(writes.slice(0, 20)))
     writeFileSync(join(path, '000900.log'), encodeLog(writes.slice(21)))
     await expect(tipOf(path)).rejects.toThrow('the writes before the log 000900.log are missing')
@@ -111,6 +113,31 @@ describe('a hole in the log of the state', () => {
   })
 })
 
+it('a damaged last write of the state is a hole after a clean stop, also for a verification', async () => {
+  const { path, ...files } = copy()
+  damage(files, files.writes.length - 1)
+  await expect(tipOf(path)).rejects.toMatchObject({ code: 'ledger/corrupt' })
+  expect(
+    await verifyLedger({ path }, { suite }).then(
+      ({ problems }) => problems[0],
+      (error) => error,
+    ),
+  ).toMatchObject({ code: 'ledger/corrupt' })
+  await tipOf(path, { canRefetch: true })
+  expect(damagedLogsOf(path)).toHaveLength(1)
+})
+
+it('a damaged last write of contents is kept after a clean stop, and its block is marked for repair', async () => {
+  const { path, ...files } = copy('contents')
+  const bytes = damage(files, TIP - 1)
+  const ledger = await openWith({ path })
+  for (let from = 1; from < Infinity;) from = await ledger.recheck({ from, to: Infinity })
+  await ledger.takeDamage()
+  expect(ledger.damaged()).toEqual([{ from: TIP, to: TIP }])
+  await ledger.close()
+  expect(readFileSync(damagedLogsOf(join(path, 'contents'))[0]).equals(bytes)).toBe(true)
+})
+
 it('a hole in the log of contents loses only its own blocks, which are marked for repair', async () => {
   const { path, ...files } = copy('contents')
   const bytes = damage(files, 4)
@@ -129,7 +156,8 @@ it.each([
   ['begins with zeros', (log, start) => zero(log, start, 100)],
 ])('a last write that %s, as after a power cut, needs no operator', async (_, tear) => {
   const { path, log, writes } = copy()
-  // Closing the ledger adds a write that a crash would not.
+  // Closing the ledger adds a write and a mark that a crash would not.
+  rmSync(join(path, CLEAN_STOP_FILE))
   writeFileSync(log, encodeLog(writes.slice(0, TIP + 1)))
   tear(log, encodeLog(writes.slice(0, TIP)).length, statSync(log).size)
   const logger = { info: vi.fn(), warn: vi.fn() }

@@ -1,12 +1,12 @@
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs'
+import { chmodSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { expect, it, onTestFinished } from 'vitest'
 import { freeContents, isLedgerOpen, verifyLedger } from '../../src/ledger/index.js'
-import { LOCK_FILE } from '../../src/ledger/level/store-lock.js'
+import { LOCK_FILE, lockStore } from '../../src/ledger/level/store-lock.js'
 import { temporaryFolder } from '../cli/support.js'
 import { filesBelow } from '../support/level-files.js'
 import { appendBlocks, openWith, suite } from './support.js'
@@ -69,6 +69,26 @@ it.each(['', 'contents'])(
     expect(filesBelow(path)).toEqual(before)
   },
 )
+
+it('a lock writes nothing, so that it works on a full disk', () => {
+  const lock = lockStore(at('full'))
+  expect(readdirSync(at('full'))).toEqual([LOCK_FILE])
+  lock.release()
+  expect(statSync(at('full', LOCK_FILE)).size).toBe(0)
+})
+
+it('a lock file that is not writable, and so excludes nobody, is an error', async () => {
+  const path = at('read-only')
+  mkdirSync(path)
+  writeFileSync(join(path, LOCK_FILE), '', { mode: 0o444 })
+  chmodSync(at('.'), 0o755)
+  const module = JSON.stringify(resolve('dist/src/ledger/level/store-lock.js'))
+  // Root can write any file.
+  const lock = `(it) => { if (process.getuid() === 0) process.seteuid(65534); it.lockStore(${JSON.stringify(path)}) }`
+  expect(await inProcess(`import(${module}).then(${lock}).catch((error) => error.message)`)).toContain(
+    'cannot be locked',
+  )
+})
 
 it('a worker that ends with a store open, and an open that fails, release the lock', async () => {
   const path = at('released')

@@ -7,6 +7,7 @@ import { DAMAGED_LOG } from '../level/damaged-logs.js'
 import { openingError, refuseOpenLedger } from '../level/open-database.js'
 import { type Databases, type FolderOptions, reading, storageOf } from '../level/storage.js'
 import { LEVEL_LOCK_FILE, LOCK_FILE } from '../level/store-lock.js'
+import { TORN_FILE } from '../level/torn-bytes.js'
 import { isKeptName, KEPT_FOLDERS } from '../tables/kept-files.js'
 import { CONTENTS_FOLDER } from '../tables/table-list.js'
 
@@ -79,7 +80,8 @@ function linkFolder(from: string, to: string): void {
     else if (name === LOCK_FILE || name === LEVEL_LOCK_FILE) linkLock(file, join(to, name))
     else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
     else if (KEPT_FOLDERS.includes(name)) linkKept(file, join(to, name))
-    else if (name !== CHECKPOINTS_FOLDER && !SKIPPED_FILES.test(name)) copyFileSync(file, join(to, name))
+    else if (name !== CHECKPOINTS_FOLDER && name !== TORN_FILE && !SKIPPED_FILES.test(name))
+      copyFileSync(file, join(to, name))
   }
 }
 

@@ -5,6 +5,7 @@ import { createPrivateFolder, writeNewSynced } from '../../platform/private-file
 import { corrupt } from '../corrupt.js'
 import { DAMAGE_NOTE, notesIn } from '../damage/notes.js'
 import { LOG, tableLink } from '../level/checkpoint.js'
+import { CLEAN_STOP_FILE, readCleanStop } from '../level/clean-stop.js'
 import { KEPT_LOG } from '../level/kept-logs.js'
 import { type LevelManifest, readManifest } from '../level/level-manifest.js'
 import { MARKER_FILE } from '../level/storage.js'
@@ -28,6 +29,8 @@ interface HeldFile {
 interface FileSnapshot {
   readonly manifest: LevelManifest
   readonly files: readonly HeldFile[]
+  /** The mark of a clean stop, without which the copy would take a damaged last write for a torn one. */
+  readonly cleanStop: Buffer | undefined
 }
 
 /**
@@ -146,6 +149,8 @@ class DatabaseCopy {
    * none was missed.
    */
   hold(): FileSnapshot | undefined {
+    // Read the mark first. One that appears later would vouch for more than is held here.
+    const cleanStop = readCleanStop(this.#from)
     const manifest = this.#manifest()
     if (manifest === undefined) return undefined
     const lacking = this.#lacking(manifest)
@@ -158,13 +163,14 @@ class DatabaseCopy {
       .map((name) => this.#hold(name))
     if (logs.includes(undefined)) return undefined
     if (!this.#isCurrent(manifest)) return undefined
-    return { manifest, files: [...tables, ...logs].flatMap((file) => file ?? []) }
+    return { manifest, cleanStop, files: [...tables, ...logs].flatMap((file) => file ?? []) }
   }
 
-  finish({ manifest, files }: FileSnapshot): void {
+  finish({ manifest, files, cleanStop }: FileSnapshot): void {
     for (const name of this.#copied) if (!manifest.tables.has(name)) rmSync(join(this.#to, name))
     for (const file of files) this.#copy(file)
     writeNewSynced(join(this.#to, manifest.name), manifest.bytes)
+    if (cleanStop !== undefined) writeNewSynced(join(this.#to, CLEAN_STOP_FILE), cleanStop)
     writeNewSynced(join(this.#to, 'CURRENT'), `${manifest.name}\n`)
   }
 

@@ -17,6 +17,8 @@ export interface LevelManifest {
   /** Name of the manifest file. */
   readonly name: string
   readonly bytes: Buffer
+  /** Length without a torn last record. */
+  readonly intactLength: number
   /** Sizes of the tables in use, by file name. A table is complete before it is listed, and never changes. */
   readonly tables: ReadonlyMap<string, number>
   readonly bounds: ReadonlyMap<string, KeyBounds>
@@ -67,7 +69,7 @@ export function readManifest(folder: string): LevelManifest {
   for (const record of before) {
     if (!applyEdit(record, version)) throw corrupt(`${join(folder, name)} is not a LevelDB manifest.`)
   }
-  return { name, bytes, ...version }
+  return { name, bytes, intactLength: badAt ?? bytes.length, ...version }
 }
 
 /**

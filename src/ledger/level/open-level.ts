@@ -3,12 +3,15 @@ import { type DatabaseOptions, Level } from 'level'
 import { isDamage } from '../../base/damage.js'
 import type { Logger } from '../../protocol/ports.js'
 import { tableLink } from './checkpoint.js'
+import { markCleanStop, removeCleanStop } from './clean-stop.js'
 import { checkLogs, damagedLogsOf, type HolePolicy } from './damaged-logs.js'
 import { isMissing } from './keep-file.js'
 import { KeptLogs } from './kept-logs.js'
 import { readManifest } from './level-manifest.js'
 import { isStoreError, StoreError } from './store-error.js'
 import { lockStore, type StoreLock } from './store-lock.js'
+import { keepTornBytes } from './torn-bytes.js'
+import { watchWrites } from './watched-level.js'
 
 /** Attempts to open a database before an error that may have passed is reported. */
 const OPEN_ATTEMPTS_MAX = 2
@@ -18,6 +21,8 @@ export interface OpenOptions<K, V> {
   readonly level: DatabaseOptions<K, V>
   /** A lock that the caller holds on this folder or its parent. By default, the folder is locked while it is open. */
   readonly lock?: StoreLock
+  /** Whether the folder is deleted once the database has closed, so that its stop needs no mark. */
+  readonly isTemporary?: boolean
   readonly holes?: HolePolicy | undefined
   /**
    * Runs LevelDB's repair if the database is damaged. That can bring back deleted and overwritten rows, which is
@@ -36,11 +41,21 @@ export async function openLevel<K, V>(path: string, options: OpenOptions<K, V>):
   const ownLock = options.lock === undefined ? lockStore(path) : undefined
   try {
     const database = await openOrRepair(path, options)
+    if (options.isTemporary !== true) watchWrites(database, () => tryToMark(path, options.logger))
     database.once('closed', () => ownLock?.release())
     return database
   } catch (error) {
     ownLock?.release()
     throw error
+  }
+}
+
+/** A store must be able to stop on a full disk. Without the mark, the next start treats the stop as a crash. */
+function tryToMark(path: string, logger: Pick<Logger, 'warn'> | undefined): void {
+  try {
+    markCleanStop(path)
+  } catch (error) {
+    logger?.warn({ folder: path, problem: (error as Error).message }, 'could not mark the stop as clean')
   }
 }
 
@@ -70,12 +85,17 @@ async function openLossless<K, V>(path: string, { level, holes, logger }: OpenOp
     logs.keep()
     let database: Level<K, V> | undefined
     try {
-      if (gap !== undefined) throw new StoreError('damaged', `the writes before the log ${gap} are missing`)
+      if (gap !== undefined) throw new StoreError('damaged', gap)
       database = await openFiles(path, level)
       const problem = logs.problem(!isLast)
       if (problem !== undefined) throw new Error(`LevelDB did not read its newest writes: ${problem}`)
+      removeCleanStop(path)
       logs.release()
-      if (torn !== undefined) logger?.warn({ folder: path, log: torn }, 'discarded a torn write at the end of a log')
+      if (torn !== undefined) {
+        // Only now, so that these bytes cannot take the room that LevelDB needs to open.
+        const keptIn = keepTornBytes(path, torn.bytes) ?? 'no file'
+        logger?.warn({ folder: path, log: torn.log, keptIn }, 'discarded a torn write at the end of a log')
+      }
       if (kept.length > 0) logger?.warn({ files: kept.join(', ') }, 'damaged logs are kept until you delete them')
       return database
     } catch (error) {

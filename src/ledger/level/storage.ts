@@ -199,11 +199,12 @@ async function openFolder(
   const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false, canRefetch = false, lock } = options
   assert(copyOf !== undefined || !isUntrusted, 'only a temporary copy may have its main database repaired')
   const name = copyOf ?? path
+  const isTemporary = copyOf !== undefined
   const maxOpenFiles = Math.floor(openFilesMax / 2)
   const notes = new MonitoredNotes(notesIn(path), logger)
   const marks = new DamageMarks(notes)
   const kept = new KeptTables(path, marks, logger)
-  const repair = new TableRepair(path, marks, { checksAll, isCopy: copyOf !== undefined })
+  const repair = new TableRepair(path, marks, { checksAll, isCopy: isTemporary })
   await orUnavailable(name, () => repair.replaceTables(''))
   let hole: LogHole | undefined
   const onHole = (found: LogHole): void => {
@@ -214,10 +215,13 @@ async function openFolder(
     level: { ...MAIN_OPTIONS, maxOpenFiles },
     holes: isUntrusted || canRefetch ? holes : undefined,
     repair: isUntrusted ? {} : undefined,
+    isTemporary,
     lock,
     logger,
   })
-  const checkpoints = new Checkpoints(path, (folder) => openDatabase(folder, folder, { level: CHECKPOINT_OPTIONS }))
+  const checkpoints = new Checkpoints(path, (folder) =>
+    openDatabase(folder, folder, { level: CHECKPOINT_OPTIONS, isTemporary: true }),
+  )
   let contents: Database | undefined
   const closeBoth = (): Promise<void> =>
     marks
@@ -235,6 +239,7 @@ async function openFolder(
       level: { ...CONTENT_OPTIONS, maxOpenFiles },
       holes: { laterWrites: 'replay', onHole: (found) => repair.noteHole(found) },
       repair: { before: (error) => repair.noteRebuilt(openingError(name, error)), after: () => repair.keepUnlisted() },
+      isTemporary,
       lock,
       logger,
     })

@@ -33,10 +33,13 @@ const held = new Set<DatabaseSync>()
 export function lockStore(folder: string, subfolders: readonly string[] = []): StoreLock {
   refuseLocked(folder, subfolders)
   mkdirSync(folder, { recursive: true })
-  const database = openFile(join(folder, LOCK_FILE), false)
+  const file = join(folder, LOCK_FILE)
+  const database = openFile(file, false, WAIT_MS)
   try {
-    // Without a journal, the file stays empty, so this works on a full disk.
-    database.exec('PRAGMA journal_mode = OFF; BEGIN EXCLUSIVE')
+    // With its journal in memory, SQLite writes nothing, so this works on a full disk. Node would ignore `OFF`.
+    database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE')
+    // If the file is not writable, SQLite reports success, but takes only a lock that others can share.
+    if (!isLocked(file, 0)) throw new Error(`${file} cannot be locked against other processes: it must be writable`)
   } catch (error) {
     database.close()
     throw isBusy(error) ? lockedError(folder) : error
@@ -57,14 +60,14 @@ export function refuseLocked(folder: string, subfolders: readonly string[] = [])
   // Releases up to 0.9.0 hold only LevelDB's locks. These come last, because testing one that this process holds would
   // release it.
   const levelLocks = ['', ...subfolders].map((subfolder) => join(folder, subfolder, LEVEL_LOCK_FILE))
-  if ([join(folder, LOCK_FILE), ...levelLocks].some(isLocked)) throw lockedError(folder)
+  if ([join(folder, LOCK_FILE), ...levelLocks].some((file) => isLocked(file, WAIT_MS))) throw lockedError(folder)
 }
 
-function isLocked(file: string): boolean {
+function isLocked(file: string, waitMs: number): boolean {
   if (!existsSync(file)) return false
   let database: DatabaseSync | undefined
   try {
-    database = openFile(file, true)
+    database = openFile(file, true, waitMs)
     database.exec('PRAGMA schema_version')
     return false
   } catch (error) {
@@ -75,10 +78,10 @@ function isLocked(file: string): boolean {
   }
 }
 
-function openFile(file: string, readOnly: boolean): DatabaseSync {
+function openFile(file: string, readOnly: boolean, waitMs: number): DatabaseSync {
   // An import would fail on an unsupported Node before etalon could refuse it.
   const sqlite = process.getBuiltinModule('node:sqlite')
-  return new sqlite.DatabaseSync(file, { readOnly, timeout: WAIT_MS })
+  return new sqlite.DatabaseSync(file, { readOnly, timeout: waitMs })
 }
 
 const isBusy = (error: unknown): boolean => (error as { readonly errcode?: number }).errcode === SQLITE_BUSY

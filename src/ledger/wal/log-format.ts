@@ -72,8 +72,17 @@ export interface LogContent {
   readonly end: number
 }
 
-/** @throws EtalonError `wal/format`, or `wal/corrupt` if the damage is not at the end */
-export function decodeLog(path: string, bytes: Uint8Array): LogContent {
+/**
+ * Encodes the mark of a clean stop, which is a file with one record: the log's length in decimal. Its checksum has the
+ * log's salt, so the mark is void once the log has been rewritten, and stays true while records are only appended.
+ */
+export const encodeCleanStop = (salt: number, length: number): Buffer => encodeGroup(salt, [Buffer.from(`${length}`)])
+
+/**
+ * @param cleanStop the mark of the last stop, if there is one
+ * @throws EtalonError `wal/format`, or `wal/corrupt` if the damage cannot be a torn write
+ */
+export function decodeLog(path: string, bytes: Uint8Array, cleanStop: Uint8Array = Buffer.of()): LogContent {
   const log = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const salt = decodeSalt(path, log)
   const records: Uint8Array[] = []
@@ -88,6 +97,9 @@ export function decodeLog(path: string, bytes: Uint8Array): LogContent {
   if (later !== undefined) {
     throw corrupt(path, `the record at byte ${end} is damaged, but an intact one follows at byte ${later}`)
   }
+  const stopped = Number(recordAt(Buffer.from(cleanStop), 0, salt)?.toString() ?? 0)
+  if (end < stopped)
+    throw corrupt(path, `only ${end} of its ${stopped} bytes are intact, although the last stop was clean`)
   return { salt, records, end }
 }
 

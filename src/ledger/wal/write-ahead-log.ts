@@ -5,7 +5,7 @@ import type { Parts } from '../../base/parts.js'
 import type { Logger, WriteAheadLog } from '../../protocol/ports.js'
 import { ScratchBuffer } from '../scratch-buffer.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
-import { assertRecord, decodeLog, encodeGroup, encodeLogHeader } from './log-format.js'
+import { assertRecord, decodeLog, encodeCleanStop, encodeGroup, encodeLogHeader } from './log-format.js'
 import { LogReserve } from './log-reserve.js'
 
 export interface WriteAheadLogOptions {
@@ -34,6 +34,8 @@ const newGroup = (): Group => ({ parts: [], synced: undefined })
 
 function ignore(): void {}
 
+const cleanStopOf = (log: string): string => `${log}.closed`
+
 /**
  * Opens the log at a path, or creates an empty one. Truncates a record that was being written when the machine stopped.
  * @throws EtalonError `wal/corrupt`, `wal/format`
@@ -58,13 +60,17 @@ export async function openWriteAheadLog(options: WriteAheadLogOptions): Promise<
  * @throws EtalonError `wal/corrupt`, `wal/format`
  */
 export async function readLogRecords(path: string): Promise<readonly Uint8Array[] | undefined> {
+  // Read the mark first. One that appears later would vouch for more than is read here.
+  const cleanStop = await nodeLogFileSystem.read(cleanStopOf(path))
   const bytes = await nodeLogFileSystem.read(path)
-  return bytes && decodeLog(path, bytes).records
+  return bytes && decodeLog(path, bytes, cleanStop).records
 }
 
 async function openExisting(options: WriteAheadLogOptions, bytes: Uint8Array): Promise<OpenLog> {
   const { path, fileSystem = nodeLogFileSystem, logger } = options
-  const { salt, records, end } = decodeLog(path, bytes)
+  const cleanStop = await fileSystem.read(cleanStopOf(path))
+  const { salt, records, end } = decodeLog(path, bytes, cleanStop)
+  if (cleanStop !== undefined) await fileSystem.remove(cleanStopOf(path))
   const file = await fileSystem.open(path)
   try {
     if (end < bytes.length) {
@@ -213,6 +219,14 @@ class FileWriteAheadLog implements WriteAheadLog {
     } finally {
       await this.#file.close()
     }
+    // The log must be able to close on a full disk. Without the mark, its end is judged as after a crash.
+    await this.#markCleanStop().catch(ignore)
+  }
+
+  /** The mark needs no sync: the log is on disk already, and a torn mark is no mark. */
+  async #markCleanStop(): Promise<void> {
+    const file = await this.#fileSystem.create(cleanStopOf(this.#path))
+    await file.write(encodeCleanStop(this.#salt, this.#size), 0).finally(() => file.close())
   }
 
   /** Closes a group to further records. Records appended from now on belong to the next group. */

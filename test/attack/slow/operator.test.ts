@@ -231,10 +231,10 @@ describe('the write-ahead log', () => {
     writeFileSync(wal(), bytes)
   }
 
-  it('is refused when it is damaged before its end', async () => {
+  it('is refused when it is damaged, even at its end after a clean stop', async () => {
     await grow(6)
     const whole = readFileSync(wal())
-    for (const at of [0, 8, 12, 19, 21, 30, 60, Math.floor(whole.length / 2)]) {
+    for (const at of [0, 8, 12, 19, 21, 30, 60, Math.floor(whole.length / 2), whole.length - 1]) {
       flip(at)
       await expectRefusal('wal/corrupt')
       writeFileSync(wal(), whole)
@@ -246,6 +246,8 @@ describe('the write-ahead log', () => {
     const height = await grow()
     const whole = readFileSync(wal())
     for (const cut of [1, 5, 40]) {
+      // A crash leaves no mark.
+      rmSync(`${wal()}.closed`)
       writeFileSync(wal(), whole.subarray(0, whole.length - cut))
       const running = await node.start()
       expect(running.replica.status().finalized).toBe(height)

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { damagedLogsOf, intactWritesIn } from '../../../ledger/level/damaged-logs.js'
 import { firstSequenceOf, readLog } from '../../../ledger/level/log-records.js'
+import { eraseTornBytes } from '../../../ledger/level/torn-bytes.js'
 import { syncFolderOf } from '../../../platform/files.js'
 import { replaceFile } from '../../../platform/replace-file.js'
 
@@ -50,8 +51,9 @@ export class KeptLogs {
     syncFolderOf(this.#note)
   }
 
-  /** Removes the logs' content, which may include erased records. The empty files keep the warning alive. */
+  /** Removes the logs' content and torn bytes, which may include erased records. The empty logs keep the warning alive. */
   empty(): void {
+    eraseTornBytes(this.#folder)
     if (this.isSalvageDue) return
     for (const path of this.paths) if (existsSync(path) && statSync(path).size > 0) replaceFile(path, '')
   }

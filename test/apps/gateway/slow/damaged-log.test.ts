@@ -14,8 +14,10 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { KEYS } from '../../../../src/apps/gateway/store/keys.js'
 import { openStore } from '../../../../src/apps/gateway/store/open-store.js'
+import { CLEAN_STOP_FILE } from '../../../../src/ledger/level/clean-stop.js'
 import { damagedLogsOf } from '../../../../src/ledger/level/damaged-logs.js'
 import { encodeLog, readLog, rowsOf } from '../../../../src/ledger/level/log-records.js'
+import { TORN_FILE } from '../../../../src/ledger/level/torn-bytes.js'
 import { inProcess } from '../../../cli/support.js'
 import { eventually } from '../../../support/eventually.js'
 import { filesBelow, logOf } from '../../../support/level-files.js'
@@ -82,15 +84,32 @@ it('a refused second open changes nothing, not even the format in gateway.json',
   await store.close()
 })
 
-it('a torn end needs no operator, and is logged', async () => {
+it('a damaged last write after a clean stop is refused, also by a backup, and a salvage reports it', async () => {
+  const { data, gateway } = await filled()
+  await gateway.stop()
+  const log = logOf(join(data, 'store'))
+  truncateSync(log, statSync(log).size - 5)
+  await expect(world.start({ data })).rejects.toMatchObject(DAMAGED)
+  expect(await etalon('backup', '--data', data, '--out', world.newFolder())).toMatchObject({ error: DAMAGED })
+  const again = await world.start({ data, salvage: true })
+  expect(await again.warning('damaged-log')).toContain(keptIn(data)[0])
+})
+
+it('a torn end needs no operator, is logged, and is kept until an erasure', async () => {
   const { meter, data, gateway } = await filled()
   await gateway.stop()
   const log = logOf(join(data, 'store'))
   truncateSync(log, statSync(log).size - 5)
+  // A crash leaves no mark.
+  rmSync(join(data, 'store', CLEAN_STOP_FILE))
   const again = await world.start({ data })
   expect(await countersAt(again, meter)).toEqual([1, 2, 3, 4, 5, 6])
   expect(again.log).toContainEqual(expect.objectContaining({ message: expect.stringContaining('torn write') }))
   expect((await again.health()).warnings).toEqual({})
+  const torn = join(data, 'store', TORN_FILE)
+  expect(statSync(torn).size).toBeGreaterThan(0)
+  await again.json(during(meter, 'records', 5, 6), 'DELETE')
+  expect(existsSync(torn)).toBe(false)
 })
 
 describe('a hole in the log', () => {
