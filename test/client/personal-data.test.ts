@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { base32 } from '@scure/base'
 import { describe, expect, it } from 'vitest'
 import { personalDataIn } from '../../src/client/calls/personal-data.js'
@@ -32,6 +33,12 @@ describe('personal data in a call', () => {
       expect(personalDataIn('pki', { record })).toContain('user')
     }
     expect(personalDataIn('logbook', { payload: message })).toContain('user')
+  })
+
+  it("is told from honest text in the same way as in Python's client", () => {
+    const { honest, personal } = JSON.parse(readFileSync('test/client/personal-texts.json', 'utf8'))
+    const isRefused = (payload: string): boolean => personalDataIn('logbook', { payload }) !== undefined
+    expect([...honest, ...personal].filter(isRefused)).toEqual(personal)
   })
 
   it('is found in an Alfen record exactly if a bit of its user is set', () => {

@@ -33,6 +33,7 @@ export {
 export { byCounter, isNextCharge } from './series/counters.js'
 export { chargeKey, type SeriesCharge } from './series/energy.js'
 export {
+  bareRecordOf,
   parseSeries,
   SERIES_TIME_MS_MAX,
   type SeriesClosing,

@@ -18,6 +18,7 @@ import { askingAs } from '../connect/read-access.js'
 import { readPolicy } from '../connect/read-policy.js'
 import { causeOfFault } from '../contract-faults.js'
 import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from '../network.js'
+import type { PersonalDataOptions } from '../options/personal-data.js'
 import { CheckFailed, printResult, say } from '../output.js'
 import { anchoredRows, receiptText } from '../text/receipt-text.js'
 import { submitOnce } from './pending-transactions.js'
@@ -48,13 +49,14 @@ export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = o
  * Returns a client for the submitter given in the options.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`, `genesis/invalid`
  */
-export function submittingClient(options: SubmitOptions) {
+export function submittingClient(options: SubmitOptions & PersonalDataOptions) {
   const submitter = submitterOf(options)
   const genesis = genesisOf(options)
   const endpoints = endpointsOf(options)
   const urls = urlsFor(submitter, endpoints)
-  // The commands and the gateway check for personal data themselves, before they send the first of several calls.
-  const client = new EtalonClient({ genesis, urls, publishPersonalData: true, ...readPolicy({}), ...submitter })
+  // Commands that have this option also check their calls early. The client's guard covers all others.
+  const { publishPersonalData } = options
+  const client = new EtalonClient({ genesis, urls, publishPersonalData, ...readPolicy({}), ...submitter })
   return { client, endpoints, genesis, submitter, urls }
 }
 

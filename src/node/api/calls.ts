@@ -1,6 +1,8 @@
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { utf8 } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { refusePersonalData } from '../../client/calls/personal-data.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
 import { IDEMPOTENCY_KEY_MAX, keyedNonce, NONCE_BYTES, withSortedKeys } from '../../protocol/codec/idempotency.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
@@ -14,6 +16,7 @@ import { JsonCalls } from './retries/json-calls.js'
 import { receiptFile } from './transactions.js'
 
 const VALIDITY_MS = 45_000
+const RETRY_ADVICE = 'An earlier attempt may have executed, so retry only with the same Idempotency-Key and validUntil.'
 
 const Name = Type.String({ pattern: '^[a-z0-9][a-zA-Z0-9._-]{0,63}$' })
 
@@ -29,11 +32,21 @@ const CallQuery = Type.Object({
       description: 'deadline for executing the call, in ms since 1970; defaults to 45 s from now',
     }),
   ),
+  publishPersonalData: Type.Optional(
+    Type.Union([Type.Literal('true'), Type.Literal('false')], {
+      description:
+        '`true` allows user ids and load profiles on the ledger, where every organization keeps them for ever',
+    }),
+  ),
 })
 
 interface CallRequest {
   readonly Params: { readonly contract: string; readonly method: string }
-  readonly Querystring: { readonly wait?: 'final' | 'accepted'; readonly validUntil?: string }
+  readonly Querystring: {
+    readonly wait?: 'final' | 'accepted'
+    readonly validUntil?: string
+    readonly publishPersonalData?: 'true' | 'false'
+  }
   readonly Body: unknown
 }
 
@@ -46,6 +59,18 @@ function textOf(args: unknown): string {
     return argumentsText(args)
   } catch (error) {
     throw new ProblemError('api/invalid-request', (error as Error).message)
+  }
+}
+
+/** @throws ProblemError `cli/personal-data` */
+function checkPersonalData(call: Parameters<typeof refusePersonalData>[0], isKeyed: boolean): void {
+  try {
+    refusePersonalData(call, '?publishPersonalData=true')
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    const { code, message: detail, remedy } = error
+    // An earlier attempt with this key may have had the parameter.
+    throw ProblemError.reported({ code, detail, remedy, ...(isKeyed ? { caution: RETRY_ADVICE } : {}) })
   }
 }
 
@@ -100,6 +125,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       const key = headers['idempotency-key'] as string | undefined
       const isKeyed = key !== undefined
       const args = textOf(body ?? {})
+      if (query.publishPersonalData !== 'true') checkPersonalData({ ...params, args: body }, isKeyed)
       const fields: TransactionFields = {
         ...params,
         organization: context.organization,
@@ -128,7 +154,6 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
 function refusedCall(refusal: Refusal, transaction: Digest, isKeyed: boolean): ProblemError {
   const problem = { ...refusal, transaction }
   if (!isKeyed || refusal.code === 'transaction/expired') return ProblemError.reported(problem)
-  const advice = 'An earlier attempt may have executed, so retry only with the same Idempotency-Key and validUntil.'
   const isUnknown = refusal.code === 'transaction/outcome-unknown'
-  return ProblemError.reported({ ...problem, ...(isUnknown ? { remedy: advice } : { caution: advice }) })
+  return ProblemError.reported({ ...problem, ...(isUnknown ? { remedy: RETRY_ADVICE } : { caution: RETRY_ADVICE }) })
 }

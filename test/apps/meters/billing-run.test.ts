@@ -27,6 +27,51 @@ const timed = (from, to, kWh, card = 'A') => `${card},2026-03-01 ${from},2026-03
 const dated = (day, kWh, last = day) => `A,2026-03-0${day},2026-03-0${last},${kWh}`
 const results = async (meter, rows) => (await billingRun(meter, rows)).map(({ result }) => result).join(' ')
 
+describe("a bill's file", () => {
+  const cardsIn = ({ series }) => [...new Set([...series.values()].join().match(/card-\d/g))]
+  const THREE = [
+    [6, 7, 5_000, 'card-1'],
+    [8, 9, 6_000, 'card-2'],
+    [10, 11, 7_000, 'card-3'],
+  ]
+
+  it.each([
+    ['matches', timed('08:00', '09:00', 6, ''), ['card-2']],
+    ['matches', timed('08:00', '09:00', 6, 'card-2'), ['card-2']],
+    ['differs', timed('08:00', '09:00', 9, ''), ['card-2']],
+    ['undecided', timed('06:30', '10:30', 6, ''), []],
+    ['undecided', ',2026-03-01,2026-03-01,6', []],
+  ])('that %s for the row %s shows only the cards %j', async (result, row, cards) => {
+    const [checked] = await billingRun(station(...THREE), [row], undefined, { neighbours: 1 })
+    expect([checked.result, checked.series.size, cardsIn(checked)]).toEqual([result, 1, cards])
+  })
+
+  it('shows no card if its own session has none', async () => {
+    const meter = station(...THREE.with(1, [8, 9, 6_000, '']))
+    const [checked] = await billingRun(meter, [timed('08:00', '09:00', 6, '')], undefined, { neighbours: 1 })
+    expect([checked.result, checked.series.size, cardsIn(checked)]).toEqual(['matches', 1, []])
+  })
+
+  it('for a period shows the cards that it bills, but not those on either side', async () => {
+    const meter = station(...THREE, [12, 13, 1_000, 'card-4'])
+    const options = { neighbours: 1, isOfCharges: false }
+    const [checked] = await billingRun(meter, [timed('07:30', '11:30', 13, '')], undefined, options)
+    expect([checked.result, cardsIn(checked)]).toEqual(['matches', ['card-2', 'card-3']])
+  })
+
+  it("is not written if hiding another card's record would change the result", async () => {
+    const meter = station(THREE[1])
+    meter.records.push(...station([8, 9, 4_000, 'card-9']).records)
+    const options = { showsAll: true }
+    const [checked] = await billingRun(meter, [timed('08:00', '09:00', 6, 'card-2')], undefined, options)
+    expect(checked).toMatchObject({
+      result: 'undecided',
+      series: new Map(),
+      sentence: expect.stringContaining('No file'),
+    })
+  })
+})
+
 describe('a billing run with date-only rows', () => {
   const NIGHTS = [
     [18, 31, 11_200],

@@ -68,3 +68,23 @@ it('POST /v1/calls refuses invalid or expired calls, and refuses a missing token
   await expectProblem(await append('x', '?validUntil=1'), 422, 'transaction/expired')
   await expectProblem(await call('logbook/append', '{"category": 1e400}'), 400, 'api/invalid-request')
 })
+
+it.each([{}, { 'idempotency-key': 'card' }])(
+  'POST /v1/calls publishes a card only if asked to, with the headers %j',
+  async (headers) => {
+    const record = 'OCMF|{"ID":"04A1A1A1A1"}|{"SD":"00"}'
+    const query = `?validUntil=${network.get(0).replica.status().timeMs + 40_000}`
+    for (const more of ['', '&wait=accepted', '&publishPersonalData=false']) {
+      const response = await append(record, query + more, headers)
+      const text = await response.text()
+      expect([response.status, JSON.parse(text)]).toMatchObject([
+        422,
+        { code: 'cli/personal-data', remedy: expect.stringContaining('?publishPersonalData=true') },
+      ])
+      expect(text).not.toContain('04A1')
+    }
+    expect(await receiptOf(append(record, `${query}&publishPersonalData=true`, headers))).toMatchObject({
+      status: 'done',
+    })
+  },
+)

@@ -1,11 +1,13 @@
 import base64
 import json
+from pathlib import Path
 
 import pytest
 from client_support import raises
 
 from etalon._personal_data import refuse_personal_data
 
+TEXTS = json.loads((Path(__file__).parents[4] / "test/client/personal-texts.json").read_text())
 CARD = 'OCMF|{"IS":true,"ID":"1F2D3A4F"}|{"SD":"00"}'
 ENERGY = {"energy": {"startMs": 0, "intervalMinutes": 15, "energyWattHour": [1]}}
 
@@ -38,6 +40,17 @@ def test_a_user_is_found_whichever_format_the_call_states(message):
 @pytest.mark.parametrize("message", [CARD.replace("1F2D3A4F", " "), alfen(b""), "(SI:*1*tx)", '{"ID":"of a reading"}'])
 def test_a_record_without_a_user_passes(message):
     refuse_personal_data("pki", "anchor", {"format": "ocmf", "message": message})
+
+
+@pytest.mark.parametrize("payload", TEXTS["honest"])
+def test_honest_text_passes_as_in_typescript(payload):
+    refuse_personal_data("logbook", "append", {"payload": payload})
+
+
+@pytest.mark.parametrize("payload", TEXTS["personal"])
+def test_personal_text_is_refused_as_in_typescript(payload):
+    with raises("cli/personal-data"):
+        refuse_personal_data("logbook", "append", {"payload": payload})
 
 
 def test_a_client_sends_neither_a_user_nor_a_load_profile(network):

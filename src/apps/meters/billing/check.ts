@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 import { DAY_MS } from '../../../base/units.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { SeriesCharge, SeriesVerdict } from '../../bills/index.js'
+import type { SeriesCharge, SeriesSum, SeriesVerdict } from '../../bills/index.js'
 import {
   exactText,
   findingText,
@@ -16,6 +16,7 @@ import type { Bill, BillRow } from '../readers/lists/bills.js'
 import { fitByDays } from './days.js'
 import { judge, rivalOf } from './judge.js'
 import { type Cause, type Checker, hasLosses, type Others, verdictAround, whyNoCharge } from './nearby.js'
+import { withoutOtherUsers } from './own-file.js'
 
 /** Checks one row of a billing run, and explains the result. */
 
@@ -29,7 +30,7 @@ export interface CheckedBill {
   readonly sentence: string
   /** The codes of the findings for this bill. */
   readonly findings: readonly string[]
-  /** The content of each series file, indexed by instrument. */
+  /** The content of each series file, indexed by instrument. They show no user whom the bill does not cover. */
   readonly series: ReadonlyMap<string, string>
 }
 
@@ -158,7 +159,8 @@ async function checkAsCustomer(
   const isSum = 'series' in verdict
   const parts = isSum ? verdict.series : [verdict]
   const own = parts[0] as SeriesVerdict
-  const result = verdict.valid ? (verdict.bill?.verdict ?? 'undecided') : 'invalid'
+  const result = resultOf(verdict)
+  const { files, note } = await filesFor(bill, verdict, series, checker)
   const isRounded = result === 'matches' && verdict.bill?.differenceKWh !== '0'
   const sentences = [
     (isSum ? sumReport(verdict, wording) : seriesReport(verdict, wording)).sentence,
@@ -167,16 +169,48 @@ async function checkAsCustomer(
     ...new Set(
       parts.flatMap(({ typeApproval: it }) => (it ? `The type approval ${it.approval} was not checked.` : [])),
     ),
+    ...(note === undefined ? [] : [note]),
   ]
   const checked: CheckedBill = {
     result,
-    signedKWh: (isSum ? verdict.kWh : verdict.energy?.kWh) ?? '',
+    signedKWh: signedOf(verdict),
     sentence: sentences.join(' '),
     findings: [...new Set(parts.flatMap((it) => it.findings.map(({ code }) => code)))],
-    series,
+    series: files,
   }
   const rival = result === 'matches' ? await rivalOf(bill, others, own, series, checker) : undefined
   return { checked: rival === undefined ? checked : undecided(checked, billedTwice(rival)), own }
+}
+
+const resultOf = ({ valid, bill }: SeriesVerdict | SeriesSum): BillResult =>
+  valid ? (bill?.verdict ?? 'undecided') : 'invalid'
+const signedOf = (verdict: SeriesVerdict | SeriesSum): string =>
+  ('series' in verdict ? verdict.kWh : verdict.energy?.kWh) ?? ''
+
+/** Returns the files for the customer. There are none if they would give another result without other users' records. */
+async function filesFor(
+  bill: Bill,
+  verdict: SeriesVerdict | SeriesSum,
+  series: ReadonlyMap<string, string>,
+  checker: Checker,
+): Promise<{ readonly files: CheckedBill['series']; readonly note?: string }> {
+  const parts = 'series' in verdict ? verdict.series : [verdict]
+  const files = new Map<string, string>()
+  for (const [id, text] of series) {
+    const part = parts.find(({ instrument }) => instrument === id)
+    if (part === undefined)
+      throw new EtalonError('gateway/no-answer', 'the gateway sent the series of another instrument')
+    files.set(id, withoutOtherUsers(text, bill, part))
+  }
+  if ([...files].every(([id, text]) => text === series.get(id))) return { files }
+  const seen = await judge(bill, new Map(), { ...checker, seriesOf: async (id) => files.get(id) ?? '' })
+  if (resultOf(seen) !== resultOf(verdict) || signedOf(seen) !== signedOf(verdict))
+    return {
+      files: new Map(),
+      note: "No file was written, because this result depends on records with other users' cards.",
+    }
+  if (seen.complete === verdict.complete) return { files }
+  return { files, note: "The file hides other users' cards, so it does not prove that the period is complete." }
 }
 
 function causeOf(verdict: SeriesVerdict, { wording }: Checker): string[] {

@@ -9,18 +9,26 @@ import { newLight } from './ledger.js'
 import { seriesText } from './operator.js'
 
 /** Checks rows of `card,from,to,kWh` as `etalon meter bills --charges` does, with the meter's records as the archive. */
-export async function billingRun(meter, rows, isChecked = (_index) => true) {
+export async function billingRun(
+  meter,
+  rows,
+  isChecked = (_index) => true,
+  { neighbours = 0, isOfCharges = true, showsAll = false } = {},
+) {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-bills-'))
   const seriesOf = async (_id, { fromMs, toMs }, user) => {
     const isShown = ({ record }) =>
-      user === undefined || isOfUser(record, user) || (record.message.includes('"ST":"M"') && !namesUser(record))
-    return seriesText(meter, fromMs, toMs, { neighbours: 0, form: (it, usual) => (isShown(it) ? usual : 'hidden') })
+      showsAll ||
+      user === undefined ||
+      isOfUser(record, user) ||
+      (record.message.includes('"ST":"M"') && !namesUser(record))
+    return seriesText(meter, fromMs, toMs, { neighbours, form: (it, usual) => (isShown(it) ? usual : 'hidden') })
   }
   try {
     const path = join(folder, 'bills.csv')
     writeFileSync(path, ['meter,card,from,to,kWh', ...rows.map((it) => `${meter.id},${it}`)].join('\n'))
-    const table = await openBills(path, { zone: () => 0, isOfCharges: true }, () => undefined)
-    const checker = { seriesOf, light: newLight(), wording: ENGLISH, isOfCharges: true, shared: table.shared }
+    const table = await openBills(path, { zone: () => 0, isOfCharges }, () => undefined)
+    const checker = { seriesOf, light: newLight(), wording: ENGLISH, isOfCharges, shared: table.shared }
     const checked = []
     for await (const row of table.rows()) if (isChecked(row.line - 2)) checked.push(await checkBill(row, checker))
     return checked
