@@ -6,6 +6,7 @@ export { demandAnchored, demandSigned, provenReceipt, readRecords } from './batc
 export { BILL_RESULTS } from './billing/check.js'
 export { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from './billing/folder.js'
 export type { Checker } from './billing/nearby.js'
+export { countOtherUsers } from './billing/own-file.js'
 export { runBills } from './billing/run.js'
 export { CaseChoice, casesText, isCase, whyNotClosedAlone } from './case-choice.js'
 export { fieldRecords } from './field-records.js'

@@ -13,6 +13,8 @@ import {
 import { encodeCanonical } from './canonical.js'
 import type { Contract, Json, Method, Query, RefusalEntry, Refusals } from './contract.js'
 import { RUNTIME_REFUSALS } from './describe.js'
+import { keywordProblem, type SchemaUse } from './keywords.js'
+import { refinementsIn } from './refine.js'
 import { assertBounded, explain, rulesOf } from './schema.js'
 import type { Schema } from './type.js'
 
@@ -185,7 +187,7 @@ function entries<D extends Method | Query>(
   const byName = new Map<string, Entry<D>>()
   for (const [name, definition] of Object.entries(definitions)) {
     const where = `${contract.name} ${kind} ${name}`
-    assertBounded(definition.args, where)
+    assertSchema(definition.args, where, 'arguments')
     for (const code of definition.refusals)
       assert(code in contract.refusals, `${where}: the contract does not describe the refusal ${code}`)
     byName.set(name, {
@@ -201,6 +203,12 @@ function entries<D extends Method | Query>(
   return byName
 }
 
+function assertSchema(schema: Schema, where: string, use: SchemaUse): void {
+  assertBounded(schema, where)
+  const problem = keywordProblem(schema, where, use)
+  assert(problem === undefined, `${problem}`)
+}
+
 type Check = (value: unknown) => boolean
 
 /** Cache of validators, keyed by schema. All nodes in a process share it. */
@@ -212,13 +220,19 @@ const CHECKS = new WeakMap<Schema, Check>()
 function checkOf(schema: Schema): Check {
   const known = CHECKS.get(schema)
   if (known !== undefined) return known
-  let compiled: ReturnType<typeof Compile<Schema>> | undefined
+  let compiled: Check | undefined
   const check = (value: unknown): boolean => {
-    compiled ??= Compile(schema)
-    return compiled.Check(value)
+    compiled ??= compile(schema)
+    return compiled(value)
   }
   CHECKS.set(schema, check)
   return check
+}
+
+function compile(schema: Schema): Check {
+  const keywords = Compile(schema)
+  const refinements = refinementsIn(schema, checkOf)
+  return (value) => keywords.Check(value) && refinements?.(value) !== false
 }
 
 /** Names that no contract may have, because the state uses them as key prefixes. `lanes` holds the lane heads. */
@@ -253,7 +267,7 @@ function assertContract({ name, version, events, refusals, methods, queries, set
       assert(event in events, `${name}: the contract does not describe the event ${event}`)
   }
   if (settings !== undefined) {
-    assertBounded(settings.schema, `${name} settings`)
+    assertSchema(settings.schema, `${name} settings`, 'settings')
     const problem = explain(settings.schema, settings.defaults)
     assert(problem === undefined, `${name}: invalid defaults of the settings: ${problem}`)
   }

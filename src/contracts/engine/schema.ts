@@ -9,7 +9,7 @@ import type { Schema } from './type.js'
  */
 
 /** The keywords that affect validation, except those that contain nested schemas. */
-const RULE_KEYS: ReadonlySet<string> = new Set([
+export const RULE_KEYS: ReadonlySet<string> = new Set([
   'type',
   'required',
   'additionalProperties',

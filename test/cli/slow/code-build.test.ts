@@ -17,6 +17,9 @@ function write(name: string, content: string | Uint8Array): string {
 const probe = (before: string, method = 'handler: () => 1', more = ''): string =>
   `import { defineContract } from 'etalon/contracts'\n${before}\nexport default defineContract({ name: 'probe', ${more} methods: { run: { ${method} } } })\n`
 
+const withArgument = (schema: string): string =>
+  probe("import { Count, Name, refine, Type } from 'etalon/contracts'", `args: { n: ${schema} }, handler: () => 1`)
+
 const build = (name: string, source: string | Uint8Array): Promise<Outcome> =>
   inProcess('code', 'build', write(name, source), '--out', at('built.js'), '--json')
 
@@ -87,6 +90,21 @@ describe('etalon code build', () => {
     ['ran out of fuel', probe('for (;;);')],
     ['the sandbox has no top-level await', probe('await 1')],
     ['deployed code has no settings', probe('', undefined, 'settings: { schema: {}, defaults: {} },')],
+    ['probe method run.n: the keyword multipleOf', withArgument('Type.Integer({ ...Count, multipleOf: 2 })')],
+    [
+      'probe method run.n[]: the keyword format',
+      withArgument("Type.Array({ ...Name, format: 'date' }, { maxItems: 1 })"),
+    ],
+    ['only the arguments of a trusted module can use refine', withArgument('refine(Count, () => true)')],
+    ['the sandbox ignores maximum beside anyOf', withArgument('{ ...Type.Union([Count]), maximum: 1 }')],
+    [
+      'probe query ask: the keyword title',
+      probe('', undefined, "queries: { ask: { args: { type: 'object', title: '' }, handler: () => 1 } },"),
+    ],
+    [
+      'net inputs: the keyword minProperties',
+      "export default { name: 'net', inputs: { type: 'object', minProperties: 1 }, compute: () => ({}) }",
+    ],
     ['the method run of probe is async', probe('', 'handler: async () => 1')],
     ['bad.ts:2:7', probe('const = 3')],
     ['and the limit is 262144', probe('', `handler: () => '${'a'.repeat(270_000)}'`)],

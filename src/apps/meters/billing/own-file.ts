@@ -1,7 +1,14 @@
 import { fromHex, toHex } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { isSameUser, userOf } from '../../../metrology/formats/user.js'
-import { bareRecordOf, entryHash, parseSeries, type SeriesEntry, type SeriesVerdict } from '../../bills/index.js'
+import {
+  bareRecordOf,
+  entryHash,
+  parseSeries,
+  type SeriesEntry,
+  type SeriesFile,
+  type SeriesVerdict,
+} from '../../bills/index.js'
 import { fleetLeaf } from '../../records/index.js'
 import type { Bill } from '../readers/lists/bills.js'
 
@@ -26,8 +33,7 @@ interface Named {
  */
 export function withoutOtherUsers(text: string, bill: Bill, verdict: SeriesVerdict): string {
   const file = parseSeries(text)
-  const entries = file.closings.flatMap((it) => it.entries)
-  const named = entries.flatMap(namedIn)
+  const named = namedRecords(file)
   const own = bill.user === undefined ? billedUsers(verdict, named) : [bill.user]
   const others = new Set(named.filter(({ user }) => !own.some((it) => isSameUser(user, it))).map(({ entry }) => entry))
   if (others.size === 0) return text
@@ -45,6 +51,15 @@ export function withoutOtherUsers(text: string, bill: Bill, verdict: SeriesVerdi
   const closings = file.closings.map((it) => ({ ...it, entries: it.entries.map(hidden) }))
   return `${JSON.stringify({ ...file, closings })}\n`
 }
+
+/** Returns how many different users a series shows, apart from one. */
+export function countOtherUsers(file: SeriesFile, own: string | undefined): number {
+  const users = new Set(namedRecords(file).map(({ user }) => user))
+  return own === undefined ? Math.max(0, users.size - 1) : [...users].filter((it) => !isSameUser(it, own)).length
+}
+
+const namedRecords = ({ closings }: SeriesFile): readonly Named[] =>
+  closings.flatMap((it) => it.entries).flatMap(namedIn)
 
 function namedIn(entry: SeriesEntry): readonly Named[] {
   if (typeof entry === 'string' || entry.length === 2) return []

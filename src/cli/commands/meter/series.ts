@@ -1,5 +1,6 @@
 import { parseSeries } from '../../../apps/bills/index.js'
 import { callGateway } from '../../../apps/gateway/index.js'
+import { countOtherUsers } from '../../../apps/meters/index.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
@@ -46,6 +47,13 @@ export const series = declared.action(async (instrument, options) => {
     throw new EtalonError('gateway/no-answer', `${options.gateway} sent the series of another instrument or period`)
   }
   writeNewFile(out, text)
+  if (countOtherUsers(file, user) > 0) {
+    const why =
+      user === undefined
+        ? 'for one of them, use --user'
+        : "their records contradict this user's, or --counter names them"
+    say(`warning: ${out} shows the cards of several users, so do not give it to a driver; ${why}`)
+  }
   if (light === undefined) {
     return printResult(json, { file: out }, `series written to ${out}; not verified, because no genesis file was given`)
   }

@@ -1,6 +1,9 @@
 import type { AlgorithmDeclaration, ContractDeclaration, DeclaredQuery } from '../../code/code-file.js'
 import type { Contract, Json, Method, Query } from '../../engine/contract.js'
+import { keywordProblem } from '../../engine/keywords.js'
 import { assertNotAsync } from '../../engine/promises.js'
+import type { Schema } from '../../engine/type.js'
+import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.js'
 
 /** This module runs in the sandbox at build time, to extract the declaration. It is not included in the code file. */
 
@@ -10,8 +13,16 @@ const DEFAULT_COST = 10
 /** Returns the declaration of a contract or an algorithm, except for the `engine` field, which the build adds. */
 export function declare(code: object): Omit<ContractDeclaration, 'engine'> | Omit<AlgorithmDeclaration, 'engine'> {
   if ('methods' in code) return declareContract(code as Contract)
-  const { name, summary = '' } = code as Pick<AlgorithmDeclaration, 'name'> & { readonly summary?: string }
+  const { name, summary = '', inputs = {}, parameters = {} } = code as AlgorithmDefinition
+  checkKeywords(inputs, `${name} inputs`)
+  checkKeywords(parameters, `${name} parameters`)
   return { kind: 'algorithm', name, summary }
+}
+
+/** Only the build checks this, so that existing code files load and deploy whatever keywords they have. */
+function checkKeywords(schema: Schema, where: string): void {
+  const problem = keywordProblem(schema, where, 'sandbox')
+  if (problem !== undefined) throw new Error(problem)
 }
 
 function declareContract(contract: Contract): Omit<ContractDeclaration, 'engine'> {
@@ -19,6 +30,8 @@ function declareContract(contract: Contract): Omit<ContractDeclaration, 'engine'
   assertNotAsync(contract)
   if (contract.settings !== undefined) throw new Error('deployed code has no settings. Keep them in a cell')
   if (contract.writes !== undefined) throw new Error('deployed code writes only its own state')
+  for (const [id, { args }] of Object.entries(methods)) checkKeywords(args, `${name} method ${id}`)
+  for (const [id, { args }] of Object.entries(queries)) checkKeywords(args, `${name} query ${id}`)
   return {
     kind: 'contract',
     name,

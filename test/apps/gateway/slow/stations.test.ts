@@ -305,10 +305,28 @@ R7;${id};01.01.2025;05.01.2025;120;
       row(12, 'card-1'),
       row(11, 'CARD-2', '1-b:1.8.0'),
     ].join('\n')
-    const { rows } = await run(gateway, table, undefined, '--charges')
+    const { out, rows } = await run(gateway, table, undefined, '--charges')
     expect(
       rows('results.csv').map(([result, , , findings]) => `${result} ${findings}`.replace(/ ?closed-late/, '').trim()),
     ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
+    const cardsIn = (file: string) => readFileSync(join(out, file), 'utf8').match(/card-\d/g)
+    expect(rows('results.csv').map((it) => cardsIn(it[4]))).toEqual([['card-2'], ['card-1'], null, ['card-2']])
+
+    const period = ['--from', '2026-03-01', '--to', '2026-03-01', '--zone', 'UTC', '--gateway', gateway.url]
+    const series = (file: string, ...more: string[]) =>
+      inProcess(
+        'meter',
+        'series',
+        meter.instrument,
+        ...period,
+        '--genesis',
+        world.nodes.genesisPath,
+        '--out',
+        join(out, file),
+        ...more,
+      )
+    expect((await series('all.json')).stderr).toContain('shows the cards of several users')
+    expect((await series('own.json', '--user', 'card-2')).stderr).not.toContain('warning')
   })
 
   it('resumes after the gateway was unreachable, does not check the bills again once it has finished, and refuses to resume with a different table of bills', async () => {
