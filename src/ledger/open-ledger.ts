@@ -99,12 +99,14 @@ function asPassing(error: unknown): unknown {
 /**
  * Opens a stopped replica's ledger for reading, through a linked copy that leaves the original unchanged. The stored
  * genesis block is not checked, so no contracts are needed, but the caller must verify what it reads.
+ * @param mayEndEarly whether the copy may end before a hole in its log
  * @throws EtalonError as `openLedger`
  */
 export async function openLedgerCopy(
   options: Pick<LedgerOptions, 'networkId' | 'suite'> & { readonly path: string },
+  mayEndEarly = false,
 ): Promise<LevelLedger> {
-  const databases = await openCopy(options.path)
+  const databases = await openCopy(options.path, { canRefetch: mayEndEarly })
   try {
     return await reading(async () => {
       const storage = storageOf({ database: databases.main })

@@ -73,7 +73,12 @@ it.each([
     for (const name of readdirSync(folder, { recursive: true })) if (lost.test(name)) rmSync(`${folder}/${name}`)
     expect(lastJson(await inProcess('ledger', 'verify', ...source))).toMatchObject({
       holds: false,
-      problems: [{ code: 'backup/damaged', detail: expect.stringContaining(detail) }],
+      problems: [
+        { code: 'backup/damaged', detail: expect.stringContaining(detail) },
+        ...(what === 'its manifest'
+          ? []
+          : ['contents/', 'the file 0'].map((it) => ({ code: 'ledger/corrupt', detail: expect.stringContaining(it) }))),
+      ],
     })
     const exported = await inProcess('export', ...source, '--out', ofNode.path('blocks'))
     rmSync(ofNode.path('data'), { recursive: true })

@@ -19,19 +19,21 @@ const { sha256 } = nativeSuite
 
 /**
  * Runs a task on a stopped replica's blocks. It does not modify the folder, and needs no contracts.
+ * @param hasEnd whether the task names its last block, and so notices if a damaged log has lost it
  * @throws EtalonError `ledger/locked` if the replica is running, `ledger/corrupt`, `ledger/format`
  */
 export async function withStoredBlocks<T>(
   folder: DataFolder,
   say: Say,
   task: (source: BlockSource) => Promise<T>,
+  hasEnd = false,
 ): Promise<T> {
   const { data, ledger: path, genesis } = folder
   if (isFormat2(genesis))
     return await (await import('../common/ledger-format-2/index.js')).withArchive(path, genesis, task)
   const light = new LightClient(genesis, nativeSuite)
   const witness = await readWitness(data, genesis.parameters.window)
-  const ledger = await openLedgerCopy({ path, networkId: toHex(light.networkId), suite: nativeSuite })
+  const ledger = await openLedgerCopy({ path, networkId: toHex(light.networkId), suite: nativeSuite }, hasEnd)
   const run = async (): Promise<T> => {
     const { height } = ledger.tip().header
     const lost = lostBlocks(height, witness)

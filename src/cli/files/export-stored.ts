@@ -17,5 +17,5 @@ export async function exportStored(
   if (error !== undefined && options.to === undefined) throw error
   const warning = error ?? missingManifest(folder.data)?.error
   if (warning !== undefined) say(`warning: ${warning.message}`)
-  await withStoredBlocks(folder, say, (source) => write(source, folder.genesis))
+  await withStoredBlocks(folder, say, (source) => write(source, folder.genesis), options.to !== undefined)
 }

@@ -46,7 +46,7 @@ export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
 /** Opens the databases of a linked copy. Closing them removes the copy. @throws EtalonError as `Storage.open` */
 export async function openCopy(
   ledger: string,
-  options: Pick<FolderOptions, 'checksAll' | 'isUntrusted'> = {},
+  options: Pick<FolderOptions, 'checksAll' | 'isUntrusted' | 'canRefetch'> = {},
 ): Promise<Databases> {
   const { path, remove } = linkedCopy(ledger)
   try {

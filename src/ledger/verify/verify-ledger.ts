@@ -105,7 +105,9 @@ export interface LedgerReport {
  *   cannot read its files
  */
 export async function verifyLedger(location: LedgerLocation, options: VerifyOptions): Promise<LedgerReport> {
-  const databases = await storageOf(location).open()
+  // A copy continues from before a hole in its log, so that the report covers the blocks that are left.
+  const isCopy = 'path' in location && location.copyOf !== undefined
+  const databases = await storageOf(isCopy ? { ...location, canRefetch: true } : location).open()
   try {
     if (options.refuseOtherFormat === true) await reading(async () => refuseOtherFormat(databases.main))
     return await reading(() => new Verification(databases, options).run())
@@ -153,7 +155,9 @@ class Verification {
 
   constructor(databases: Databases, options: VerifyOptions) {
     this.#database = databases.main
-    this.#replaced = databases.replaced
+    const { hole, replaced } = databases
+    this.#replaced =
+      hole === undefined ? replaced : [...replaced, { name: hole.log, why: hole.why, heights: [], losesState: true }]
     this.#options = options
     this.#blocks = new BlockStore(databases, options.suite.sha256)
   }

@@ -148,6 +148,10 @@ describe('etalon ledger verify', () => {
     expect(short.stdout).toMatch(
       /ledger\/lost-blocks at height 2: the ledger ends at height 1, but its write-ahead log reached height 2: at least 1 block is missing/,
     )
+    expect(short.stdout).toContain('although the last stop was clean')
+    const exported = (...more: string[]) => inProcess('export', ...args, '--out', at(`short-${more.join('')}`), ...more)
+    expect((await exported()).stderr).toContain('ledger/corrupt')
+    expect([(await exported('--to', '1')).exit, (await exported('--to', '2')).exit === 0]).toEqual([0, false])
     expect(stateOfFiles(at('shortened'))).toBe(before)
     expect((await inProcess('ledger', 'verify', ...args)).exit).toBe(1)
   })

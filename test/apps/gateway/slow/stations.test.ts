@@ -310,7 +310,7 @@ R7;${id};01.01.2025;05.01.2025;120;
       rows('results.csv').map(([result, , , findings]) => `${result} ${findings}`.replace(/ ?closed-late/, '').trim()),
     ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
     const cardsIn = (file: string) => readFileSync(join(out, file), 'utf8').match(/card-\d/g)
-    expect(rows('results.csv').map((it) => cardsIn(it[4]))).toEqual([['card-2'], ['card-1'], null, ['card-2']])
+    expect(rows('results.csv').map((it) => cardsIn(it[4]))).toEqual([['card-2'], ['card-1'], ['card-1'], ['card-2']])
 
     const period = ['--from', '2026-03-01', '--to', '2026-03-01', '--zone', 'UTC', '--gateway', gateway.url]
     const series = (file: string, ...more: string[]) =>
