@@ -53,7 +53,8 @@ async function copy(from: number, to: number) {
   network.loseDisk(to)
   await network.database(to).open()
   for await (const [key, value] of network.database(from).iterator()) await network.database(to).put(key, value)
-  cpSync(join(network.folder, `wal-${from}`), join(network.folder, `wal-${to}`))
+  for (const suffix of ['', '.closed'])
+    cpSync(join(network.folder, `wal-${from}${suffix}`), join(network.folder, `wal-${to}${suffix}`))
 }
 
 function emptyLedger(): Promise<Ledger> {
