@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { base32 } from '@scure/base'
 import { describe, expect, it } from 'vitest'
-import { personalDataIn } from '../../src/client/calls/personal-data.js'
+import { personalDataIn } from '../../src/metrology/formats/personal-data.js'
 import { mayNameUser } from '../../src/metrology/formats/user.js'
 import { mayBeEdl40 } from '../../src/metrology/formats/user-fields.js'
 import { testKey } from '../contracts/pki-support.js'

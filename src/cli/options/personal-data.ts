@@ -1,4 +1,4 @@
-import { refusePersonalData } from '../../client/calls/personal-data.js'
+import { refusePersonalData } from '../../metrology/formats/personal-data.js'
 
 /** The option of every command that could put personal data on the ledger. */
 

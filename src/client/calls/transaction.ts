@@ -2,6 +2,7 @@ import { utf8 } from '../../base/bytes.js'
 import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { NodeBuffer } from '../../base/node-buffer.js'
+import { refusePersonalData } from '../../metrology/formats/personal-data.js'
 import { keyedNonce, NONCE_BYTES, withSortedKeys } from '../../protocol/codec/idempotency.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
 import { digestBytes, transactionDigest, transactionStatement } from '../../protocol/codec/statements.js'
@@ -9,7 +10,6 @@ import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/t
 import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.js'
 import type { ClientSigner } from '../keys.js'
 import { signWith } from '../sign-with.js'
-import { refusePersonalData } from './personal-data.js'
 
 /** A client's identity: a member with its own key, or a client that its organization's replica vouches for. */
 export type Identity =

@@ -1,5 +1,3 @@
-import { Level } from 'level'
-
 type Write = (...args: unknown[]) => Promise<void>
 
 /** The methods that abstract-level documents for subclasses. Every write goes through one, but the types omit them. */
@@ -13,14 +11,14 @@ interface Implementation {
 }
 
 const WRITES = ['_put', '_del', '_batch', '_clear'] as const
-const inherited = Level.prototype as unknown as Implementation
 
 /**
  * Watches all writes of an open database. A failed write may leave a part of a record in the log, as a crash does.
  * @param onCleanStop runs once LevelDB has closed its files, before the event `closed`, unless a write has failed
  */
-export function watchWrites<K, V>(database: Level<K, V>, onCleanStop: () => void): void {
-  const own = database as unknown as Implementation
+export function watchWrites(database: object, onCleanStop: () => void): void {
+  const own = database as Implementation
+  const inherited = Object.getPrototypeOf(database) as Implementation
   let hasFailed = false
   const watched = (write: Promise<void>): Promise<void> =>
     write.catch((error: unknown) => {

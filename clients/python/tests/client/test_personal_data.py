@@ -37,9 +37,16 @@ def test_a_user_is_found_whichever_format_the_call_states(message):
             refuse_personal_data(contract, "method", args)
 
 
-@pytest.mark.parametrize("message", [CARD.replace("1F2D3A4F", " "), alfen(b""), "(SI:*1*tx)", '{"ID":"of a reading"}'])
+@pytest.mark.parametrize("message", [CARD.replace("1F2D3A4F", " "), alfen(b""), "(SI:*1*tx)"])
 def test_a_record_without_a_user_passes(message):
     refuse_personal_data("pki", "anchor", {"format": "ocmf", "message": message})
+
+
+def test_an_id_is_a_user_only_in_ocmf():
+    message = '{"ID":"of a reading"}'
+    refuse_personal_data("pki", "anchor", {"format": "etalon-2", "message": message})
+    with raises("cli/personal-data"):
+        refuse_personal_data("pki", "anchor", {"format": "ocmf", "message": message})
 
 
 @pytest.mark.parametrize("payload", TEXTS["honest"])
