@@ -158,6 +158,15 @@ it('a damaged mark is no mark', async () => {
   expect(await keysIn(path)).toEqual(['a'])
 })
 
+it('a mark is void once an earlier release has repaired the database, which moves its log away', async () => {
+  const path = at('repaired')
+  const level = await open(path)
+  await level.put('a', 'a')
+  await level.close()
+  await Level.repair(path)
+  expect(await keysIn(path)).toEqual(['a'])
+})
+
 it('a manifest that is cut after a clean stop does not make LevelDB delete its newest table', async () => {
   const path = at('manifest')
   const level = await open(path)
