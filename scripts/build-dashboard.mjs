@@ -191,6 +191,7 @@ const input = join(root, 'verify.html')
 const page = await build({
   ...common,
   publicDir: false,
+  worker: { plugins: () => [pureDoors, leanCurves] },
   build: {
     ...settings,
     outDir: alone,

@@ -1,6 +1,6 @@
+import { type DatedState, readDatedState } from '../../src/apps/records/index.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { LightClient } from '../../src/client/light-client.js'
-import { type ProvenState, readStateFile } from '../../src/client/reads/state-file.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { type ChosenFile, instrumentOfProof } from './chosen-files.js'
 import { failure } from './file-cause.js'
@@ -20,7 +20,7 @@ export type Proof = {
   readonly network: Network
   readonly instrument: string | undefined
 } & (
-  | { readonly state: ProvenState; readonly failure?: undefined }
+  | { readonly state: DatedState; readonly failure?: undefined }
   | { readonly state?: undefined; readonly failure: Sentence }
 )
 
@@ -29,7 +29,7 @@ function readProof(file: ChosenFile, network: Network): Proof {
   const { light } = network
   const named = { file, network, instrument: instrumentOfProof(text) }
   try {
-    const state = readStateFile(light, nobleSuite.sha256, text)
+    const state = readDatedState(light, nobleSuite.sha256, text)
     if (state.value !== undefined) return { ...named, state }
     return {
       ...named,

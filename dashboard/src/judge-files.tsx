@@ -4,6 +4,7 @@ import {
   approvalNotice,
   judgeAnchored,
   readBatchRecord,
+  readDatedState,
   readFleetRecord,
   resultSigner,
 } from '../../src/apps/records/index.js'
@@ -11,12 +12,12 @@ import { toHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { verifiedReceipt } from '../../src/client/calls/verified-receipt.js'
 import { LightClient } from '../../src/client/light-client.js'
-import { readStateFile } from '../../src/client/reads/state-file.js'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { soleSigners } from '../../src/protocol/chain/index.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { type ChosenFile, formatOf } from './chosen-files.js'
 import { failure } from './file-cause.js'
+import { formatTime } from './format.js'
 import { ProvenFuel } from './fuel/proven.js'
 import { InstrumentProofs, type Network, type Proof } from './instrument-proofs.js'
 import { recordsJudge } from './judge-records.js'
@@ -200,8 +201,8 @@ function judgeRecord({ light }: Network, text: string, proofOf: ProofOf): Verdic
 function judgeState({ light }: Network, file: ChosenFile, isAlone: boolean): Verdict {
   const { text, kind } = file
   try {
-    const state = readStateFile(light, nobleSuite.sha256, text)
-    const { key, height, value } = state
+    const state = readDatedState(light, nobleSuite.sha256, text)
+    const { key, height, value, provenAtMs } = state
     const origin = originOf(light, text)
     const details = (
       <>
@@ -213,7 +214,8 @@ function judgeState({ light }: Network, file: ChosenFile, isAlone: boolean): Ver
       </>
     )
     // Use a neutral colour, because green would look like an endorsement of a suspect station or a revoked key.
-    const sentence = { text: t(isAlone ? 'proofAlone' : 'validState', { key, height }), note: originText(origin) }
+    const note = `${t('proofTime', { time: formatTime(provenAtMs) })} ${originText(origin)}`
+    const sentence = { text: t(isAlone ? 'proofAlone' : 'validState', { key, height }), note }
     return { sentence, details, isValid: true }
   } catch (error) {
     const subject = kind === 'proof' ? 'proofNotUsed' : 'entryNotProven'

@@ -38,10 +38,10 @@ export interface JudgedSeries {
 }
 
 /** Computes the verdict on a series. This can be slow, so it reports its progress. */
-export type SeriesJudge = (
-  question: BillQuestion,
-  onProgress: (done: number, all: number) => void,
-) => Promise<JudgedSeries>
+export type SeriesJudge = (question: BillQuestion, onProgress: OnProgress) => Promise<JudgedSeries>
+
+/** @param interim what is known before all signatures are checked, such as the verdict on the bill */
+export type OnProgress = (done: number, all: number, interim?: JudgedSeries) => void
 
 export const IS_GOOD = { good: { isGood: true }, bad: { isGood: false }, open: {} } as const
 

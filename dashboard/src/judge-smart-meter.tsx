@@ -1,25 +1,32 @@
 import type { Proofs } from '../../src/apps/bills/index.js'
 import {
+  beginSmartMeter,
   type Column,
   ownZone,
   readProfiles,
+  type SmartMeterVerdict,
   smartMeterReport,
-  verifySmartMeter,
   Wording,
 } from '../../src/apps/bills/index.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { failure } from './file-cause.js'
-import { IS_GOOD, type SeriesJudge } from './judge-series.js'
+import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'
 import { nameWithId } from './names.js'
 import { originOf } from './origin.js'
 import { Card } from './parts/card.js'
 import { Fields } from './parts/fields.js'
 import { originText } from './parts/origin.js'
 import { Sentences } from './parts/series.js'
+import { workerChecker } from './seal-workers.js'
 import { currentLanguage } from './texts.js'
 import { typedKeys } from './typed-keys.js'
 import { t } from './verify-texts.js'
+
+interface Decided {
+  readonly verdict: SmartMeterVerdict
+  readonly fileKeys: readonly string[]
+}
 
 /**
  * Gives the verdict on the exports from a smart meter gateway, as `etalon verify` does.
@@ -32,32 +39,42 @@ export function smartMeterJudge(
 ): SeriesJudge {
   const wording = new Wording(currentLanguage(), ownZone(), false, nameWithId)
   let exports: readonly (readonly Column[])[] | undefined
-  return async (question) => {
-    try {
+  const checkSeals = workerChecker()
+  const shown = ({ verdict, fileKeys }: Decided): JudgedSeries => {
+    const { tone, sentence, note = '', summary, advice, notProven } = smartMeterReport(verdict, wording)
+    const origin =
+      proofs === undefined
+        ? ''
+        : verdict.undecided === undefined || verdict.attestation !== null
+          ? originText(originOf(proofs.light, proofs.texts[0] ?? ''))
+          : t('keyInNoProof', { names: proofNames.join(', ') })
+    const details = (
+      <div class="bill-report">
+        <Card title={t('signedEnergy')}>
+          <Fields of={summary} />
+        </Card>
+        <Sentences title={wording.text('advice')} of={advice} />
+        <Sentences title={t('notProvenTitle')} of={notProven} />
+      </div>
+    )
+    return { sentence: { ...IS_GOOD[tone], text: sentence, note: `${note} ${origin}`.trim() }, details, fileKeys }
+  }
+  return async (question, onProgress) => {
+    const decide = async (run: (check: ReturnType<typeof beginSmartMeter>) => Promise<SmartMeterVerdict>) => {
       exports ??= readProfiles(texts)
-      const typed = verifySmartMeter(nobleSuite, exports, question, { given: typedKeys(question.publicKey), proofs })
+      const typed = await run(
+        beginSmartMeter(nobleSuite, exports, question, { given: typedKeys(question.publicKey), proofs }),
+      )
       // As in the command, confirming a key does not override a proof.
       const fileKeys = (proofs === undefined && typed.undecided?.keys) || []
       const isConfirmed = fileKeys.length > 0 && fileKeys.every((key) => question.confirmedKeys?.includes(key))
       const given = typedKeys([question.publicKey ?? '', ...fileKeys].join('\n'))
-      const verdict = isConfirmed ? verifySmartMeter(nobleSuite, exports, question, { given }) : typed
-      const { tone, sentence, note = '', summary, advice, notProven } = smartMeterReport(verdict, wording)
-      const origin =
-        proofs === undefined
-          ? ''
-          : verdict.undecided === undefined
-            ? originText(originOf(proofs.light, proofs.texts[0] ?? ''))
-            : t('keyInNoProof', { names: proofNames.join(', ') })
-      const details = (
-        <div class="bill-report">
-          <Card title={t('signedEnergy')}>
-            <Fields of={summary} />
-          </Card>
-          <Sentences title={wording.text('advice')} of={advice} />
-          <Sentences title={t('notProvenTitle')} of={notProven} />
-        </div>
-      )
-      return { sentence: { ...IS_GOOD[tone], text: sentence, note: `${note} ${origin}`.trim() }, details, fileKeys }
+      const verdict = isConfirmed ? await run(beginSmartMeter(nobleSuite, exports, question, { given })) : typed
+      return { verdict, fileKeys }
+    }
+    try {
+      const interim = shown(await decide(async ({ first }) => first))
+      return shown(await decide(({ finish }) => finish((done, all) => onProgress(done, all, interim), checkSeals)))
     } catch (error) {
       if (error instanceof RangeError) return { sentence: { text: t('needsMeterKey') } }
       if ((error as EtalonError).code === 'verify/bad-option') return { sentence: { text: t('periodUnfit') } }

@@ -19,7 +19,9 @@ WITH history AS (
   LEFT JOIN corrected c USING (instrument, key_number)
 ), dated AS (
   -- A local time without a zone can be up to 14 hours ahead of UTC, or 12 hours behind it.
-  SELECT *, coalesce(local_time - INTERVAL '14 hours', judged_time, TIMESTAMPTZ '9999-12-31') AS earliest FROM stated
+  SELECT *, coalesce(local_time - INTERVAL '14 hours', judged_time, TIMESTAMPTZ '9999-12-31') AS earliest,
+    coalesce(local_time - INTERVAL '14 hours', judged_time) > (SELECT max(block_time) FROM transactions) + INTERVAL '5 minutes' AS is_later
+  FROM stated
 ), moments AS (
   SELECT transaction_id, instrument, key_number, active_since, earliest AS moment FROM dated
   UNION
@@ -57,6 +59,7 @@ WITH history AS (
   FROM statuses GROUP BY transaction_id
 ), judged AS (
   SELECT *, CASE
+    WHEN is_later AND coalesce(fault, '') NOT IN ('the key was already revoked', 'the key was already retired') THEN NULL
     WHEN revoked_since <= block_time OR last_without_fault IS NULL OR legal_verdict = 'not-entitled' THEN true
     WHEN legal_verdict = 'undecided' AND active_since IS NULL AND last_without_fault < (
       SELECT max(effective_time) FROM history h
@@ -71,6 +74,7 @@ WITH history AS (
 ), answers AS (
   SELECT height, transaction_index, instrument, key_number, counter, value, unit, invalid, transaction_id, CASE
       WHEN NOT invalid THEN 'the key was entitled at the time of the record'
+      WHEN invalid IS NULL AND is_later THEN 'the record is dated later than what is known about its key'
       WHEN invalid IS NULL THEN 'the time zone is not signed, and the key was entitled only at some of the possible times'
       WHEN revoked_since <= block_time AND earliest < revoked_since
         THEN 'the record is dated before the revocation, but was not anchored by then; a stolen key can state any time'

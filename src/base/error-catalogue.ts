@@ -583,9 +583,9 @@ export const ERROR_GROUPS = {
         remedy: 'Do not rely on it. Request it from a replica again.',
       },
       'proof/not-decided': {
-        title: 'The signature is good, but only the file itself says whose key it is',
+        title: 'The signature is good, but the evidence does not show whose key it is, or that the key was entitled',
         remedy:
-          'Confirm the key with `--public-key`, `--proof` or `--trust`. To accept the key in the file, pass `--trust-file-key`.',
+          'Confirm the key with `--public-key`, `--proof` or `--trust`. To accept the key in the file, pass `--trust-file-key`. If the proof is older than the readings, get a newer one.',
       },
       'proof/bad-time-stamp': {
         title: 'The time stamps do not prove the age of the file',

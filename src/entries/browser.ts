@@ -4,6 +4,7 @@
  * @module
  */
 
+export { readDatedState as readStateFile } from '../apps/records/coverage.js'
 export { nobleSuite } from '../base/crypto/index.js'
 export { EtalonError } from '../base/errors.js'
 export { OutcomeUnknownError } from '../client/calls/outcome-unknown.js'
@@ -11,5 +12,4 @@ export { CoreClient as EtalonClient } from '../client/client.js'
 export { ed25519Signer, p256Signer, readMemberKey } from '../client/keys.js'
 export { LightClient } from '../client/light-client.js'
 export { endOfChain, eventsOfChain } from '../client/reads/event-chain.js'
-export { readStateFile } from '../client/reads/state-file.js'
 export { parseGenesis } from '../protocol/codec/genesis.js'

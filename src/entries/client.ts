@@ -70,6 +70,7 @@ export {
   type BatchRecordVerdict,
   readBatchRecord,
 } from '../apps/records/batch-record.js'
+export { type DatedState, readDatedState as readStateFile } from '../apps/records/coverage.js'
 export {
   anchoredRootStateKey,
   type FleetBatch,
@@ -96,6 +97,7 @@ export {
 export { anchoredRecords, type RecordFilter } from '../apps/records/records.js'
 export { type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from '../apps/records/signed-time.js'
 export type { ApprovalNotice, UncheckedApproval } from '../apps/records/type-approval.js'
+export { type RecordVerdicts, verifyRecord } from '../apps/records/verify-record.js'
 export type { EcdsaScheme } from '../base/crypto/ecdsa.js'
 export { type CryptoSuite, defaultSuite, nobleSuite } from '../base/crypto/index.js'
 export type { PaillierSecret } from '../base/crypto/paillier.js'
@@ -128,7 +130,7 @@ export type { ConfirmedQuery } from '../client/reads/queries.js'
 export type { QuorumState } from '../client/reads/quorum-read.js'
 export type { ReadOptions } from '../client/reads/reads.js'
 export type { VerifiedState } from '../client/reads/state-answer.js'
-export { type ProvenState, readStateFile, type StateFile } from '../client/reads/state-file.js'
+export type { ProvenState, StateFile } from '../client/reads/state-file.js'
 export type { TransactionContent } from '../client/reads/transaction-content.js'
 export { signWith } from '../client/sign-with.js'
 export type { ChannelTiming } from '../client/transport/channel.js'

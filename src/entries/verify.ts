@@ -24,7 +24,7 @@ export type { SignatureReport, TrustReport, ValidSignature } from '../apps/commo
 export type { ExportSummary } from '../apps/evidence/block-export.js'
 export type { DivergenceVerdict } from '../apps/evidence/divergence-verdict.js'
 export { verifyEvidence } from '../apps/evidence/evidence.js'
-export type { EvidenceOptions, EvidenceVerdict } from '../apps/evidence/interface.js'
+export type { EvidenceOptions, EvidenceProgress, EvidenceVerdict } from '../apps/evidence/interface.js'
 export type { AnchoredVerdicts, ReceiptVerdict } from '../apps/evidence/receipt.js'
 export type { RecordsVerdict } from '../apps/evidence/record-file.js'
 export type { FuelEvidence, StationWithResults } from '../apps/fuel/reports/evidence.js'

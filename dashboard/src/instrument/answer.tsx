@@ -62,7 +62,7 @@ function wordingOf(record: InstrumentRecord, standing: LegalStanding): Wording {
 function signingText(record: InstrumentRecord, height: number, timeMs: number, standing: LegalStanding) {
   if (record.keys.length === 0) return false
   const { instrument: id } = record
-  const { entitled, status } = entitlementOf({ key: instrumentStateKey(id), value: record, height }, { timeMs })
+  const { entitled, status } = entitlementOf({ key: instrumentStateKey(id), value: record, height, provenAtMs: timeMs })
   return t(entitled ? 'mayMeasure' : 'mayNotMeasure', { id, status: keyStatusText(status, standing) })
 }
 

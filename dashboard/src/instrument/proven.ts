@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks'
 import { type ApprovalStatus, readApproval } from '../../../src/apps/meters/browser.js'
-import { instrumentStateKey } from '../../../src/apps/records/index.js'
+import { CLOCK_MARGIN_MS, instrumentStateKey } from '../../../src/apps/records/index.js'
 import { fromBase64, fromUtf8 } from '../../../src/base/bytes.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
@@ -15,7 +15,7 @@ import { get } from '../replica.js'
  * How far a proof's block time may be from the device's clock. Only that shows that the proof is current, because a
  * replica can serve an old one, and misstate the time.
  */
-export const PROOF_AGE_MS_MAX = 300_000
+export const PROOF_AGE_MS_MAX = CLOCK_MARGIN_MS
 /** From this age on, the page asks for a newer block, which an idle network would not make. */
 const RENEW_AGE_MS = 60_000
 const RENEW_TIMEOUT_MS = 10_000

@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Judged, Verdicts } from '../judge-files.js'
+import type { JudgedSeries, OnProgress } from '../judge-series.js'
 import { t } from '../verify-texts.js'
 import { type BillFields, BillForm, billedOf, isSameBill, questionOf, selects } from './bill-form.js'
 import { nameOfFile } from './file-list.js'
@@ -33,19 +34,21 @@ export function FileVerdicts(properties: {
     () => ({ begun: sum && isBilled ? [sum] : each, fields: kind === undefined ? {} : compared, confirmedKeys }),
     [verdicts, compared, confirmedKeys],
   )
-  const { judged, done, all } = useFinished(task)
+  const { judged, done, all, interim: ofCurrent } = useFinished(task)
+  // Among several files, it speaks only for the one that the bill is about.
+  const interim = task.begun.length === 1 || isBilled ? ofCurrent : undefined
   // Keep the sessions and keys on the page while the verdict is computed again, so that their controls keep the focus.
   const last = useRef({ verdicts, judged })
   if (judged !== undefined || last.current.verdicts !== verdicts) last.current = { verdicts, judged }
   const sessions = sum ? [] : (last.current.judged?.find((it) => it.sessions)?.sessions ?? [])
-  const fileKeys = [...new Set(last.current.judged?.flatMap((it) => it.fileKeys ?? []))]
+  const fileKeys = [...new Set((last.current.judged ?? [interim]).flatMap((it) => it?.fileKeys ?? []))]
 
   const isEdited = kind !== undefined && !isSameBill(typed, compared)
   const progress = all === undefined ? t('readingFiles') : t('checkingSignatures', { done, all })
   const unread = kind !== undefined && !isBilled ? compared.billed?.trim() : undefined
   const headline = (): Sentence => {
     if (isEdited) return { text: t('notComparedYet') }
-    if (judged === undefined) return { text: progress }
+    if (judged === undefined) return interim?.sentence ?? { text: progress }
     if (judged.length === 0) return { text: prompt }
     const summary = summaryOf(judged, isBilled)
     if (unread && summary.isGood !== false) return { text: t('amountUnread', { text: unread }), note: summary.text }
@@ -57,6 +60,7 @@ export function FileVerdicts(properties: {
   return (
     <>
       <Verdict {...sentence} {...(notes !== '' && { note: notes })} />
+      {interim !== undefined && <p class="note">{progress}</p>}
       {judged === undefined && <progress aria-label={progress} value={done} max={all} />}
       {verdicts.lacksGenesis && location.protocol.startsWith('http') && (
         <p class="card unprinted">
@@ -83,7 +87,11 @@ export function FileVerdicts(properties: {
           onCompare={() => onEnter({ compared: typed })}
         />
       )}
-      {isEdited || judged === undefined ? null : judged.length > 1 ? <EachFile judged={judged} /> : judged[0]?.details}
+      {isEdited ? null : judged !== undefined && judged.length > 1 ? (
+        <EachFile judged={judged} />
+      ) : (
+        (judged?.[0] ?? interim)?.details
+      )}
     </>
   )
 }
@@ -100,13 +108,16 @@ interface Progress {
   /** Progress through the signatures of the series that is being checked. */
   readonly done?: number
   readonly all?: number
+  readonly interim?: JudgedSeries | undefined
 }
 
-async function finish(begun: Judged, task: Task, onProgress: (done: number, all: number) => void): Promise<Judged> {
+async function finish(begun: Judged, task: Task, onProgress: OnProgress): Promise<Judged> {
   if (begun.bill === undefined) return begun
   const { kind, judge } = begun.bill
   const ask = (question: ReturnType<typeof questionOf>) =>
     judge({ ...question, confirmedKeys: task.confirmedKeys }, onProgress)
+  // An export has no sessions, and its first verdict is shown at once, so it must be for the whole question.
+  if (kind === 'smart-meter') return { ...begun, ...(await ask(questionOf(task.fields, kind, []))) }
   // The sessions to choose from are those of these files, so the verdict on the whole period comes first.
   const { serial: _, ...ofPeriod } = questionOf(task.fields, kind, [])
   const whole = await ask(ofPeriod)
@@ -125,7 +136,8 @@ function useFinished(task: Task): Progress {
     }
     const finishAll = async (): Promise<void> => {
       const judged: Judged[] = []
-      for (const it of task.begun) judged.push(await finish(it, task, (done, all) => show({ done, all })))
+      for (const it of task.begun)
+        judged.push(await finish(it, task, (done, all, interim) => show({ done, all, interim })))
       if (!replaced.signal.aborted) show({ judged })
     }
     if (hasBill) void finishAll()

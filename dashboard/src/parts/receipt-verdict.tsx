@@ -1,3 +1,4 @@
+import { judgeReceipt } from '../../../src/apps/records/index.js'
 import { computationSentence, findingsText, measurementOf, remarksText } from '../attestation.js'
 import { nameWithId } from '../names.js'
 import { t } from '../texts.js'
@@ -37,7 +38,8 @@ export function receiptSentence(checked: CheckedReceipt): Sentence {
     const isBatch = has('pki/batch-anchored', 'pki/records-anchored')
     return { isGood: true, text: t('validReceipt'), note: isBatch ? `${note} ${t('batchUnchecked')}` : note }
   }
-  const { verdict } = legal ?? (receipt.result as { readonly legal: { readonly verdict: string } }).legal
+  const { verdict, undecided } = current?.legal ?? judgeReceipt(receipt)
+  if (undecided === 'dated-after-proof') return { text: t('laterReading'), note }
   if (verdict === 'undecided') return { text: t('undecidedReading'), note }
   const known = t(current === undefined ? 'knownByReceipt' : 'knownByState', {
     height: current?.knownAtHeight ?? receipt.height,

@@ -1,11 +1,10 @@
 import type { ResultVerdicts } from '../../../src/apps/measuring/browser.js'
 import type { ApprovalStatus } from '../../../src/apps/meters/browser.js'
 import type { CurrentVerdict } from '../../../src/apps/records/index.js'
-import { instrumentStateKey, signedTimeOfReceipt } from '../../../src/apps/records/index.js'
+import { instrumentStateKey, judgeReceipt, signedTimeOfReceipt } from '../../../src/apps/records/index.js'
 import { refusalText } from '../../../src/base/time-text.js'
 import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
 import type { Finding } from '../../../src/contracts/measuring/evaluation.js'
-import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
 import type { CryptographicVerdict } from '../../../src/metrology/rules/pki/signed-record.js'
 import type { SoleSigners } from '../../../src/protocol/chain/index.js'
 import { measurementOf } from '../attestation.js'
@@ -121,7 +120,6 @@ function Entry({ receipt: { events, transaction } }: Pick<CheckedReceipt, 'recei
 interface Anchored {
   readonly counter: number
   readonly cryptographic: { readonly verdict: CryptographicVerdict }
-  readonly legal: Omit<LegalVerdict, 'usages' | 'invalidSinceMs'>
 }
 
 /** The reading of an instrument, if the transaction anchored one. */
@@ -132,7 +130,7 @@ function Reading({ receipt, current, typeApproval, isAlone = false }: CheckedRec
     readonly instrument: string
     readonly findings?: readonly string[]
   }
-  const { counter, cryptographic, legal } = receipt.result as Anchored
+  const { counter, cryptographic } = receipt.result as Anchored
   const quantity = quantityOf({ receipt })
   return (
     <Card title={t('reading')}>
@@ -153,10 +151,7 @@ function Reading({ receipt, current, typeApproval, isAlone = false }: CheckedRec
           [t('anchoredAt'), <Time key="anchored" ms={receipt.timeMs} />],
           [t('counter'), counter],
           [t('signature'), t(`signature-${cryptographic.verdict}`)],
-          [
-            t('keyAtThatTime'),
-            <KeyVerdict key="key" legal={current?.legal ?? { ...legal, usages: ['measure'], invalidSinceMs: null }} />,
-          ],
+          [t('keyAtThatTime'), <KeyVerdict key="key" legal={current?.legal ?? judgeReceipt(receipt)} />],
           [t('findings'), <Findings key="findings" of={findings} />],
           ...approvalFields(typeApproval),
           ...(isAlone ? [] : [[t('keys'), <StateProof key="keys" of={instrumentStateKey(instrument)} />] as const]),

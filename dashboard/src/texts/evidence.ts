@@ -36,6 +36,11 @@ export const EVIDENCE = {
     'NICHT ENTSCHIEDEN: Die Zeitzone dieses Messwerts ist nicht unterschrieben, und der Schlüssel war nur zu einigen der möglichen Zeiten berechtigt.',
     'NÃO DECIDIDO: o fuso horário desta leitura não está assinado, e a chave só estava autorizada em alguns dos momentos possíveis.',
   ],
+  laterReading: [
+    'NOT DECIDED: this reading is dated later than what is known about its key.',
+    'NICHT ENTSCHIEDEN: Dieser Messwert ist später datiert als alles, was über seinen Schlüssel bekannt ist.',
+    'NÃO DECIDIDO: esta leitura tem data posterior a tudo o que se sabe sobre a sua chave.',
+  ],
   validRefusal: [
     'The network REFUSED this transaction, so it had no effect. The receipt is genuine.',
     'Das Netz hat diese Transaktion ABGELEHNT; sie blieb ohne Wirkung. Der Beleg ist echt.',

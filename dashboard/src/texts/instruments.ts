@@ -147,6 +147,16 @@ export const INSTRUMENTS = {
     'der Stand des Messgeräts ist älter als der Stapel',
     'o estado do instrumento é anterior ao lote',
   ],
+  'reason-not-anchored': [
+    KEY_REASONS['not-anchored'],
+    'der Schlüssel ist widerrufen, und nichts zeigt, dass der Datensatz vorher verankert wurde; ein gestohlener Schlüssel kann jede Zeit angeben',
+    'a chave foi revogada, e nada mostra que o registro foi ancorado antes disso; uma chave roubada pode declarar qualquer horário',
+  ],
+  'reason-dated-after-proof': [
+    KEY_REASONS['dated-after-proof'],
+    'der Datensatz ist später datiert als alles, was über seinen Schlüssel bekannt ist',
+    'o registro tem data posterior a tudo o que se sabe sobre a sua chave',
+  ],
   firstDay: ['Anchored from', 'Verankert ab', 'Ancoradas desde'],
   lastDay: ['Anchored until', 'Verankert bis', 'Ancoradas até'],
   chartOf: [

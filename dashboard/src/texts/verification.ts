@@ -111,6 +111,11 @@ export const VERIFICATION = {
     'Gültig: Das ist ein Beweis von {key} auf Höhe {height}.',
     'Válido: esta é uma prova de {key} na altura {height}.',
   ],
+  proofTime: [
+    'It answers for {time}, and knows no later events.',
+    'Er gilt für den Zeitpunkt {time} und kennt keine späteren Ereignisse.',
+    'Ela vale para {time} e não conhece eventos posteriores.',
+  ],
   genesisNotUsed: [
     'The genesis document cannot be used: {problem}',
     'Das Genesis-Dokument ist nicht verwendbar: {problem}',

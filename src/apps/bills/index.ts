@@ -19,7 +19,7 @@ export {
 } from './reports/report.js'
 export { billText, rangeText } from './reports/sentence.js'
 export { ENGLISH, type LocalZone, ownZone, Wording } from './reports/wording.js'
-export { compareBill, parseBilled, total } from './series/bill.js'
+export { type BillVerdict, compareBill, parseBilled, total } from './series/bill.js'
 export { quantityOf } from './series/billed-register.js'
 export {
   archiveStateKey,
@@ -40,7 +40,7 @@ export {
   type SeriesEntry,
   type SeriesFile,
 } from './series/file.js'
-export { makesIncomplete, type Period, type SeriesFinding } from './series/findings.js'
+export { isUndecided, makesIncomplete, type Period, type SeriesFinding } from './series/findings.js'
 export { fitsName, fitsOutlet, SESSION_APART_MS } from './series/line.js'
 export { cleanAmount, withPlaces } from './series/precision.js'
 export type { SignatureCheck } from './series/records.js'
@@ -62,4 +62,5 @@ export {
 } from './smart-meter/container.js'
 export { type Column, readProfiles } from './smart-meter/profile.js'
 export { isUnchecked, smartMeterReport } from './smart-meter/report.js'
-export { type SmartMeterVerdict, verifySmartMeter } from './smart-meter/verdict.js'
+export { checkingWith, checkSeal, type SealChecker, type Sealed } from './smart-meter/seals.js'
+export { beginSmartMeter, type SmartMeterVerdict } from './smart-meter/verdict.js'

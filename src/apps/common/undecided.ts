@@ -39,6 +39,23 @@ export const keysNotInProof = (keys: readonly string[]): Undecided => ({
   keys,
 })
 
+/** Why a proof of a smart meter gateway leaves open whether its key was entitled to sign the readings. */
+export const UNCOVERED_READINGS = {
+  'not-anchored': {
+    code: 'proof/not-decided',
+    message:
+      'the key is revoked, and nothing shows that it signed the readings before; a stolen key can state any time',
+    remedy: "Compare the bill with the meter's display, or ask the operator for readings under the gateway's new key.",
+    keys: [],
+  },
+  'dated-after-proof': {
+    code: 'proof/not-decided',
+    message: 'the proof is older than the readings, so the key may have been revoked in between',
+    remedy: 'Get a current proof of your gateway from its operator, and pass it with --proof (`proof`).',
+    keys: [],
+  },
+} as const satisfies Record<string, Undecided>
+
 export const UNSTAMPED: Undecided = {
   code: 'proof/not-decided',
   message: 'the file rests on a block that has no time stamp',

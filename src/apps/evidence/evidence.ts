@@ -5,7 +5,7 @@ import { fileText, withoutMark } from '../../base/file-text.js'
 import { LightClient } from '../../client/index.js'
 import { parseKeyText } from '../../metrology/formats/containers/key-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import { isSmartMeterExport, profileText, readProfiles, verifySmartMeter } from '../bills/index.js'
+import { beginSmartMeter, isSmartMeterExport, profileText, readProfiles } from '../bills/index.js'
 import { WRAPPER_BYTES_MAX } from '../common/unwrap/part.js'
 import { unwrap, type Wrapper } from '../common/unwrap/unwrap.js'
 import type { NamedBytes, TrustStore } from '../common/x509/trust.js'
@@ -62,8 +62,8 @@ export async function verifyEvidence(
 
 async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: EvidenceOptions): Promise<EvidenceVerdict> {
   const spell = (name: string): string => `the option ${name}`
-  const { trustFileKey } = options
-  const given = Object.keys(defined({ ...options, trustFileKey: trustFileKey || undefined })).map(
+  const { trustFileKey, onProgress, ...checks } = options
+  const given = Object.keys(defined({ ...checks, trustFileKey: trustFileKey || undefined })).map(
     (name) => [name, spell(name)] as const,
   )
   const asksAge = checkOptions(KINDS[kind], given, spell)
@@ -82,10 +82,9 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     const other = more.find((it) => !isSmartMeterExport(it.bytes))
     if (other !== undefined) throw badOption(`${other.name} is not ${KINDS[kind].name}`)
     const exports = readProfiles([bytes, ...more.map((it) => it.bytes)].map(profileText))
-    return {
-      kind,
-      ...verifySmartMeter(nativeSuite, exports, options, { given: givenKeys(options), proofs, trustFileKey }),
-    }
+    const trusted = { given: givenKeys(options), proofs, trustFileKey }
+    const { first, finish } = beginSmartMeter(nativeSuite, exports, options, trusted)
+    return { kind, ...(await finish((checked, total) => onProgress?.({ checked, total, bill: first.bill }))) }
   }
   if (genesis === undefined) throw badOption(`${KINDS[kind].name} requires the genesis option`)
   if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)

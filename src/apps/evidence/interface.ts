@@ -1,12 +1,11 @@
 import { EtalonError } from '../../base/errors.js'
-import type { ProvenState } from '../../client/index.js'
 import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
 import type { Genesis } from '../../protocol/types/index.js'
-import type { SeriesOptions, SeriesVerdict, SmartMeterVerdict } from '../bills/index.js'
+import type { BillVerdict, SeriesOptions, SeriesVerdict, SmartMeterVerdict } from '../bills/index.js'
 import type { CertificateVerdict } from '../certificates/index.js'
 import type { FuelEvidence } from '../fuel/reports/evidence.js'
 import type { LogExport } from '../logbook/index.js'
-import type { BatchRecordVerdict, FleetRecordVerdict } from '../records/index.js'
+import type { BatchRecordVerdict, DatedState, FleetRecordVerdict } from '../records/index.js'
 import type { Age } from '../timestamp/age/report.js'
 import type { ExportSummary } from './block-export.js'
 import type { DivergenceVerdict } from './divergence-verdict.js'
@@ -77,14 +76,27 @@ export interface EvidenceOptions {
    * Returns the meter's UTC offset at a given instant, in ms. Used for a series whose meter does not sign a time zone.
    */
   readonly offsetAt?: SeriesOptions['offsetAt']
+  /**
+   * Reports the progress through the signatures of a smart meter gateway export. The first call comes before the long
+   * check, and already has the final verdict on the bill. It may throw to cancel. Other files do not call it.
+   */
+  readonly onProgress?: ((progress: EvidenceProgress) => void) | undefined
   /** The ZIP entry, PDF attachment or workbook sheet to verify. Required if there are several. */
   readonly part?: string | undefined
+}
+
+/** The progress through the signatures of a file. */
+export interface EvidenceProgress {
+  readonly checked: number
+  readonly total: number
+  /** `null` unless the `billed` option was given. */
+  readonly bill: BillVerdict | null
 }
 
 /** The result of `verifyEvidence`: the kind of file, whether it is valid, and its contents. */
 export type EvidenceVerdict =
   | ({ readonly kind: 'receipt' } & ReceiptVerdict)
-  | ({ readonly kind: 'state'; readonly valid: boolean; readonly fuel?: FuelEvidence } & ProvenState)
+  | ({ readonly kind: 'state'; readonly valid: boolean; readonly fuel?: FuelEvidence } & DatedState)
   | ({ readonly kind: 'batch-record'; readonly valid: boolean } & BatchRecordVerdict)
   | ({ readonly kind: 'fleet-record'; readonly valid: boolean } & FleetRecordVerdict)
   | ({ readonly kind: 'log-export'; readonly valid: boolean } & LogExport)

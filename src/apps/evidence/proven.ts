@@ -2,11 +2,11 @@ import { nativeSuite } from '../../base/crypto/native.js'
 import { defined } from '../../base/defined.js'
 import { usage } from '../../base/errors.js'
 import { fileText, textLines } from '../../base/file-text.js'
-import { type LightClient, readStateFile } from '../../client/index.js'
+import type { LightClient } from '../../client/index.js'
 import type { Digest, Genesis, Height } from '../../protocol/types/index.js'
 import { readSeries } from '../bills/index.js'
 import { fuelEvidenceOf } from '../fuel/index.js'
-import { outcomeOf, readBatchRecord, readFleetRecord } from '../records/index.js'
+import { outcomeOf, readBatchRecord, readDatedState, readFleetRecord } from '../records/index.js'
 import { verifyExport } from './block-export.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import type { EvidenceKind } from './kind.js'
@@ -58,7 +58,7 @@ export async function verifyProven(
       throw badOption('the proof option applies only to the receipt of an anchored record')
     }
     case 'state': {
-      const state = readStateFile(light, nativeSuite.sha256, text)
+      const state = readDatedState(light, nativeSuite.sha256, text)
       return { kind, valid: true, ...state, ...defined({ fuel: fuelEvidenceOf(nativeSuite.sha256, state, text) }) }
     }
     case 'batch-record': {

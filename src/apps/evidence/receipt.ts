@@ -2,13 +2,21 @@ import { toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
-import { type LightClient, type ProvenState, readStateFile } from '../../client/index.js'
+import type { LightClient, ProvenState } from '../../client/index.js'
+import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
-import type { LegalVerdict } from '../../metrology/rules/pki/record-verdict.js'
 import type { Height } from '../../protocol/types/index.js'
 import { type ReceiptSummary, summarize } from '../common/receipt-summary.js'
 import { judgeResult } from '../measuring/index.js'
-import { type ApprovalNotice, approvalNotice, judgeAnchored, resultSigner } from '../records/index.js'
+import {
+  type ApprovalNotice,
+  approvalNotice,
+  type DatedState,
+  judgeAnchored,
+  judgeReceipt,
+  readDatedState,
+  resultSigner,
+} from '../records/index.js'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {
@@ -31,7 +39,7 @@ export interface AnchoredVerdicts extends ApprovalNotice {
   /** The key's number within the instrument. */
   readonly key: number
   readonly cryptographic: { readonly verdict: string }
-  readonly legal: LegalVerdict
+  readonly legal: BatchLegalVerdict
   /** The verdicts reflect events up to this height. Later ones, such as a revocation, are unknown. */
   readonly knownAtHeight: number
   readonly quality: { readonly findings: readonly string[] }
@@ -81,12 +89,10 @@ function anchoredVerdicts(
   const { key } = event.data as { readonly key: number }
   const { legal, cryptographic, quality } = summary.result as AnchoredVerdicts
   const judged = { key, cryptographic, quality }
-  if (proof === undefined) {
-    const known = { ...legal, usages: ['measure'], invalidSinceMs: null } as const
-    return { ...judged, legal: known, knownAtHeight: summary.height }
-  }
+  const receipt = { ...summary, timeMs: Date.parse(summary.time) }
+  if (proof === undefined) return { ...judged, legal: judgeReceipt(receipt), knownAtHeight: summary.height }
   const state = readInstrumentState(light, proof, summary.height)
-  const current = judgeAnchored(state, { ...summary, timeMs: Date.parse(summary.time) })
+  const current = judgeAnchored(state, receipt)
   return { ...judged, legal: current ?? legal, knownAtHeight: state.height, ...noticeOf(state) }
 }
 
@@ -99,8 +105,8 @@ const noticeOf = (state: ProvenState | undefined): ApprovalNotice =>
  * @param anchored the height at which the record was anchored
  * @throws EtalonError `proof/too-old`, and those of `readStateFile`
  */
-export function readInstrumentState(light: LightClient, { name, text }: NamedText, anchored: Height): ProvenState {
-  const state = readStateFile(light, nativeSuite.sha256, text)
+export function readInstrumentState(light: LightClient, { name, text }: NamedText, anchored: Height): DatedState {
+  const state = readDatedState(light, nativeSuite.sha256, text)
   if (state.height >= anchored) return state
   const message = `${name} is from height ${state.height}, but the record was anchored later, at height ${anchored}`
   throw new EtalonError('proof/too-old', message)

@@ -7,6 +7,7 @@ import { type BatchLegalVerdict, judgeLocalTime } from '../../metrology/rules/pk
 import { type InstrumentRecord, keyOf, statusAt } from '../../metrology/rules/pki/key-status.js'
 import { judgeKey, type LegalVerdict } from '../../metrology/rules/pki/record-verdict.js'
 import type { Height } from '../../protocol/types/index.js'
+import { type DatedState, knownUntilMs, withinEvidence } from './coverage.js'
 import { markingRejection } from './key-reason.js'
 import { instrumentStateKey } from './pki.js'
 import { anchoredRecords, type RecordFilter } from './records.js'
@@ -35,7 +36,8 @@ const namedKey = (receipt: Pick<AnchoringReceipt, 'events'>): NamedKey | undefin
  * Checks an anchored record's key against the instrument's state, which may include later events such as a revocation.
  * The receipt alone reflects only the events before its block. A measuring result with signed raw data counts as a
  * record without a signed time.
- * @param state the instrument's state at or above the receipt's height
+ * @param state the instrument's state at or above the receipt's height. A record that is dated after it is `undecided`
+ * @param knownAtHeight only events recorded up to this height count
  * @returns `null` for a batch, unless its key was already revoked when it was anchored. The receipt does not include
  *   the times of a batch's records, so each must be checked separately.
  * @throws EtalonError `proof/too-old`, or `proof/not-proven` if the state does not contain the key
@@ -43,7 +45,11 @@ const namedKey = (receipt: Pick<AnchoringReceipt, 'events'>): NamedKey | undefin
  * const key = instrumentStateKey('meter-7')
  * const legal = judgeAnchored({ key, ...(await client.state(key, { minHeight: receipt.height })) }, receipt)
  */
-export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): BatchLegalVerdict | null {
+export function judgeAnchored(
+  state: DatedState,
+  receipt: AnchoringReceipt,
+  knownAtHeight?: Height,
+): BatchLegalVerdict | null {
   const { height, timeMs: anchoredMs } = receipt
   if (state.height < height) {
     const message = `the state is from height ${state.height}, but the record was anchored later, at height ${height}`
@@ -60,9 +66,17 @@ export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): Ba
   }
   const { legal } = (receipt.result ?? {}) as { readonly legal?: LegalVerdict & { readonly localMs?: number } }
   const isBatch = legal === undefined && resultSigner(receipt) === undefined
-  if (isBatch && statusAt(record, number, anchoredMs) !== 'revoked') return null
-  const stated = judgeKey(record, key, { timeMs: legal?.timeMs ?? anchoredMs, anchoredMs })
-  return markingRejection(record, judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs))
+  if (isBatch && statusAt(record, number, anchoredMs, knownAtHeight) !== 'revoked') return null
+  const stated = judgeKey(record, key, { timeMs: legal?.timeMs ?? anchoredMs, anchoredMs, knownAtHeight })
+  const judged = markingRejection(record, judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs))
+  return withinEvidence(judged, { anchoredMs, provenAtMs: Math.max(knownUntilMs(state), anchoredMs) })
+}
+
+/** Returns the verdict on the key of a single anchored record, by its receipt alone, which knows no later events. */
+export function judgeReceipt({ result, timeMs }: Pick<AnchoringReceipt, 'result' | 'timeMs'>): BatchLegalVerdict {
+  const { legal } = result as { readonly legal: Omit<LegalVerdict, 'usages' | 'invalidSinceMs'> }
+  const stated = { ...legal, usages: ['measure'], invalidSinceMs: null } as const
+  return withinEvidence(stated, { anchoredMs: timeMs, provenAtMs: timeMs })
 }
 
 /** The verdict on a record's key, as of a given height. */

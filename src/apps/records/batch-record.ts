@@ -7,7 +7,6 @@ import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
 import { withoutMark } from '../../base/file-text.js'
 import { foreignNetworkOf } from '../../client/foreign-network.js'
 import type { LightClient } from '../../client/light-client.js'
-import { readStateFile } from '../../client/reads/state-file.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
 import { type BatchLegalVerdict, judgeInAllZones } from '../../metrology/rules/pki/batch-verdict.js'
@@ -18,6 +17,7 @@ import { judgeRecord } from '../../metrology/rules/pki/record-verdict.js'
 import type { BareRecord, CryptographicVerdict, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import { readCorrectedRecord } from './corrected-record.js'
+import { readDatedState, withinEvidence } from './coverage.js'
 import { markingRejection } from './key-reason.js'
 import { hasAmbiguousLeaf, instrumentStateKey, isInBatch } from './pki.js'
 import { type ApprovalNotice, approvalNotice } from './type-approval.js'
@@ -148,6 +148,8 @@ interface AnchoredBatch {
 export interface ProvenKeys {
   readonly keys: InstrumentRecord
   readonly height: Height
+  /** The time of that block. */
+  readonly provenAtMs: TimeMs
 }
 
 /**
@@ -163,9 +165,9 @@ export function newestState(
   const states = files
     .filter((text) => text !== undefined)
     .map((text) => {
-      const { key, value, height } = readStateFile(light, suite.sha256, text)
+      const { key, value, height, provenAtMs } = readDatedState(light, suite.sha256, text)
       if (key === instrumentStateKey(instrument) && value !== undefined)
-        return { keys: value as InstrumentRecord, height }
+        return { keys: value as InstrumentRecord, height, provenAtMs }
       throw notProven(`the file does not contain the keys of ${instrument}`)
     })
   return states.sort((a, b) => b.height - a.height)[0]
@@ -190,7 +192,7 @@ export function judgeByStates(
     const cryptographic = { verdict: 'not-checked', problem } as const
     return { cryptographic, legal: null, knownAtHeight: null, quality: { findings: [] } }
   }
-  const { keys, height: knownAtHeight } = state
+  const { keys, height: knownAtHeight, provenAtMs } = state
   const anchoredMs = anchored.timeMs
   const { serial } = keys
   const judged = judgeRecord(suite, keys, { ...record, instrument }, { number, anchoredMs }, readCorrectedRecord)
@@ -206,7 +208,7 @@ export function judgeByStates(
   if (problem !== undefined) throw notProven(problem)
   return {
     cryptographic: { verdict: cryptographic, ...(signed.unchecked && { problem: signed.unchecked }) },
-    legal: knownAtHeight < anchored.height ? withOldState(legal) : legal,
+    legal: knownAtHeight < anchored.height ? withOldState(legal) : withinEvidence(legal, { anchoredMs, provenAtMs }),
     knownAtHeight,
     quality: { findings: withVerification(findings, keys, signed, anchoredMs) },
     ...approvalNotice(keys),

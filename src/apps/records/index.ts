@@ -7,6 +7,7 @@ export {
   type JudgedRecord,
   judgeAnchored,
   judgedRecords,
+  judgeReceipt,
   resultSigner,
 } from './anchored-key.js'
 export { type ListedArchive, listArchives, runsPki22 } from './archive-list.js'
@@ -19,6 +20,13 @@ export {
   readBatchRecord,
 } from './batch-record.js'
 export { readCorrectedRecord } from './corrected-record.js'
+export {
+  CLOCK_MARGIN_MS,
+  type DatedState,
+  isAfterProof,
+  readDatedState,
+  withinEvidence,
+} from './coverage.js'
 export { anchoredRootStateKey, entryProblem, type FleetBatch, fleetBatchOf, fleetLeaf } from './fleet-batch.js'
 export { type FleetRecordVerdict, fleetRecordFile, readFleetRecord } from './fleet-record.js'
 export { KEY_REASONS, keyReason, keyReasonText } from './key-reason.js'
@@ -36,6 +44,8 @@ export {
   statedKey,
 } from './offline/signatures.js'
 export { entitlementOf, instrumentStateKey } from './pki.js'
+export { recentProof } from './recent-proof.js'
 export { anchoredRecords, recordChain } from './records.js'
 export { canBeWithin, isDated, type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.js'
 export { type ApprovalNotice, approvalNotice, type UncheckedApproval } from './type-approval.js'
+export { verifyRecord } from './verify-record.js'

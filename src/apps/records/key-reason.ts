@@ -17,6 +17,9 @@ export const KEY_REASONS = {
   'in-no-zone': 'the time zone is not signed, and the key was entitled at none of the possible times',
   'zone-not-signed': 'the time zone is not signed, and the key was entitled only at some of the possible times',
   'proof-too-old': 'the state of the instrument is older than the batch',
+  'not-anchored':
+    'the key is revoked, and nothing shows that the record was anchored by then; a stolen key can state any time',
+  'dated-after-proof': 'the record is dated later than what is known about its key',
 } as const
 
 /** Marks a verdict whose key has the status `seal-broken` because the instrument had been rejected. */

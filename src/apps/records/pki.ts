@@ -1,7 +1,6 @@
 import { toHex, utf8 } from '../../base/bytes.js'
 import { type CryptoSuite, leafHash, MerkleTree, verifyInclusion } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
-import type { ProvenState } from '../../client/reads/state-file.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
 import { readAnyRecord } from '../../metrology/rules/pki/any-record.js'
@@ -19,6 +18,7 @@ import { type LegalStatus, legalStatusAt } from '../../metrology/rules/pki/legal
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import { type BatchStatement, type LeafRecord, leafStatement } from '../../metrology/rules/pki/statements.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { type DatedState, isAfterProof, isLasting, knownUntilMs } from './coverage.js'
 
 /** Client-side computations and checks for the `pki` contract. They do not rely on any replica. */
 
@@ -45,21 +45,27 @@ export interface Entitlement {
   readonly timeMs: TimeMs
   /** Changes up to this height are taken into account. Never above the proof's height. */
   readonly knownAtHeight: Height
+  /** The status that follows from the known events. */
   readonly status: KeyStatus
-  /** Whether the key was entitled to sign at that time, within its usages. */
+  /** Whether the key is proven to have been entitled to sign at that time, within its usages. */
   readonly entitled: boolean
+  /** Present if the time is later than what the state knows, and no expiry, revocation or removal rules it out. */
+  readonly undecided?: 'after-proof'
   readonly invalidSinceMs: TimeMs | null
   /** End of the verification period in effect at that time, or `null` if no authority has set one. */
   readonly verifiedUntilMs: TimeMs | null
   /** Whether that period had ended. The key stays entitled, and its records get a finding. */
   readonly verificationExpired: boolean
-  /** The legal status of the instrument itself, which may have no keys. */
+  /** The legal status of the instrument itself, which may have no keys. It is `unknown` if the state is too old to tell. */
   readonly legalStatus: LegalStatus
 }
 
 /**
- * Determines from a proven instrument record whether a key was entitled to sign at a given time.
+ * Determines from a proven instrument record whether a key was entitled to sign at a given time. A state from a file
+ * answers up to the time of its block, and one from a replica up to now. This does not judge a record, whose own time
+ * a stolen key can choose: use `verifyRecord` or `judgeAnchored` for that.
  * @param state the proven value of `instrumentStateKey`, or its proven absence
+ * @param timeMs defaults to the time of a file's block, or else to now
  * @param number the key to check. Defaults to the one that the contract would use.
  * @throws EtalonError `proof/not-a-proof` if the state key is not that of an instrument
  * @example
@@ -67,13 +73,18 @@ export interface Entitlement {
  * const { entitled, status } = entitlementOf(state, { timeMs: Date.parse('2026-01-31') })
  */
 export function entitlementOf(
-  { key: stateKey, value, height }: ProvenState,
+  state: DatedState,
   {
-    timeMs,
+    timeMs = knownUntilMs(state),
     knownAtHeight,
     number,
-  }: { readonly timeMs: TimeMs; readonly knownAtHeight?: Height | undefined; readonly number?: number | undefined },
+  }: {
+    readonly timeMs?: TimeMs | undefined
+    readonly knownAtHeight?: Height | undefined
+    readonly number?: number | undefined
+  } = {},
 ): Entitlement {
+  const { key: stateKey, value, height } = state
   if (!stateKey.startsWith(PREFIX)) {
     throw new EtalonError('proof/not-a-proof', `${stateKey} is not the record of an instrument`, {
       remedy: 'use the proof of an instrument',
@@ -87,6 +98,9 @@ export function entitlementOf(
   const status = record === undefined ? 'unknown' : statusAt(record, chosen, timeMs, known)
   const history = record?.history.filter(({ height }) => height <= known) ?? []
   const { untilMs } = conditionsOf(history)(timeMs)
+  const legalStatus = record === undefined ? 'unknown' : legalStatusAt(record, timeMs, known).status
+  const isLater = isAfterProof(timeMs, knownUntilMs(state))
+  const isOpen = isLater && !isLasting(record?.registration === undefined ? status : legalStatus)
   return {
     instrument,
     key: chosen,
@@ -96,11 +110,12 @@ export function entitlementOf(
     timeMs,
     knownAtHeight: known,
     status,
-    entitled: status === 'active',
+    entitled: status === 'active' && !isOpen,
+    ...(isOpen && { undecided: 'after-proof' }),
     invalidSinceMs: (record && invalidSinceMs(record, chosen, known)) ?? null,
     verifiedUntilMs: untilMs,
     verificationExpired: untilMs !== null && timeMs >= untilMs,
-    legalStatus: record === undefined ? 'unknown' : legalStatusAt(record, timeMs, known).status,
+    legalStatus: isLater && !isLasting(legalStatus) ? 'unknown' : legalStatus,
   }
 }
 

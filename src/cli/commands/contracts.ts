@@ -15,6 +15,7 @@ import { readConfig } from '../../node/config/config.js'
 import { loadContracts } from '../../node/config/contract-modules.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
+import { namesReplica } from '../connect/named-replica.js'
 import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
 import { columns, indent, wrap } from '../table.js'
@@ -29,8 +30,8 @@ const declared = contacting('contracts')
   .addHelpText(
     'after',
     `
-Describes the newest versions in this release and in the given modules. With --url or --up, and for a contract that is
-not found otherwise, it asks a replica for the versions in force.`,
+Describes the newest versions in this release and in the given modules. If a replica is given (by --url, --up,
+ETALON_URL or a context), and for a contract that is not found otherwise, it asks the replica for the versions in force.`,
   )
 
 type Options = OptionsOf<typeof declared>
@@ -62,9 +63,9 @@ export const contracts = declared.action(async (name, member, options) => {
 })
 
 async function catalogueOf(wanted: string | undefined, options: Options): Promise<Catalogue> {
-  const { config, module = [], url, up } = options
+  const { config, module = [] } = options
   const isLocal = config !== undefined || module.length > 0
-  if (!isLocal && (url ?? up) !== undefined) return await catalogueOfReplica(options)
+  if (!isLocal && namesReplica(options)) return await catalogueOfReplica(options)
   const all = await loadContracts([...(config === undefined ? [] : (readConfig(config).contracts ?? [])), ...module])
   const versions = all.map((it) => ({ name: it.name, version: it.version, code: codeHashOf(it, nativeSuite) }))
   const local = { described: describeContracts(newestVersions(all)), versions }

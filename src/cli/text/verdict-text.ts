@@ -47,6 +47,9 @@ function legalText(legal: BatchLegalVerdict): string {
   const { verdict, status, usages, invalidSinceMs, undecided } = legal
   if (undecided === 'proof-too-old') return TOO_OLD
   const at = timesText(legal)
+  if (undecided === 'not-anchored') return `NOT DECIDED${at}: ${keyReasonText(legal)}`
+  if (undecided === 'dated-after-proof')
+    return `NOT DECIDED${at}: ${keyReasonText(legal)}; pass a proof from after that time with --proof`
   if (undecided !== undefined)
     return `NOT DECIDED: ${status} at some of the possible times${at}; the zone is not signed`
   if (verdict === 'undecided')

@@ -120,7 +120,7 @@ describe('the reader of smart meter exports', () => {
 
 describe('a bill', () => {
   it('is checked against the readings at both ends of its period, and the verdict lists those readings', async () => {
-    const { checked, entries, key } = await check(xmlOf(DAY.with(NOON, { ...(DAY[NOON] as Entry), seal: '00' })))
+    const { checked, entries, key } = await check(XML)
     expect(checked).toEqual([
       { timeMs: MIDNIGHT_MS + 1_000, kWh: '4123', signature: 'good' },
       { timeMs: MIDNIGHT_MS + DAY_MS + 1_000, kWh: '4135', signature: 'good' },
@@ -182,7 +182,80 @@ describe('a bill', () => {
   })
 })
 
+describe('the readings that the bill does not rest on', () => {
+  const quarters = Array.from({ length: 97 }, (_, i) => gateway.reading(i / 4))
+  const altered = quarters.map((it, i) => (i % 96 === 0 ? it : { ...it, value: `${Number(it.value) + 1}` }))
+
+  it('are all checked, after the bill has its verdict', async () => {
+    const seen: unknown[] = []
+    const verdict = await check(xmlOf(altered), {
+      onProgress: ({ checked, total, bill }) => seen.push([checked, total, bill?.verdict]),
+    })
+    expect(seen).toEqual([0, 64, 97].map((checked) => [checked, 97, 'matches']))
+    expect(verdict).toMatchObject({
+      valid: false,
+      problem: 'bad-signature',
+      signatures: { total: 97, checked: 97, failed: 95, firstFailed: { timeMs: MIDNIGHT_MS + 901_000 } },
+      bill: { verdict: 'matches' },
+    })
+    expect(await check(xmlOf(quarters))).toMatchObject({ valid: true, signatures: { checked: 97, failed: 0 } })
+  })
+
+  it.each([
+    ['bad-signature', 0, { ...gateway.reading(-1), value: '1' }],
+    ['unsigned', NOON, { ...gateway.reading(12), seal: '' }],
+    ['several-keys', NOON, stranger.reading(12)],
+  ])('make the file fail with %s, whoever vouches for the key', async (problem, index, entry) => {
+    for (const options of [{}, { publicKey: gateway.point }, { genesis, proof: gateway.proof() }]) {
+      const { valid, undecided, ...verdict } = await check(xmlOf(DAY.with(index, entry)), options)
+      expect([valid, undecided, verdict.problem]).toEqual([false, undefined, problem])
+    }
+  })
+
+  it('turn an undecided file into one that is not valid', async () => {
+    const { undecided, problem } = await check(xmlOf(altered), { trustFileKey: false })
+    expect([undecided, problem]).toEqual([undefined, 'bad-signature'])
+  })
+
+  it('fail etalon verify, which tells the verdict on the bill first', async () => {
+    writeFileSync(at('altered.xml'), xmlOf(altered))
+    const { exit, stdout, stderr } = await inProcess(
+      'verify',
+      at('altered.xml'),
+      '--billed',
+      '12 kWh',
+      '--trust-file-key',
+    )
+    expect([exit, stdout.split('\n')[0]]).toEqual([1, 'NOT VALID; the bill matches'])
+    expect(stdout).toMatch(/95 readings lack a good signature.*signatures +2 of 97 good/s)
+    expect(stderr).toMatch(/^the bill matches; checking all 97 signatures/)
+  })
+})
+
 describe("the gateway's key", () => {
+  it('leaves the export undecided if it was revoked after the readings, and fails it if before', async () => {
+    const revoked = (sinceMs: number) => check(XML, { genesis, proof: gateway.proof(['revoked', sinceMs]) })
+    expect(await revoked(MIDNIGHT_MS + 9 * DAY_MS)).toMatchObject({
+      valid: false,
+      undecided: { message: expect.stringContaining('revoked') },
+      bill: { verdict: 'undecided' },
+    })
+    const { valid, undecided } = await revoked(MIDNIGHT_MS + HOUR_MS)
+    expect([valid, undecided]).toEqual([false, undefined])
+  })
+
+  it('is not attested for readings after the proof, unless an end of the key rules them out', async () => {
+    const options = { genesis, fromMs: undefined, toMs: undefined, billed: '1200 kWh' }
+    const xml = xmlOf([gateway.reading(0), gateway.reading(2_400)])
+    expect(await check(xml, { ...options, proof: gateway.proof() })).toMatchObject({
+      valid: false,
+      attestation: { undecided: 'dated-after-proof' },
+      bill: { verdict: 'undecided' },
+    })
+    const retired = await check(xml, { ...options, proof: gateway.proof(['retired', MIDNIGHT_MS + DAY_MS]) })
+    expect([retired.problem, retired.undecided]).toEqual(['not-entitled', undefined])
+  })
+
   it('leaves the export undecided if it comes only from the file, so that a bill can differ but not match', async () => {
     for (const publicKey of [undefined, [stranger.point, new SmartMeterGateway().point]]) {
       expect(await check(XML, { publicKey, trustFileKey: false })).toMatchObject({

@@ -14,7 +14,7 @@ import { eventually } from '../../support/eventually.js'
 import { RealNetwork } from '../../support/real-network.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 import { commandPrinting } from '../../support/wat.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { inProcess, lastJson, spawned, temporaryFolder } from '../support.js'
 
 /** Profiles, device parameters and dispute folders on the command line. The tests build on each other. */
 
@@ -239,7 +239,15 @@ describe('a measuring result', () => {
     const genesis = ['--genesis', join(up, 'genesis.json')]
     const silent = ['--url', `http://127.0.0.1:${(await freePorts(1))[0]}`]
     const unasked = await inProcess('measure', 'reevaluate', at('net-10.json'), ...genesis, ...silent)
-    expect([unasked.exit === 0, unasked.stderr]).toEqual([false, expect.stringContaining('omit --url')])
+    expect([unasked.exit === 0, unasked.stderr]).toEqual([
+      false,
+      expect.stringContaining('to work offline, pass --proof'),
+    ])
+    const viaEnvironment = (...more: string[]) =>
+      spawned(['measure', 'reevaluate', at('net-9.json'), ...genesis, ...more], {
+        env: { ETALON_URL: silent[1] ?? '' },
+      })
+    expect([(await viaEnvironment()).exit, (await viaEnvironment(...proof)).exit]).toEqual([unasked.exit, 0])
     for (const [receipt, exit, verdict] of [
       ['net-9.json', 0, 'entitled'],
       ['net-10.json', 1, 'not-entitled'],

@@ -86,6 +86,37 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     await page.getByText('Compared with other.json.').waitFor()
   })
 
+  it.each([
+    [
+      'in workers',
+      'const Own = Worker; Worker = class extends Own { postMessage(it) { sent += it.length; super.postMessage(it) } }',
+      97,
+    ],
+    ['by itself if it may start no worker', 'Worker = undefined', 0],
+  ])("checks every reading of a smart meter gateway's export %s", async (_, script, sent) => {
+    const gateway = new SmartMeterGateway()
+    const entries = Array.from({ length: 97 }, (_, i) => gateway.reading(i / 4))
+    const altered = entries.map((it, i) => (i % 96 === 0 ? it : { ...it, value: `${Number(it.value) + 1}` }))
+    writeFileSync(at('proof.json'), gateway.proof())
+    writeFileSync(at('altered.xml'), exportXml({ [IMPORT]: altered }))
+    await open(
+      GOOD,
+      `window.sent = 0; ${script}
+      window.shown = []
+      new MutationObserver(() => shown.push(document.querySelector('.headline:not(.good)')?.parentElement.textContent))
+        .observe(document, { subtree: true, childList: true, characterData: true })`,
+    )
+    const errors: string[] = []
+    page.on('console', (message) => errors.push(message.text()))
+    await choose('altered.xml', 'proof.json')
+    await says(/^The file is not valid: 95 readings lack a good signature/)
+    const interim = /add up to 12 kWh. The other readings in the file are still being checked.*signatures: \d+ of 97/s
+    expect(await page.evaluate('shown')).toContainEqual(expect.stringMatching(interim))
+    await compare('12')
+    await says(/^The file is not valid.* The bill matches the signed readings of 12 kWh/)
+    expect([await page.evaluate('sent'), errors]).toEqual([sent, []])
+  })
+
   it('compares a series with several billed amounts, and verifies each signature only once, using WebCrypto', async () => {
     await open(
       GOOD,

@@ -9,7 +9,7 @@ from .identity import MemberKey, Token
 from .legal_status import LegalStanding, legal_status_of
 from .logs import AsyncLog, Log
 from .measurements import AttestationFailure, AttestedMeasurement, ReplicaAttestation
-from .readings import KeyVerdict, SignedTime, judge_anchored, signed_time_of
+from .readings import KeyVerdict, SignedTime, judge_anchored, judge_unanchored, signed_time_of
 from .receipts import result_of
 from .suspensions import Suspension, suspensions_of
 from .transaction import Transaction
@@ -44,6 +44,7 @@ __all__ = [
     "TransactionContent",
     "Verifier",
     "judge_anchored",
+    "judge_unanchored",
     "legal_status_of",
     "remedy_of",
     "result_of",

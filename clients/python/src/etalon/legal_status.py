@@ -7,6 +7,7 @@ from typing import Any
 from .errors import EtalonError
 from .verify import State
 from .verify.condition import condition_at, earlier_of
+from .verify.coverage import LASTING, is_after_proof
 from .verify.key_status import is_suspended, key_status, measures
 
 
@@ -37,7 +38,8 @@ def instrument_in(state: State) -> dict[str, Any]:
 def legal_status_of(state: State, time_ms: int) -> LegalStanding:
     """Returns the legal status at a time, by the state `pki/instruments/<instrument>`.
 
-    Raises `proof/not-proven` if the state is not of an instrument.
+    A state from a file answers up to `state.time_ms`, and one from a replica up to now. For a later time, the status is
+    `unknown`, unless it is `expired` or `removed`. Raises `proof/not-proven` if the state is not of an instrument.
     """
     instrument = instrument_in(state)
     keys = [key for key in instrument["keys"] if measures(key)] or instrument["keys"]
@@ -65,4 +67,6 @@ def legal_status_of(state: State, time_ms: int) -> LegalStanding:
         status = "removed"
     elif are_keys_suspended or is_suspended(instrument, None, time_ms):
         status = "suspended"
+    if status not in LASTING and is_after_proof(state, time_ms):
+        status = "unknown"
     return LegalStanding(status, condition, since_ms, until_ms, due_ms)

@@ -1,11 +1,12 @@
 """The signed time of a record that was anchored alone, and the verdict on its key by what is known today."""
 
 from dataclasses import dataclass
-from typing import Literal
+from typing import Any, Literal
 
 from .errors import EtalonError
 from .events import LedgerEvent
 from .verify import State
+from .verify.coverage import LASTING, is_after_proof, is_in_future
 from .verify.key_status import cause_of, key_status
 
 # Local times are between 12 hours behind UTC and 14 hours ahead of it.
@@ -23,6 +24,10 @@ _REASONS = {
 }
 _NOT_YET = "the key was not yet active at the time of the record"
 _LATE = "the record is dated before the revocation, but was not anchored by then; a stolen key can state any time"
+_NOT_ANCHORED = (
+    "the key is revoked, and nothing shows that the record was anchored by then; a stolen key can state any time"
+)
+_AFTER_PROOF = "the record is dated later than what is known about its key"
 _SOME_ZONES = "the time zone is not signed, and the key was entitled only at some of the possible times"
 _NO_ZONE = "the time zone is not signed, and the key was entitled at none of the possible times"
 
@@ -91,6 +96,8 @@ def judge_anchored(state: State, event: LedgerEvent) -> KeyVerdict:
         is_late = times[0] < min(it["sinceMs"] for it in revocations)
         return KeyVerdict("not-entitled", "revoked", _LATE if is_late else _REASONS["revoked"])
     status = next((it for it in statuses if it != "active"), "active")
+    if is_after_proof(state, times[0]) and status not in LASTING:
+        return KeyVerdict("undecided", status, _AFTER_PROOF)
     if status == "active":
         return KeyVerdict("entitled", status, _REASONS[status])
     if "active" in statuses:
@@ -98,6 +105,25 @@ def judge_anchored(state: State, event: LedgerEvent) -> KeyVerdict:
     if "localMs" in legal and status != "revoked":
         return KeyVerdict("not-entitled", status, _NO_ZONE)
     return KeyVerdict("not-entitled", status, _REASONS.get(cause_of(state.value, status, times[0]), _NOT_YET))
+
+
+def judge_unanchored(answer: dict[str, Any]) -> KeyVerdict:
+    """Judges the key of a record by the answer to the query `pki.verify`. Check the signature's verdict too.
+
+    The query believes the record's own time, which a stolen key can choose, so this answers `undecided` for a revoked
+    key. If the record was anchored, pass its event to `judge_anchored` instead. For a record without a signed time,
+    give the query the present as `timeMs`, because it has no clock, and would overlook that the key has expired.
+    """
+    legal, quality = answer["legal"], answer["quality"]
+    verdict, status = legal["verdict"], legal["status"]
+    is_undated = legal["timeMs"] is None and (quality["timeMs"] is None or quality["clock"] == "unknown")
+    if "measure" not in legal["usages"]:
+        return KeyVerdict("not-entitled", status, "the key may not sign measurements")
+    if legal["invalidSinceMs"] is not None and (verdict != "not-entitled" or is_undated):
+        return KeyVerdict("undecided", status, _NOT_ANCHORED)
+    if status not in LASTING and is_in_future(legal["timeMs"] or 0):
+        return KeyVerdict("undecided", status, _AFTER_PROOF)
+    return KeyVerdict(verdict, status, _SOME_ZONES if verdict == "undecided" else _REASONS.get(status, _NOT_YET))
 
 
 def _require_anchored(event: LedgerEvent) -> None:

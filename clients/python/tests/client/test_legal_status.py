@@ -3,11 +3,13 @@
 import random
 import secrets
 import time
+from base64 import b64encode
 from dataclasses import astuple
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-from etalon import legal_status_of, result_of
+from etalon import Verifier, judge_anchored, judge_unanchored, legal_status_of, result_of
+from etalon.statements import record as statement
 from etalon.verify.key_status import cause_of, key_status
 
 DAY_MS = 86_400_000
@@ -70,3 +72,40 @@ def test_the_status_after_unsorted_calls_is_that_of_the_contract(network):
     key = state.value["keys"][0]
     causes = [cause_of(state.value, key_status(state.value, 1, key, day(it)), day(it)) for it in (2, 5, 17)]
     assert causes == ["active", "rejected", "seal-broken"]
+
+
+def test_a_saved_proof_answers_only_for_its_own_time(network, monkeypatch):
+    office = network.client(identity=network.admin("utility"))
+    scale, now_ms = f"utility::{secrets.token_hex(6)}", int(time.time() * 1000)
+    result_of(office.submit("pki", "enter", {"instrument": scale, "type": "scale"}))
+    passed = office.submit("pki", "inspect", {"instrument": scale, "passed": True, "untilMs": now_ms + 9 * DAY_MS})
+    online = office.state(f"pki/instruments/{scale}", min_height=passed.height)
+    saved = Verifier(network.genesis).state_file(online.file)
+    monkeypatch.setattr(time, "time_ns", lambda: (now_ms + DAY_MS) * 1_000_000)
+    times = [saved.time_ms, now_ms + DAY_MS, now_ms + 2 * DAY_MS, now_ms + 9 * DAY_MS]
+    assert [legal_status_of(saved, it).status for it in times] == ["verified", "unknown", "unknown", "expired"]
+    assert [legal_status_of(online, it).status for it in times] == ["verified", "verified", "unknown", "expired"]
+
+
+def test_a_record_needs_an_anchoring_before_the_revocation_and_a_proof_of_its_time(network):
+    meter, now_ms, key = f"meter-{secrets.token_hex(6)}", int(time.time() * 1000), Ed25519PrivateKey.generate()
+    maker = network.client(identity=network.admin("maker"))
+    public = key.public_key().public_bytes_raw().hex()
+    result_of(maker.submit("pki", "propose", {"instrument": meter, "type": "m", "publicKey": public, "curve": "ed25519"}))
+    endorsement = {"instrument": meter, "attested": "register", "sinceMs": 0}
+    result_of(network.client(identity=network.admin("notified")).submit("pki", "endorse", endorsement))
+
+    def record(time_ms):
+        signature = b64encode(key.sign(statement(meter, 1, time_ms, "synchronized", "7")))
+        signed = {"counter": 1, "timeMs": time_ms, "clock": "synchronized", "message": "7"}
+        return {"instrument": meter, "format": "etalon-2", "signature": signature.decode(), **signed}
+
+    def verdict(time_ms):
+        return judge_unanchored(maker.query("pki", "verify", record(time_ms), fresh=True)).verdict
+
+    receipt = maker.submit("pki", "anchor", record(now_ms + DAY_MS))
+    event = next(it for it in maker.events("pki", start=receipt.height, follow=False) if it.name == "pki/anchored")
+    assert judge_anchored(maker.state(f"pki/instruments/{meter}", fresh=True), event).verdict == "undecided"
+    assert [verdict(now_ms - 7 * DAY_MS), verdict(now_ms + DAY_MS)] == ["entitled", "undecided"]
+    result_of(maker.submit("pki", "revoke", {"instrument": meter, "invalidSinceMs": now_ms - DAY_MS, "reason": "theft"}))
+    assert [verdict(now_ms - 7 * DAY_MS), verdict(now_ms)] == ["undecided", "not-entitled"]

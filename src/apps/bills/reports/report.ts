@@ -6,7 +6,7 @@ import type { Period, SeriesFinding, SeriesFindingCode } from '../series/finding
 import { mixesDirections, type SeriesSum } from '../series/sum.js'
 import type { SeriesVerdict } from '../series/verdict.js'
 import { findingText, weightOf } from './finding-text.js'
-import { billText, type Outcome, rangeText, sentenceOf } from './sentence.js'
+import { billText, isOpen, type Outcome, rangeText, sentenceOf } from './sentence.js'
 import type { Wording } from './wording.js'
 
 /** Puts the verdict on a series into words. The CLI, its HTML page and the verification page all show these texts. */
@@ -188,7 +188,9 @@ export function findingRows(findings: readonly SeriesFinding[], wording: Wording
   return count === 0 ? rows : [...rows, [null, wording.text('notListed', { count })]]
 }
 
-function toneOf({ valid, complete, kWh, bill, codes, isPart }: Outcome): BillReport['tone'] {
+function toneOf(outcome: Outcome): BillReport['tone'] {
+  const { valid, complete, kWh, bill, codes, isPart } = outcome
+  if (isOpen(outcome)) return 'open'
   if (!valid || bill?.verdict === 'differs') return 'bad'
   const isBillOpen = bill !== null && (bill.verdict === 'undecided' || isPart || codes.has('several-users'))
   return complete && kWh !== null && !isBillOpen && !codes.has('verification-expired') ? 'good' : 'open'

@@ -1,6 +1,6 @@
 import type { BillVerdict } from '../series/bill.js'
 import type { SeriesEnergy } from '../series/energy.js'
-import type { SeriesFindingCode } from '../series/findings.js'
+import { isUndecided, type SeriesFindingCode } from '../series/findings.js'
 import type { SeriesVerdict } from '../series/verdict.js'
 import type { Wording } from './wording.js'
 
@@ -16,8 +16,11 @@ export interface Outcome extends Pick<SeriesVerdict, 'valid' | 'complete' | 'ofS
   readonly isPart: boolean
 }
 
+export const isOpen = ({ codes }: Outcome): boolean => isUndecided([...codes].map((code) => ({ code })))
+
 export function sentenceOf(outcome: Outcome, wording: Wording): string {
   const { valid, complete, ofSession, kWh, bill, codes } = outcome
+  if (isOpen(outcome)) return wording.text('proofTooOld')
   if (!valid)
     return wording.text(codes.has('bad-signature') || codes.has('not-checked') ? 'badSignatures' : 'notEntitled')
   if (kWh === null) return withoutEnergy(outcome, wording)

@@ -12,6 +12,11 @@ export const TEXTS = {
     'Die Datei ist ungültig: Alle Signaturen stimmen, aber einige stammen aus einer Zeit, in der der Zähler nicht zugelassen oder schon ausgebaut war.',
     'O arquivo não é válido: todas as assinaturas conferem, mas algumas foram feitas quando o medidor não estava aprovado ou já tinha sido trocado.',
   ],
+  proofTooOld: [
+    "Not decided: the signatures are good, but the proof of the meter's approval is older than the records.",
+    'Nicht entschieden: Die Signaturen stimmen, aber der Nachweis der Zulassung des Zählers ist älter als die Datensätze.',
+    'Não decidido: as assinaturas conferem, mas a prova de aprovação do medidor é mais antiga que os registros.',
+  ],
   readings: ['signed readings', 'signierten Messwerte', 'leituras assinadas'],
   transactions: ['signed transactions', 'signierten Ladevorgänge', 'recargas assinadas'],
   addsUp: ['The {shown} add up to {energy}', 'Die {shown} ergeben {energy}', 'As {shown} somam {energy}'],

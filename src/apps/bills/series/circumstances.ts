@@ -73,7 +73,7 @@ export function hiddenFindings(
  * instrument's state is at least as recent as the last closing.
  */
 export function rangeFindings(
-  { keys, height, last, startMs }: ProvenChain,
+  { keys, height, provenAtMs, last, startMs }: ProvenChain,
   counted: readonly Counted[],
   { fromMs, toMs }: Period,
 ): readonly SeriesFinding[] {
@@ -89,7 +89,8 @@ export function rangeFindings(
   if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
     findings.push({ code: 'other-archive', timeMs: null })
   }
-  if (height < last.height) findings.push({ code: 'proof-too-old', timeMs: null })
+  const isDatedLater = counted.some(({ timeMs }) => timeMs > provenAtMs + HOUR_MS)
+  if (height < last.height || isDatedLater) findings.push({ code: 'proof-too-old', timeMs: null })
   return findings
 }
 

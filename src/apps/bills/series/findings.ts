@@ -19,7 +19,7 @@ const ofCompleteness = {
   'record-hidden': 'Records of the period are erased, or hidden because they belong to other customers.',
   'closings-missing': 'The series leaves out earlier closings, which may contain records of the period.',
   'other-archive': 'The instrument was not assigned to this archive for the whole period.',
-  'proof-too-old': 'The state of the instrument is older than the last closing.',
+  'proof-too-old': 'The state of the instrument is older than the last closing, or than the time of a record.',
   'time-in-future': 'A record was closed more than an hour before its signed time.',
   'session-unclear': 'One session was requested, but the series has no matching session, or several.',
 } as const
@@ -80,6 +80,10 @@ export interface SeriesFinding {
 }
 
 export const makesInvalid = ({ code }: SeriesFinding): boolean => code in ofRecords
+
+/** Returns whether nothing speaks against the records, but the proof is too old to show that their keys were entitled. */
+export const isUndecided = (findings: readonly Pick<SeriesFinding, 'code'>[]): boolean =>
+  findings.some(({ code }) => code === 'proof-too-old') && !findings.some(({ code }) => code in ofRecords)
 
 /**
  * Returns whether a finding makes a series incomplete. All other findings are about quality.

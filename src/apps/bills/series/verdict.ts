@@ -20,7 +20,7 @@ import {
 import { judgeCounters, type SeriesSegment } from './counters.js'
 import { recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
 import { parseSeries, SERIES_TIME_MS_MAX } from './file.js'
-import { makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
+import { isUndecided, makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
 import { proveChain } from './proof.js'
 import { judgeShown, readShown, type SignatureCheck } from './records.js'
 import type { BillLine } from './sources.js'
@@ -42,7 +42,10 @@ export interface SeriesOptions extends BillLine {
 
 /** The verdict on a series whose proofs are valid. */
 export interface SeriesVerdict extends Period, ApprovalNotice {
-  /** Whether every disclosed record has a good signature from a key that was entitled to make it. */
+  /**
+   * Whether every disclosed record has a good signature from a key that was entitled to make it. It is also false if
+   * the finding `proof-too-old` leaves that open.
+   */
   readonly valid: boolean
   /** Whether the series is valid, and no record in the period or session is missing, hidden or contradicted. */
   readonly complete: boolean
@@ -141,7 +144,7 @@ export async function readSeries(
   const byTime = counters.streams.flat().sort((a, b) => a.timeMs - b.timeMs)
   const { organization, archive, openedMs, closing: lastClosing, timeMs: closedMs } = last
   return {
-    valid: !findings.some(makesInvalid),
+    valid: !findings.some(makesInvalid) && !isUndecided(findings),
     complete: !findings.some(makesIncomplete),
     ofSession: session !== undefined,
     network: toHex(light.networkId),

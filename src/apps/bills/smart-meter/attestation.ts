@@ -2,18 +2,28 @@ import { toHex } from '../../../base/bytes.js'
 import type { CryptoSuite } from '../../../base/crypto/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { LightClient } from '../../../client/light-client.js'
-import { blockTimeOf, readStateFile } from '../../../client/reads/state-file.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.js'
 import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
-import { type ApprovalNotice, approvalNotice, instrumentStateKey } from '../../records/index.js'
+import {
+  type ApprovalNotice,
+  approvalNotice,
+  instrumentStateKey,
+  readDatedState,
+  withinEvidence,
+} from '../../records/index.js'
 import type { Period } from '../series/findings.js'
 
 /** The status of a smart meter gateway's key, as attested by a network. */
 export interface KeyAttestation extends ApprovalNotice {
   /** Whether each key was entitled to sign from its first checked reading to its last, and has never been revoked. */
   readonly entitled: boolean
-  /** `active` if the key was entitled. Otherwise the status that disqualifies it, such as `proposed` or `revoked`. */
+  /**
+   * Present if nothing speaks against the key, but the proof does not cover the readings: the key was revoked as of a
+   * later time and an export is never anchored, or a reading is dated after the proof.
+   */
+  readonly undecided?: 'not-anchored' | 'dated-after-proof'
+  /** `active` if the key was entitled. Otherwise the status that speaks against it, such as `proposed` or `revoked`. */
   readonly status: string
   /** The network's id. Anyone can create a network, so compare it with an id you trust. */
   readonly network: string
@@ -50,7 +60,8 @@ export function attestKeys(
   const [first] = all
   if (!first || !all.every((it): it is KeyAttestation => it?.instrument === first.instrument)) return null
   const endorsedBy = [...new Set(all.flatMap((it) => it.endorsedBy))]
-  return all.find(({ entitled }) => !entitled) ?? { ...first, endorsedBy }
+  const against = all.filter(({ entitled }) => !entitled)
+  return against.find(({ undecided }) => undecided === undefined) ?? against[0] ?? { ...first, endorsedBy }
 }
 
 /**
@@ -67,40 +78,43 @@ function attestationOf(
   { fromMs, toMs }: Period,
 ): KeyAttestation | null {
   const holding = texts.flatMap((text) => {
-    const { key: stateKey, value, height } = readStateFile(light, sha256, text)
+    const { key: stateKey, value, height, provenAtMs } = readDatedState(light, sha256, text)
     const record = value as InstrumentRecord | undefined
     if (typeof record?.instrument !== 'string' || stateKey !== instrumentStateKey(record.instrument)) {
       const remedy = 'Pass a file written by `etalon meter proof`.'
       throw new EtalonError('proof/not-a-proof', 'the proof is not for a registered instrument', { remedy })
     }
     const key = record.keys.findLast((it) => it.curve === 'brainpoolP256r1' && it.key === point)
-    return key === undefined ? [] : { record, key, height, text }
+    return key === undefined ? [] : { record, key, height, provenAtMs }
   })
   const [newest] = holding.sort((a, b) => b.height - a.height)
   if (newest === undefined) return null
-  const { record, key, text } = newest
+  const { record, key, provenAtMs } = newest
   const [firstMs = 0] = timesMs
   const lastMs = timesMs.at(-1) ?? 0
   const changesMs = record.history.map(({ sinceMs }) => sinceMs).filter((it) => it > fromMs && it < toMs)
-  // Any revocation invalidates all readings, because nothing proves when they were signed, and someone with a stolen
-  // key can state any time.
-  const against = [...timesMs, ...changesMs]
-    .map((timeMs) => ({ ...judgeKey(record, key, { timeMs, anchoredMs: Number.MAX_SAFE_INTEGER }), timeMs }))
+  const evidence = { anchoredMs: undefined, provenAtMs }
+  const doubts = [firstMs, ...changesMs, lastMs]
+    .map((timeMs) => ({ ...withinEvidence(judgeKey(record, key, { timeMs }), evidence), timeMs }))
     // Outside the period of its own readings, a key need not be active. A suspension or a broken seal at such a time
     // still counts, so that renewing the key cannot hide the event.
     .filter(
       ({ timeMs, status }) => (timeMs >= firstMs && timeMs <= lastMs) || ['suspended', 'seal-broken'].includes(status),
     )
-    .find(({ verdict }) => verdict !== 'entitled')
+    .filter(({ verdict }) => verdict !== 'entitled')
+  const against = doubts.find(({ verdict }) => verdict === 'not-entitled') ?? doubts[0]
+  const undecided = against?.undecided as KeyAttestation['undecided']
+  const status = against === undefined ? 'active' : causeOfStatus(record, against.status, against.timeMs)
   const endorsements = record.history.filter((it) => it.event === 'endorsed' && it.key === key.number)
   return {
     entitled: against === undefined,
-    status: against === undefined ? 'active' : causeOfStatus(record, against.status, against.timeMs),
+    ...(undecided && { undecided }),
+    status: undecided === 'not-anchored' ? 'revoked' : status,
     network: toHex(light.networkId),
     instrument: record.instrument,
     type: record.type,
     ...approvalNotice(record),
     endorsedBy: [...new Set(endorsements.map(({ by }) => by))],
-    knownAtMs: blockTimeOf(sha256, text),
+    knownAtMs: provenAtMs,
   }
 }

@@ -16,14 +16,19 @@ export const TEXTS = {
     'Nada foi verificado: o arquivo não tem nenhuma leitura de energia válida.',
   ],
   unsigned: [
-    'The file proves nothing: a reading that is needed has no signature.',
-    'Die Datei beweist nichts: Ein benötigter Messwert hat keine Signatur.',
-    'O arquivo não prova nada: uma leitura necessária não tem assinatura.',
+    'The file is not proven: a reading has no signature.',
+    'Die Datei ist nicht belegt: Ein Messwert hat keine Signatur.',
+    'O arquivo não está comprovado: uma leitura não tem assinatura.',
   ],
   'bad-signature': [
     "The file is not valid: a reading's signature is wrong. It was changed, or the gateway does not sign as those made by PPC do.",
     'Die Datei ist ungültig: Die Signatur eines Messwerts stimmt nicht. Er wurde verändert, oder das Gateway signiert anders als die von PPC.',
     'O arquivo não é válido: a assinatura de uma leitura não confere. Ela foi alterada, ou o gateway não assina como os da PPC.',
+  ],
+  'bad-signatures': [
+    'The file is not valid: {failed} readings lack a good signature. They were changed, or the gateway does not sign as those made by PPC do.',
+    'Die Datei ist ungültig: {failed} Messwerte haben keine gültige Signatur. Sie wurden verändert, oder das Gateway signiert anders als die von PPC.',
+    'O arquivo não é válido: {failed} leituras não têm assinatura válida. Elas foram alteradas, ou o gateway não assina como os da PPC.',
   ],
   'several-keys': [
     "The file is not valid: different keys signed the readings. If the gateway's key was renewed, add a proof that contains all of its keys.",
@@ -55,6 +60,16 @@ export const TEXTS = {
     'Die Datei ist ungültig: Der Schlüssel von {instrument} war für diese Messwerte nicht zugelassen (Status: {status}).',
     'O arquivo não é válido: a chave de {instrument} não estava aprovada para assinar estas leituras (situação: {status}).',
   ],
+  'not-anchored': [
+    'Not decided: the key of {instrument} has been revoked, and nothing shows that it signed these readings before. A stolen key can state any time.',
+    'Nicht entschieden: Der Schlüssel von {instrument} wurde widerrufen, und nichts zeigt, dass er diese Messwerte vorher signiert hat. Ein gestohlener Schlüssel kann jede Zeit angeben.',
+    'Não decidido: a chave de {instrument} foi revogada, e nada mostra que ela assinou estas leituras antes disso. Uma chave roubada pode declarar qualquer horário.',
+  ],
+  'dated-after-proof': [
+    'Not decided: the proof is from {time}, and the file has later readings. Ask your metering operator for a current proof.',
+    'Nicht entschieden: Der Beweis stammt vom {time}, und die Datei enthält spätere Messwerte. Bitten Sie Ihren Messstellenbetreiber um einen aktuellen Beweis.',
+    'Não decidido: a prova é de {time}, e o arquivo tem leituras posteriores. Peça uma prova atual ao operador da medição.',
+  ],
   'boundary-apart': [
     'The file has no valid reading for the start or end of the period.',
     'Die Datei hat keinen gültigen Messwert für den Anfang oder das Ende des Zeitraums.',
@@ -80,20 +95,22 @@ export const TEXTS = {
     'Das Netz bestätigt den Schlüssel: Er gehört zu {instrument} ({type}), bestätigt von {endorsers}.',
     'A rede atesta a chave: ela pertence a {instrument} ({type}), com o endosso de {endorsers}.',
   ],
-  onlyChecked: [
-    'Only {count} of the {entries} entries {count|was|were} checked.',
-    'Geprüft {count|wurde|wurden} nur {count} der {entries} Einträge.',
-    'Só {count} das {entries} entradas {count|foi verificada|foram verificadas}.',
+  unfinished: [
+    'The other readings in the file are still being checked.',
+    'Die übrigen Messwerte der Datei werden noch geprüft.',
+    'As demais leituras do arquivo ainda estão sendo verificadas.',
   ],
+  signatures: ['Signatures', 'Signaturen', 'Assinaturas'],
+  goodOfAll: ['{count} of {total} good', '{count} von {total} gültig', '{count} de {total} válidas'],
   checked: ['Checked', 'Geprüft', 'Verificada'],
   good: ['signature good', 'Signatur gültig', 'assinatura válida'],
   bad: ['NO VALID SIGNATURE', 'KEINE GÜLTIGE SIGNATUR', 'SEM ASSINATURA VÁLIDA'],
   key: ['Gateway key', 'Schlüssel des Gateways', 'Chave do gateway'],
   laterKey: ['Renewed key', 'Erneuerter Schlüssel', 'Chave renovada'],
   notOthers: [
-    "That the rest of the file is genuine or complete. Only {count} of the register's {entries} entries {count|was|were} checked, and no signature of a container.",
-    'Dass der Rest der Datei echt oder vollständig ist. Geprüft {count|wurde|wurden} nur {count} der {entries} Einträge des Registers und keine Signatur eines Containers.',
-    'Que o resto do arquivo é autêntico ou está completo. Só {count} das {entries} entradas do registrador {count|foi verificada|foram verificadas}, e nenhuma assinatura de contêiner.',
+    'That the file is complete, or that its other registers and the entries marked as invalid are genuine. No signature of a container is checked.',
+    'Dass die Datei vollständig ist oder ihre anderen Register und die als ungültig markierten Einträge echt sind. Die Signatur eines Containers wird nicht geprüft.',
+    'Que o arquivo está completo, ou que os outros registradores e as entradas marcadas como inválidas são autênticos. Nenhuma assinatura de contêiner é verificada.',
   ],
   notMeter: [
     "That the meter measured correctly, or is yours. The gateway signs, not the meter, so compare the serial number and the last reading with the meter's display.",

@@ -1,10 +1,9 @@
-import { fromHex, utf8 } from '../../../base/bytes.js'
 import type { CryptoSuite } from '../../../base/crypto/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.js'
-import { keysNotInProof, type Undecided, unconfirmedKeys } from '../../common/undecided.js'
+import type { CryptographicVerdict } from '../../../metrology/rules/pki/signed-record.js'
+import { keysNotInProof, UNCOVERED_READINGS, type Undecided, unconfirmedKeys } from '../../common/undecided.js'
 import type { GivenKeys } from '../../records/index.js'
 import { withoutMatch } from '../reports/records-bill.js'
 import { type BillVerdict, compareBill, parseBilled } from '../series/bill.js'
@@ -15,19 +14,31 @@ import type { SeriesOptions } from '../series/verdict.js'
 import { attestKeys, type KeyAttestation, type Proofs } from './attestation.js'
 import { energyBetween, shown } from './energy.js'
 import { type Column, readingsOf, type StatedReading } from './profile.js'
+import { checkingWith, checkSeal, SCHEME, type SealChecker, statedKeyOf } from './seals.js'
 
-/** The verdict on an export from a German smart meter gateway. It covers only the readings in `checked`. */
+/** A reading with the verdict on its signature. */
+interface CheckedReading {
+  readonly timeMs: number
+  readonly kWh: string
+  readonly signature: CryptographicVerdict
+}
+
+/** The verdict on one register in an export from a German smart meter gateway, and on a bill for it. */
 export interface SmartMeterVerdict {
   /**
-   * Whether at least one reading was checked, and all checked readings were signed by one key from outside the file:
+   * Whether the register has readings with a good status, and all of them were signed by one key from outside the file:
    * a given key, or one that the proof shows to have been entitled. Several keys are accepted if all of them are given,
    * or if the proof attests all of them for the same instrument. A given key must then match one of them.
    */
   readonly valid: boolean
-  /** Present if the signatures are good, but a key comes only from the file, or the proof contains none of the keys. */
+  /**
+   * Present if the signatures are good, but a key comes only from the file, or the proof contains none of the keys, is
+   * older than the readings, or shows a later revocation.
+   */
   readonly undecided?: Undecided
-  /** Why `valid` is false. */
+  /** Why `valid` is false. `unfinished` never occurs in a final verdict. */
   readonly problem:
+    | 'unfinished'
     | 'meter-unclear'
     | 'register-unclear'
     | 'no-reading'
@@ -46,27 +57,31 @@ export interface SmartMeterVerdict {
   /** The period. Defaults to the times of the register's first and last entries. */
   readonly fromMs: number | null
   readonly toMs: number | null
-  /** Number of the register's entries with a readable time, including those that were not checked. */
+  /** Number of the register's entries with a readable time, including those that the gateway marks as invalid. */
   readonly entries: number
-  /** The readings that the verdict rests on. No other signature was checked. */
-  readonly checked: readonly {
-    readonly timeMs: number
-    readonly kWh: string
-    readonly signature: CryptographicVerdict
-  }[]
+  /** The readings that `energy` and `bill` rest on. */
+  readonly checked: readonly CheckedReading[]
+  /** The register's readings with a good status. Not all are checked if those in `checked` already fail. */
+  readonly signatures: {
+    readonly total: number
+    readonly checked: number
+    /** How many of the checked ones lack a good signature. */
+    readonly failed: number
+    readonly firstFailed: CheckedReading | null
+  }
   /**
-   * The gateway's public key as a brainpoolP256r1 point in hexadecimal, or `null` if the file has a problem other than
+   * The gateway's public key as a brainpoolP256r1 point in hexadecimal, or `null` if `checked` has a problem other than
    * `unconfirmed-key`. A `stated` key came from the file and proves nothing, a `given` key was supplied by the caller,
    * and an `attested` key is vouched for by the network.
    */
   readonly key: { readonly key: string; readonly source: 'stated' | 'given' | 'attested' } | null
-  /** Further keys, if the gateway's key was renewed between the checked readings. */
+  /** Further keys, if the gateway's key was renewed between the readings. */
   readonly laterKeys?: readonly string[]
   /** `null` unless a given proof contains the key. */
   readonly attestation: KeyAttestation | null
   /** `null` whenever `key` is. */
   readonly energy: SeriesEnergy | null
-  /** `null` unless the `billed` option was given. */
+  /** `null` unless the `billed` option was given. It rests on `checked`, so it can match in a file that is not valid. */
   readonly bill: BillVerdict | null
 }
 
@@ -78,36 +93,110 @@ interface Trusted {
   readonly trustFileKey?: boolean | undefined
 }
 
-const SCHEME = { curve: 'brainpoolP256r1', hash: 'sha256', encoding: 'compact' } as const
+/**
+ * Maximum number of different keys in one register of a smart meter gateway export.
+ * @limit keys. Beyond the limit: The export is not valid.
+ */
+const EXPORT_KEYS_MAX = 16
+
+/** A check of an export, which has judged the bill, but not yet the other readings. */
+interface SmartMeterCheck {
+  /** The verdict by the readings that the bill rests on. Its `bill` is final. It is valid only if there are no others. */
+  readonly first: SmartMeterVerdict
+  /** Checks all readings of the register, unless the file is already known to be of no use. */
+  readonly finish: (
+    onProgress: (done: number, all: number) => void,
+    checkSeals?: SealChecker,
+  ) => Promise<SmartMeterVerdict>
+}
 
 /** @throws EtalonError `verify/bad-option`, and as `readingsOf` and `attestKeys` */
-export function verifySmartMeter(
+export function beginSmartMeter(
   suite: CryptoSuite,
   exports: readonly (readonly Column[])[],
   question: Question,
   trusted: Trusted,
-): SmartMeterVerdict {
+): SmartMeterCheck {
   const billed = question.billed === undefined ? undefined : parseBilled(question.billed)
   const { fromMs: earliestMs = 0, toMs: latestMs = Number.MAX_SAFE_INTEGER } = question
   if (!Number.isInteger(earliestMs) || !Number.isInteger(latestMs) || earliestMs >= latestMs)
     throw new EtalonError('verify/bad-option', 'the period must be in whole milliseconds, and end after it begins')
   const columns = exports.flat()
-  const given = trusted.given?.on(SCHEME.curve)
   const { meters, meter, registers, register } = select(columns, question)
   const { readings, timesMs } = readingsOf(columns.filter((it) => it.meter === meter && it.register === register))
   const { fromMs = timesMs[0] ?? null, toMs = timesMs.at(-1) ?? null } = question
-  const { energy, used } = energyBetween(
-    register ?? '',
-    readings,
-    { fromMs: fromMs ?? 0, toMs: toMs ?? 0 },
-    exports.length > 1,
-  )
-  const seals = used.map((it) => checkSeal(suite, it))
-  const keys = [...new Set(seals.flatMap((it) => it.key ?? []))]
-  const [key, ...laterKeys] = keys
-  const signed = seals.map((it) => ({ key: it.key, timeMs: it.reading.timeMs }))
+  const period = { fromMs: fromMs ?? 0, toMs: toMs ?? 0 }
+  const { energy, used } = energyBetween(register ?? '', readings, period, exports.length > 1)
+  const seals = used.map((reading) => ({ reading, signature: checkSeal(suite, reading) }))
+  const { keys, source, attestation, ...ofSeals } = judgeSeals(suite, seals, trusted)
+  const unclear = columns.length === 0 ? 'no-reading' : meter === null ? 'meter-unclear' : undefined
+  const problem = unclear ?? (register === null ? 'register-unclear' : ofSeals.problem)
+  const isRead = problem === null || problem === 'unconfirmed-key'
+  const bill = billed === undefined ? null : compareBill(billed, [isRead ? energy : null])
+  const [key] = keys
+  const ofBill = {
+    ...{ meters, meter, registers, fromMs, toMs },
+    entries: timesMs.length,
+    checked: seals.map(shownSeal),
+    key: isRead && key !== undefined ? { key, source } : null,
+    energy: isRead ? energy : null,
+    bill: problem === null || bill === null ? bill : withoutMatch(bill),
+  }
+  const verdictOf = (judged: Omit<SealsVerdict, 'source'>, done: readonly Seal[]): SmartMeterVerdict => {
+    const own = judged.problem ?? (done.length < readings.length ? 'unfinished' : null)
+    const failed = done.filter(({ signature }) => signature !== 'good')
+    const hasKeys = isRead && (judged.problem === null || judged.problem === 'unconfirmed-key')
+    const laterKeys = hasKeys ? judged.keys.filter((it) => it !== key) : []
+    return {
+      valid: own === null,
+      ...(judged.undecided && { undecided: judged.undecided }),
+      problem: own,
+      ...ofBill,
+      signatures: {
+        total: readings.length,
+        checked: done.length,
+        failed: failed.length,
+        firstFailed: failed[0] === undefined ? null : shownSeal(failed[0]),
+      },
+      ...(laterKeys.length > 0 && { laterKeys }),
+      attestation: judged.attestation ?? attestation,
+    }
+  }
+  const first = verdictOf({ ...ofSeals, keys, attestation, problem }, seals)
+  return {
+    first,
+    async finish(onProgress, checkSeals = checkingWith(suite)) {
+      if (seals.length === readings.length || (problem !== null && first.undecided === undefined)) return first
+      onProgress(0, readings.length)
+      const verdicts = await checkSeals(readings, (done) => onProgress(done, readings.length))
+      const all = readings.map((reading, index) => ({ reading, signature: verdicts[index] ?? 'not-checked' }))
+      return verdictOf(judgeSeals(suite, all, trusted), all)
+    },
+  }
+}
+
+interface Seal {
+  readonly reading: StatedReading
+  readonly signature: CryptographicVerdict
+}
+
+const shownSeal = ({ reading, signature }: Seal): CheckedReading => ({ ...shown(reading), signature })
+
+interface SealsVerdict extends Pick<SmartMeterVerdict, 'problem' | 'attestation'> {
+  readonly undecided: Undecided | undefined
+  /** The keys that the readings state, in the order of their first use. */
+  readonly keys: readonly string[]
+  readonly source: 'stated' | 'given' | 'attested'
+}
+
+/** Judges readings, which are sorted by time, by their signatures and by what is known about their keys. */
+function judgeSeals(suite: CryptoSuite, seals: readonly Seal[], trusted: Trusted): SealsVerdict {
+  const given = trusted.given?.on(SCHEME.curve)
+  const signed = seals.map(({ reading }) => ({ key: statedKeyOf(reading), timeMs: reading.timeMs }))
+  const keys = [...new Set(signed.flatMap((it) => it.key ?? []))]
+  const hasTooManyKeys = keys.length > EXPORT_KEYS_MAX
   const attest = (some: typeof signed) =>
-    trusted.proofs === undefined ? null : attestKeys(suite, trusted.proofs, some)
+    trusted.proofs === undefined || hasTooManyKeys ? null : attestKeys(suite, trusted.proofs, some)
   const attestation = attest(signed)
   const others = keys.filter((own) => !given?.some((it) => it.curve === SCHEME.curve && it.key === own))
   // A single given key is the gateway's, so any other signer is wrong. A list may merely lack this gateway.
@@ -116,54 +205,29 @@ export function verifySmartMeter(
   const source = attestation !== null ? 'attested' : others.length === 0 ? 'given' : 'stated'
   const isUnconfirmed = source === 'stated' && trusted.trustFileKey !== true
   const problems = [
-    ['no-reading', columns.length === 0],
-    ['meter-unclear', meter === null],
-    ['register-unclear', register === null],
-    ['no-reading', used.length === 0],
-    ['unsigned', seals.some(({ signature }) => signature === 'not-checked')],
-    ['bad-signature', seals.some(({ signature }) => signature !== 'good')],
-    ['several-keys', laterKeys.length > 0 && source === 'stated'],
+    ['no-reading', seals.length === 0],
+    ['bad-signature', seals.some(({ signature }) => signature === 'bad' || signature === 'malformed')],
+    ['unsigned', seals.some(({ signature }) => signature !== 'good')],
+    ['several-keys', hasTooManyKeys || (keys.length > 1 && source === 'stated')],
     ['other-key', isOtherKey || (trusted.proofs !== undefined && attestation === null)],
     ['not-entitled', attestation?.entitled === false],
     ['unconfirmed-key', isUnconfirmed],
   ] as const
   const problem = problems.find(([, applies]) => applies)?.[0] ?? null
-  const valid = problem === null
-  const isRead = valid || problem === 'unconfirmed-key'
-  const mayBeRenewed = problem === 'several-keys' && isUnconfirmed && !isKeyNamed && trusted.proofs === undefined
-  // Such a proof may be another gateway's, or older than the key, so it does not show that the file is forged.
-  const isProofUnrelated =
-    trusted.proofs !== undefined &&
-    (problem === 'other-key' || problem === 'several-keys') &&
-    !(isKeyNamed && others.length > 0) &&
-    keys.every((own) => attest(signed.filter((it) => it.key === own)) === null)
-  const bill = billed === undefined ? null : compareBill(billed, [isRead ? energy : null])
-  return {
-    valid,
-    ...((problem === 'unconfirmed-key' || mayBeRenewed) && { undecided: unconfirmedKeys('gateway', others) }),
-    ...(isProofUnrelated && { undecided: keysNotInProof(keys) }),
-    ...{ problem, meters, meter, registers, fromMs, toMs },
-    entries: timesMs.length,
-    checked: seals.map(({ reading, signature }) => ({ ...shown(reading), signature })),
-    key: isRead && key !== undefined ? { key, source } : null,
-    ...(isRead && laterKeys.length > 0 && { laterKeys }),
-    attestation,
-    energy: isRead ? energy : null,
-    bill: valid || bill === null ? bill : withoutMatch(bill),
+  const undecidedOf = (): Undecided | undefined => {
+    if (problem === 'unconfirmed-key') return unconfirmedKeys('gateway', others)
+    if (problem === 'not-entitled') return attestation?.undecided && UNCOVERED_READINGS[attestation.undecided]
+    if ((problem !== 'other-key' && problem !== 'several-keys') || hasTooManyKeys) return undefined
+    if (trusted.proofs === undefined) {
+      const mayBeRenewed = problem === 'several-keys' && isUnconfirmed && !isKeyNamed
+      return mayBeRenewed ? unconfirmedKeys('gateway', others) : undefined
+    }
+    if (isKeyNamed && others.length > 0) return undefined
+    // Such a proof may be another gateway's, or older than the key, so it does not show that the file is forged.
+    const isUnrelated = keys.every((own) => attest(signed.filter((it) => it.key === own)) === null)
+    return isUnrelated ? keysNotInProof(keys) : undefined
   }
-}
-
-function checkSeal(
-  suite: CryptoSuite,
-  reading: StatedReading,
-): { readonly reading: StatedReading; readonly signature: CryptographicVerdict; readonly key?: string } {
-  const seal = reading.seal.replaceAll(/\s/g, '').toLowerCase()
-  if (seal === '') return { reading, signature: 'not-checked' }
-  const bytes = fromHex(seal, 128)
-  if (bytes === undefined) return { reading, signature: 'malformed' }
-  const key = `04${seal.slice(128)}`
-  const signed = utf8(reading.signedText)
-  return { reading, key, signature: checkSignature(suite, { ...SCHEME, key }, SCHEME, signed, bytes.subarray(0, 64)) }
+  return { problem, undecided: undecidedOf(), keys, source, attestation }
 }
 
 const onlyOf = (names: readonly string[]): string | null => (names.length === 1 ? (names[0] ?? null) : null)

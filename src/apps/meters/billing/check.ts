@@ -5,6 +5,7 @@ import type { SeriesCharge, SeriesSum, SeriesVerdict } from '../../bills/index.j
 import {
   exactText,
   findingText,
+  isUndecided,
   makesIncomplete,
   parseBilled,
   type SeriesFinding,
@@ -182,8 +183,12 @@ async function checkAsCustomer(
   return { checked: rival === undefined ? checked : undecided(checked, billedTwice(rival)), own }
 }
 
-const resultOf = ({ valid, bill }: SeriesVerdict | SeriesSum): BillResult =>
-  valid ? (bill?.verdict ?? 'undecided') : 'invalid'
+function resultOf(verdict: SeriesVerdict | SeriesSum): BillResult {
+  if (verdict.valid) return verdict.bill?.verdict ?? 'undecided'
+  const parts = 'series' in verdict ? verdict.series : [verdict]
+  return isUndecided(parts.flatMap((it) => it.findings)) ? 'undecided' : 'invalid'
+}
+
 const signedOf = (verdict: SeriesVerdict | SeriesSum): string =>
   ('series' in verdict ? verdict.kWh : verdict.energy?.kWh) ?? ''
 

@@ -8,13 +8,15 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.j
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { say, usage } from '../../output.js'
 
+const OFFLINE = 'to work offline, pass --proof, or give no replica'
+
 interface Sources {
   readonly light: LightClient
   /** The path of a file from `etalon meter proof`. */
   readonly proof: string | undefined
   /** A client for reading the instrument's state, or `undefined` if no replica is known. */
   readonly client: EtalonClient | undefined
-  /** Whether the user named the replica. Then it must answer, or else a later revocation would go unnoticed. */
+  /** Whether the user named the replica. Without a proof it must answer, or a later revocation would go unnoticed. */
   readonly isReplicaNamed: boolean
 }
 
@@ -35,7 +37,13 @@ export async function disputedVerdicts(
     proof === undefined
       ? undefined
       : readInstrumentState(light, { name: proof, text: readTextFile(proof) }, receipt.height)
-  const online = client && (await currentState(client, signer.instrument, receipt, isReplicaNamed))
+  const isRequired = isReplicaNamed && saved === undefined
+  if (isRequired && client === undefined)
+    throw usage(
+      `cannot read the current state of ${signer.instrument} from the given replica`,
+      `Correct that, or ${OFFLINE}.`,
+    )
+  const online = client && (await currentState(client, signer.instrument, receipt, isRequired))
   const state = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
   const record = state?.value as InstrumentRecord | undefined
   const verdicts = judgeResult(receipt, state)
@@ -58,7 +66,7 @@ async function currentState(
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
     if (isRequired) {
-      const message = `cannot read the current state of ${instrument}: ${error.message}; to work offline, omit --url`
+      const message = `cannot read the current state of ${instrument}: ${error.message}; ${OFFLINE}`
       throw EtalonError.reported(error.code, message, error.remedy)
     }
     say(`warning: cannot read the current state of ${instrument}: ${error.message}`)

@@ -21,6 +21,7 @@ import type { EtalonClient } from '../../../entries/client.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { lightOf } from '../../check.js'
 import { type NetworkOptions, reading } from '../../command.js'
+import { namesReplica } from '../../connect/named-replica.js'
 import { parseArguments } from '../../options/arguments.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
@@ -32,8 +33,8 @@ import { type Recomputed, recomputeProgram } from './recompute-program.js'
 import { measuredText } from './systems.js'
 
 /**
- * How long each replica gets to report a withdrawn version or a revoked key, in ms. Unless `--url` names the
- * replica, the command also works without a response.
+ * How long each replica gets to report a withdrawn version or a revoked key, in ms. The command works without a
+ * response only if no replica is given, or with `--proof`.
  */
 const REPLICA_TIMEOUT_MS = 10_000
 
@@ -64,7 +65,7 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
       light,
       proof: options.proof,
       client,
-      isReplicaNamed: options.url !== undefined,
+      isReplicaNamed: namesReplica(options),
     })
     const approval = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
     const evaluated: Recomputed = await (kind === undefined
@@ -114,7 +115,7 @@ function replicaIfAny(options: NetworkOptions): EtalonClient | undefined {
     return readerOf(options, reader)
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
-    const isOffline = error.code === 'cli/usage' && options.url === undefined
+    const isOffline = error.code === 'cli/usage' && !namesReplica(options)
     if (!isOffline) say(`warning: cannot ask a replica about later events: ${error.message}`)
     return undefined
   }

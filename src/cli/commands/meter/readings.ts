@@ -2,10 +2,10 @@ import { anchoredFirmware, approvalText } from '../../../apps/meters/index.js'
 import { canBeWithin, isDated } from '../../../apps/records/index.js'
 import { timeText } from '../../../base/time-text.js'
 import {
+  type BatchLegalVerdict,
   type JudgedRecord,
   judgedRecords,
   keyReasonText,
-  type LegalVerdict,
   type SignedTime,
   signedTimeOfReceipt,
 } from '../../../entries/client.js'
@@ -172,8 +172,9 @@ function rowOf(record: JudgedRecord): readonly string[] {
  * Formats a key verdict. For a batch, the verdict is `null`, because its records are judged individually. The exception
  * is a batch that was anchored after its key had been revoked.
  */
-function keyText(legal: LegalVerdict | null): string {
+function keyText(legal: BatchLegalVerdict | null): string {
   if (legal === null) return 'see check-record'
+  if (legal.undecided === 'dated-after-proof') return 'NOT DECIDED: dated in the future'
   if (legal.verdict === 'undecided') return 'NOT DECIDED: zone not signed'
   return legal.verdict === 'entitled' ? 'key entitled' : `NOT VALID: key ${legal.status}`
 }

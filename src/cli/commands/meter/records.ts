@@ -1,6 +1,6 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { fieldRecords, newFirmware, readInstrumentSigner, type SentRecord } from '../../../apps/meters/index.js'
-import { formatOf, isContainer } from '../../../apps/records/index.js'
+import { formatOf, isContainer, keyReasonText, verifyRecord as verifyOnline } from '../../../apps/records/index.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
@@ -164,6 +164,10 @@ async function offlineRecord(
   return recordWith('', text, { ...options, format: format ?? options.format })
 }
 
+const NO_PROOF = "this answer carries no proof; `etalon verify` proves it offline with an anchored record's receipt"
+const IF_ANCHORED =
+  'if it was anchored in a batch, pass its proof file to `etalon verify`, with --proof and a file from `etalon meter proof`'
+
 export const verifyRecord = withRecordOptions(
   reading('verify')
     .description('verify a signed record: cryptographic, legal and quality verdicts; offline without an instrument')
@@ -187,13 +191,14 @@ export const verifyRecord = withRecordOptions(
       throw usage(`a replica verifies one record at a time, but the file has ${others.length + 1}`, remedy)
     }
     const args = { instrument, ...defined({ key: keyNumber(options.number) }), ...known, ...record }
-    const verdicts = await explainingFormat(record.format, () => client.query('pki', 'verify', args))
+    const verdicts = await explainingFormat(record.format, () => verifyOnline(client, args))
     const question = { ...known, timeMs: verdicts.legal.timeMs ?? undefined }
     const result = { ...verdicts, typeApproval: await approvalOfInstrument(client, instrument, question) }
     printResult(options.json, result, JSON.stringify(result, undefined, 2))
     warnOfWithdrawal(`${instrument} has`, result.typeApproval)
     const { cryptographic, legal } = verdicts
-    say('this answer carries no proof; `etalon meter proof` and `etalon meter check` prove the legal verdict')
+    if (legal.verdict === 'undecided') say(`NOT DECIDED: ${keyReasonText(legal)}`)
+    say(legal.undecided === 'not-anchored' ? IF_ANCHORED : NO_PROOF)
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')
   })
 

@@ -1,9 +1,8 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { type ApprovalStatus, approvalRows, readApproval } from '../../../apps/meters/index.js'
-import { approvalNotice } from '../../../apps/records/index.js'
+import { approvalNotice, type DatedState, isAfterProof, recentProof } from '../../../apps/records/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
-import { blockTimeOf } from '../../../client/reads/state-file.js'
 import {
   type Entitlement,
   entitlementOf,
@@ -19,7 +18,7 @@ import { readTextFile } from '../../../node/files/whole-file.js'
 import { genesisHashOption } from '../../../node/storage/genesis-block.js'
 import { checking, type OptionsOf, reading } from '../../command.js'
 import { genesisOf } from '../../network.js'
-import { readTime } from '../../options/times.js'
+import { optionalTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.js'
 import { readerOf } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
@@ -29,33 +28,36 @@ import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 
 /** Commands that read an instrument's record with its proof, and evaluate it locally. */
 
-/** Adds the options that select a key, a time, and the last block whose events are taken into account. */
-const withTime = <Options extends OptionValues>(command: Command<[], Options>) =>
-  command
-    .option('--at <time>', 'time of the signature', 'now')
-    .option('--known-at <height>', 'use only what was known at this height (default: all)')
-    .option(...NUMBER)
+/** Adds the options that select a key, and the last block whose events are taken into account. */
+const withKey = <Options extends OptionValues>(command: Command<[], Options>) =>
+  command.option('--known-at <height>', 'use only what was known at this height (default: all)').option(...NUMBER)
 
-function questionOf({ at, knownAt, number }: OptionsOf<ReturnType<typeof withTime<Record<never, never>>>>) {
+type Asked = OptionsOf<ReturnType<typeof withKey<Record<never, never>>>> & { readonly at?: string }
+
+function questionOf({ at, knownAt, number }: Asked) {
   return {
-    timeMs: at === 'now' ? Date.now() : readTime('--at', at),
+    timeMs: at === 'now' ? Date.now() : optionalTime('--at', at),
     knownAtHeight: wholeNumber('--known-at', knownAt),
     number: keyNumber(number),
   }
 }
 
 /** Checks whether a key was entitled to sign at a time. */
-export const status = withTime(reading('status'))
+export const status = withKey(reading('status').option('--at <time>', 'time to answer for', 'now'))
   .description('check whether a key was entitled to sign at a time, or an instrument without keys could be used')
   .argument(...INSTRUMENT)
   .action(async (instrument, options) => {
     const client = readerOf(options)
     const key = instrumentStateKey(instrument)
-    const { value, height } = await client.state(key)
-    const it = entitlementOf({ key, value, height }, questionOf(options))
-    const question = { ...questionOf(options), timeMs: it.timeMs, minHeight: height }
-    const record = value as InstrumentRecord | undefined
-    tell(it, record, await readApproval(client, record?.approval, question), options.json)
+    // A replica that may be behind knows no more than a saved proof.
+    const state =
+      options.allowStale === true
+        ? readStateFile(client.light, nativeSuite.sha256, await recentProof(client, instrument))
+        : { key, ...(await client.state(key)) }
+    const it = entitlementOf(state, questionOf(options))
+    const question = { ...questionOf(options), timeMs: it.timeMs, minHeight: state.height }
+    const record = state.value as InstrumentRecord | undefined
+    tell(it, state, await readApproval(client, record?.approval, question), options)
   })
 
 /** Saves an instrument's record and its proof to a file. */
@@ -65,56 +67,64 @@ export const proof = reading('proof')
   .requiredOption('--out <file>', 'output file')
   .action(async (instrument, options) => {
     refuseExisting(options.out)
-    const client = readerOf(options)
-    writeNewFile(options.out, await client.stateFile(instrumentStateKey(instrument)))
+    writeNewFile(options.out, await recentProof(readerOf(options), instrument))
     say(`proof written to ${options.out}; anyone can verify it with \`etalon meter check\``)
   })
 
 /** Like `status`, but offline, using a proof file and the genesis. */
-export const check = withTime(checking('check'))
-  .description('check offline, with a proof file, what `status` checks')
+export const check = withKey(
+  checking('check').option('--at <time>', 'time to answer for, or now (default: the time of the proof)'),
+)
+  .description('check offline what `status` checks, up to the time of a proof file')
   .argument('<file>', 'file written by `etalon meter proof`')
   .action((path, options) => {
     const genesis = genesisOf(options)
     const light = new LightClient(genesis, nativeSuite, genesisHashOption(genesis).genesisHash)
-    const text = readTextFile(path)
-    const state = readStateFile(light, nativeSuite.sha256, text)
-    const it = entitlementOf(state, questionOf(options))
+    const state = readStateFile(light, nativeSuite.sha256, readTextFile(path))
     const record = state.value as InstrumentRecord | undefined
-    if (record?.registration !== undefined)
-      say(`the proof is from ${timeText(blockTimeOf(nativeSuite.sha256, text))}; later events are not covered`)
-    tell(it, record, approvalNotice(record).typeApproval, options.json)
+    tell(entitlementOf(state, questionOf(options)), state, approvalNotice(record).typeApproval, options)
   })
 
 /** Prints the verdict on a key, or for an instrument without keys, whether it may be used. */
 function tell(
   it: Entitlement,
-  record: InstrumentRecord | undefined,
+  { value, provenAtMs }: DatedState,
   typeApproval: ApprovalStatus | undefined,
-  json: boolean | undefined,
+  { at, json }: Asked & { readonly json?: boolean | undefined },
 ): void {
-  const legalStatus = record && legalStatusAt(record, it.timeMs, it.knownAtHeight)
-  const result = { ...it, typeApproval, legalStatus }
+  const record = value as InstrumentRecord | undefined
+  const standing = record && legalStatusAt(record, it.timeMs, it.knownAtHeight)
+  const legalStatus = standing && { ...standing, status: it.legalStatus }
+  const result = { ...it, provenAtMs, typeApproval, legalStatus }
+  const horizon = provenAtMs === undefined ? 'now' : `${timeText(provenAtMs)}, the time of the proof`
+  const isLimited = provenAtMs !== undefined || it.undecided !== undefined
   const asked = [
     ['at', timeText(it.timeMs)],
     ['known at', `height ${it.knownAtHeight}`],
+    ...(isLimited ? ([['not known', `events after ${horizon}`]] as const) : []),
   ] as const
-  if (record?.registration !== undefined && legalStatus !== undefined) {
-    const usable = legalStatus.status === 'verified' || legalStatus.status === 'repaired'
-    const verdict = usable ? 'may be used' : legalStatus.status === 'unknown' ? 'unknown' : 'must not be used'
-    const fields = [['status', standingText(legalStatus)], ...asked] as const
-    printResult(json, { ...result, usable }, card(`${verdict}: ${it.instrument}`, fields))
+  // Someone who names no time could take the headline for the present.
+  const isPast = at === undefined && isAfterProof(Date.now(), it.timeMs)
+  const titleOf = (verdict: string): string =>
+    it.undecided !== undefined ? 'NOT DECIDED' : isPast ? `${verdict} as of ${timeText(it.timeMs)}` : verdict
+  const ifUnchanged = (text: string): string => (it.undecided === undefined ? text : `${text}, unless that changes`)
+  if (record?.registration !== undefined && standing !== undefined) {
+    const usable = it.legalStatus === 'verified' || it.legalStatus === 'repaired'
+    const verdict = usable ? 'may be used' : it.legalStatus === 'unknown' ? 'unknown' : 'must not be used'
+    const fields = [['status', ifUnchanged(standingText(standing))], ...asked] as const
+    printResult(json, { ...result, usable }, card(`${titleOf(verdict)}: ${it.instrument}`, fields))
     failUnless(usable)
     return
   }
   const { invalidSinceMs } = it
   const finding = it.verificationExpired ? ', so records get the finding verification-expired' : ''
-  const text = card(`${it.entitled ? 'entitled' : 'not entitled'}: ${it.instrument}, key ${it.key}`, [
-    ['status', it.status],
+  const text = card(`${titleOf(it.entitled ? 'entitled' : 'not entitled')}: ${it.instrument}, key ${it.key}`, [
+    ['status', ifUnchanged(it.status)],
     ...asked,
     ['usages', it.usages.join(', ') || 'none'],
     ['key', `${it.curve ?? 'none'} ${it.publicKey ?? ''}`.trim()],
     ...(invalidSinceMs === null ? [] : ([['invalid since', timeText(invalidSinceMs)]] as const)),
+    ...(invalidSinceMs !== null && it.entitled ? [STOLEN] : []),
     ...(legalStatus === undefined || legalStatus.status === 'unknown'
       ? []
       : ([['legal status', standingText(legalStatus) + (legalStatus.status === 'expired' ? finding : '')]] as const)),
@@ -123,6 +133,11 @@ function tell(
   printResult(json, result, text)
   failUnless(it.entitled)
 }
+
+const STOLEN = [
+  'not proven',
+  'that a record with this time is genuine, because a stolen key can state any time; see `etalon meter verify`',
+] as const
 
 /** Shows an instrument's record. */
 export const show = reading('show')

@@ -66,7 +66,7 @@ function printReceipt(check: Check, text: string, { proof: name, page, json }: V
   const isResult = resultSigner(verdict) !== undefined
   const title = !valid
     ? verdicts?.legal.verdict === 'undecided'
-      ? 'NOT DECIDED: the time zone of the record is not signed'
+      ? `NOT DECIDED: ${verdicts.legal.undecided === 'dated-after-proof' ? 'the record is dated after its proof' : 'the time zone of the record is not signed'}`
       : `NOT VALID: the key was not entitled to sign the ${isResult ? 'raw data' : 'record'}`
     : status === 'done'
       ? 'valid'

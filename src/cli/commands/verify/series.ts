@@ -44,7 +44,11 @@ export const seriesJson = (verdict: SeriesVerdict): object => ({
   energy: verdict.energy && { ...verdict.energy, steps: undefined },
 })
 
-const BILL = { matches: 'the bill matches', differs: 'the bill DIFFERS', undecided: 'the bill is NOT DECIDED' } as const
+export const BILL = {
+  matches: 'the bill matches',
+  differs: 'the bill DIFFERS',
+  undecided: 'the bill is NOT DECIDED',
+} as const
 
 const LABEL_WIDTH = 16
 
@@ -70,7 +74,8 @@ export function reportText(
   report: BillReport,
   more: BillReport['summary'] = [],
 ): string {
-  const state = !valid ? 'NOT VALID' : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
+  const failure = report.tone === 'open' ? 'NOT DECIDED' : 'NOT VALID'
+  const state = !valid ? failure : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
   return titledReport(state, bill, report, more)
 }
 

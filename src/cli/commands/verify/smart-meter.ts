@@ -1,5 +1,6 @@
 import type { Wording } from '../../../apps/bills/index.js'
 import {
+  beginSmartMeter,
   exportTooLarge,
   isUnchecked,
   LOCALES,
@@ -8,9 +9,9 @@ import {
   SMART_METER_BYTES_MAX,
   type SmartMeterVerdict,
   smartMeterReport,
-  verifySmartMeter,
 } from '../../../apps/bills/index.js'
 import { fields, html, list, section, webPage } from '../../../apps/common/page.js'
+import { atMostEvery, timeLeft } from '../../../apps/common/progress.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
@@ -21,7 +22,9 @@ import { failUnless, printResult, say, usage } from '../../output.js'
 import { undecidedRows } from '../../text/undecided-text.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
-import { titledReport } from './series.js'
+import { BILL, titledReport } from './series.js'
+
+const PROGRESS_MS = 2_000
 
 /** Verifies exports from a smart meter gateway, compares them with the bill, and prints the verdict. */
 export async function printSmartMeter(
@@ -34,7 +37,13 @@ export async function printSmartMeter(
   const question = { ...flags, ...readBillPeriod(flags) }
   const proofs = proof === undefined ? undefined : { light: lightOf(flags), texts: [readTextFile(proof)] }
   const exports = readProfiles(await exportTexts(bytes, furtherPaths, flags.part))
-  const verdict = verifySmartMeter(nativeSuite, exports, question, { given: givenKeys(flags), proofs, trustFileKey })
+  const trusted = { given: givenKeys(flags), proofs, trustFileKey }
+  const { first, finish } = beginSmartMeter(nativeSuite, exports, question, trusted)
+  const [startMs, sayProgress] = [performance.now(), atMostEvery(PROGRESS_MS, say)]
+  const verdict = await finish((done, all) => {
+    if (done > 0) sayProgress(`${done} of ${all} signatures checked, ${timeLeft(startMs, done, all)}`)
+    else if (first.bill !== null) say(`${BILL[first.bill.verdict]}; checking all ${all} signatures of the register`)
+  })
   if (page !== undefined) {
     writeNewFile(page, pageOf(verdict, wordingOf(flags, flags.language)))
     say(`page written to ${page}`)
@@ -70,10 +79,18 @@ const BY_SOURCE = {
   stated: 'valid for the key in the file',
 } as const
 
+const BY_DOUBT = {
+  'not-anchored': 'the key has been revoked',
+  'dated-after-proof': 'the proof is older than the readings',
+} as const
+
 function stateOf(verdict: SmartMeterVerdict): string {
-  if (verdict.undecided !== undefined)
-    return `NOT DECIDED: the key ${verdict.problem === 'other-key' ? 'is not in the proof' : 'comes only from the file'}`
-  if (verdict.key !== null) return BY_SOURCE[verdict.key.source]
+  const { valid, undecided, problem, key, attestation } = verdict
+  if (undecided !== undefined && attestation?.undecided !== undefined)
+    return `NOT DECIDED: ${BY_DOUBT[attestation.undecided]}`
+  if (undecided !== undefined)
+    return `NOT DECIDED: the key ${problem === 'other-key' ? 'is not in the proof' : 'comes only from the file'}`
+  if (valid && key !== null) return BY_SOURCE[key.source]
   return isUnchecked(verdict) ? 'NOT CHECKED' : 'NOT VALID'
 }
 

@@ -12,7 +12,6 @@ import { approvalText } from '../../../apps/meters/index.js'
 import { approvalNotice } from '../../../apps/records/index.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
-import { blockTimeOf } from '../../../client/reads/state-file.js'
 import { instrumentStateKey, readStateFile } from '../../../entries/client.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
@@ -30,7 +29,7 @@ import type { VerifyOptions } from './options.js'
  */
 export function printState(check: Check, text: string, { json, page }: VerifyOptions): void {
   const state = readStateFile(check.light, nativeSuite.sha256, text)
-  const { key, value, height } = state
+  const { key, value, height, provenAtMs } = state
   const present = value !== undefined
   const fuel = fuelEvidenceOf(nativeSuite.sha256, state, text)
   if (fuel === undefined && page !== undefined) {
@@ -41,13 +40,14 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
   }
   const record = key.startsWith(instrumentStateKey('')) ? (value as InstrumentRecord | undefined) : undefined
   const notice = approvalNotice(record)
-  const legalStatus = record && legalStatusOf(record, blockTimeOf(nativeSuite.sha256, text))
+  const legalStatus = record && legalStatusOf(record, provenAtMs)
   const result = {
     valid: true,
     key,
     present,
     ...(present ? { value } : {}),
     height,
+    provenAtMs,
     fuel,
     legalStatus,
     ...notice,

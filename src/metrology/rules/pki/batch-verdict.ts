@@ -9,9 +9,10 @@ import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verd
 export interface BatchLegalVerdict extends LegalVerdict {
   /**
    * Why it is undecided. `proof-too-old`: the instrument's state was read before the batch was anchored.
-   * `zone-not-signed`: the key was entitled at only some of the possible times.
+   * `zone-not-signed`: the key was entitled at only some of the possible times. `not-anchored`: the key is revoked, and
+   * no earlier anchoring is shown. `dated-after-proof`: the record's time is later than what is known about the key.
    */
-  readonly undecided?: 'proof-too-old' | 'zone-not-signed'
+  readonly undecided?: 'proof-too-old' | 'zone-not-signed' | 'not-anchored' | 'dated-after-proof'
   /**
    * The earliest and latest times at which the record could have been made, if its time zone is not signed. In that
    * case, `timeMs` is `null`.

@@ -208,7 +208,12 @@ const records = (): Row[] => [
     incomplete('2.5', finding('not-signed', null, { count: 1, placed: 1 })),
     bounded('0', null),
   ],
-  ['closed early', series(HONEST, { closed: 0 }), incomplete('2.5', finding('time-in-future', 2, { count: 1 }))],
+  [
+    'closed early',
+    series(HONEST, { closed: 0 }),
+    invalid('proof-too-old', finding('time-in-future', 2, { count: 1 }), finding('proof-too-old', null)),
+    [stateAt(CLOSING_HEIGHT + 1, new Meter()), incomplete('2.5', finding('time-in-future', 2, { count: 1 }))],
+  ],
   [
     'closed late, and after the verification has ended',
     series(HONEST, { closed: 50, meter: new Meter().event('verified', at(-9), { untilMs: at(2) }) }),
@@ -309,7 +314,7 @@ const range = (): Row[] => [
   [
     'an old state',
     series(HONEST, { height: CLOSING_HEIGHT - 1 }),
-    incomplete('proof-too-old', finding('proof-too-old', null)),
+    invalid('proof-too-old', finding('proof-too-old', null)),
     [stateAt(CLOSING_HEIGHT, new Meter()), complete('2.5')],
   ],
 ]

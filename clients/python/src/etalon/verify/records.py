@@ -5,6 +5,7 @@ from typing import Any, Literal
 
 from .batch import Anchored, prove_anchored
 from .certificate import Chain
+from .coverage import LASTING, is_after_proof
 from .document import open_file
 from .faults import Fault, OtherKind, require
 from .key_status import is_verification_over, key_status, measures
@@ -117,6 +118,8 @@ def _judge(anchored: Anchored, state: State | None) -> RecordVerdict:
         outcome = "invalid"
     elif state.height < receipt.height:
         outcome = "undecided"
+    elif is_after_proof(state, judged_ms) and status not in LASTING and measures(key):
+        outcome, entitled = "undecided", False
     return replace(
         verdict,
         outcome=outcome,

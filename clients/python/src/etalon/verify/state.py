@@ -28,6 +28,8 @@ class State:
     recoveries: tuple[Recovery, ...]
     file: str = field(repr=False, compare=False)
     """The text of a state file, which anyone with the genesis can verify."""
+    is_current: bool = field(default=False, compare=False)
+    """Whether a replica served it as its newest state. Otherwise it answers only up to `time_ms`."""
 
     @property
     def time(self) -> datetime:
@@ -52,7 +54,7 @@ def prove_state_answer(chain: Chain, key: str, member: object) -> State:
     links = [view.link for view in chain.views[1 : view_named_by(answer["certificate"]) + 1]]
     network = chain.genesis.network_id.hex()
     file = {"format": "etalon-state-1", "network": network, "key": key, "views": links, "answer": answer}
-    return replace(state, file=compact(file) + "\n")
+    return replace(state, file=compact(file) + "\n", is_current=True)
 
 
 def _without_replica(answer: dict[str, Any]) -> dict[str, Any]:

@@ -37,7 +37,9 @@ class SeriesVerdict:
     """It does not prove that the meter measured correctly, or exclude one consistent forgery with its key."""
 
     valid: bool
-    """Every shown record has a good signature by a key that was entitled to make it."""
+    """Every shown record has a good signature by a key that was entitled to make it.
+
+    It is also false if the finding `proof-too-old` leaves that open."""
     complete: bool
     """It is valid, and no record of the period is missing, hidden or contradicted."""
     instrument: str
@@ -105,7 +107,7 @@ def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
         energy = unless_import_is_lost(energy, codes)
     exchanges = [it for it in instrument.events("exchanged") if it["sinceMs"] == period.to_ms]
     return SeriesVerdict(
-        valid=INVALID.isdisjoint(codes),
+        valid=INVALID.isdisjoint(codes) and "proof-too-old" not in codes,
         complete=not any(it.makes_incomplete for it in findings),
         instrument=series.instrument,
         serial=instrument.members.get("serial"),
@@ -195,6 +197,7 @@ def _range(series: ProvenSeries, instrument: Instrument, counted: list[Counted],
     is_younger = archive.archive > 1 and archive.opened_ms > period.from_ms
     if is_younger or any(it != archive.organization for it in operators):
         findings.append(SeriesFinding("other-archive", None))
-    if series.state.height < series.closing_height:
+    is_dated_later = any(it.time_ms > series.state.time_ms + HOUR_MS for it in counted)
+    if series.state.height < series.closing_height or is_dated_later:
         findings.append(SeriesFinding("proof-too-old", None))
     return findings
