@@ -387,7 +387,7 @@ REMEDIES: dict[str, str] = {
     "privacy/unknown-recipient": "Have the member register a key with `etalon privacy recipient`.",
     "proof/bad-time-stamp": "Check --tsa-trust, and that the files are unchanged and belong to this evidence. If a certificate has expired, ask for renewed ones.",
     "proof/not-a-proof": "Pass a file written by `etalon meter proof` or `etalon meter extract`.",
-    "proof/not-decided": "Confirm the key with `--public-key`, `--proof` or `--trust`. To accept the key in the file, pass `--trust-file-key`.",
+    "proof/not-decided": "Confirm the key with `--public-key`, `--proof` or `--trust`. To accept the key in the file, pass `--trust-file-key`. If the proof is older than the readings, get a newer one.",
     "proof/not-proven": "Do not rely on it. Request it from a replica again.",
     "proof/not-stamped-in-time": "Do not rely on the file, unless someone has an earlier time stamp for it.",
     "proof/other-network": "Use the genesis file of the network that the proof names.",
