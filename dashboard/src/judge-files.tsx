@@ -41,7 +41,7 @@ import { t } from './verify-texts.js'
 export interface Judged extends JudgedSeries {
   readonly name: string
   /** Present if the verdict depends on what the bill says. `sentence` is then only a placeholder. */
-  readonly bill?: { readonly kind: BillKind; readonly judge: SeriesJudge }
+  readonly bill?: { readonly kind: BillKind; readonly judge: SeriesJudge; readonly proof?: string | undefined }
 }
 
 export interface Verdicts {
@@ -55,9 +55,9 @@ export interface Verdicts {
 
 type Verdict = Omit<Judged, 'name'>
 
-const ofBill = (kind: BillKind, judge: SeriesJudge): Verdict => ({
+const ofBill = (kind: BillKind, judge: SeriesJudge, proof?: string): Verdict => ({
   sentence: { text: t('readingFiles') },
-  bill: { kind, judge },
+  bill: { kind, judge, proof },
 })
 
 const problemOf = (file: ChosenFile): string =>
@@ -111,7 +111,7 @@ export function judgeFiles(files: readonly ChosenFile[]): Verdicts {
   const [first] = signed
   const light = first && networkOf(first.text)?.light
   const isSum = light !== undefined && each.length > 1 && each.every(({ bill }) => bill?.kind === 'series')
-  const parts = each.flatMap(({ bill }) => bill?.judge ?? [])
+  const parts = each.flatMap(({ bill }) => bill ?? [])
   const texts = signed.map(({ text }) => text)
   const sum = isSum ? { name: '', ...ofBill('sum', sumJudge(light, texts, parts)) } : undefined
   return { each, sum, unused, lacksGenesis }
@@ -141,7 +141,7 @@ function judgeFile(file: ChosenFile, network: Network, proofs: InstrumentProofs,
   if (kind !== 'series') return judgeState(network, file, isAlone)
   const proof = proofOf(/"instrument"\s*:\s*"([A-Za-z0-9][^"]*)"/.exec(text)?.[1])
   if (proof?.failure !== undefined) return { sentence: proof.failure }
-  return ofBill('series', seriesJudge(network.light, text, proof?.file.text))
+  return ofBill('series', seriesJudge(network.light, text, proof?.file.text), proof?.file.text)
 }
 
 function judgeExports(exports: readonly ChosenFile[], proofs: InstrumentProofs): Verdict {

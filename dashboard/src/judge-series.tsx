@@ -96,12 +96,22 @@ export const seriesJudge = (light: LightClient, text: string, proof: string | un
 
 /**
  * Returns a judge for several series that add up to one bill.
- * @param parts the judge of each series. Only these know the newer proofs, and which file fails.
+ * @param parts the judge of each series, which knows why its file fails, and its newer proof
  */
-export function sumJudge(light: LightClient, texts: readonly string[], parts: readonly SeriesJudge[]): SeriesJudge {
+export function sumJudge(
+  light: LightClient,
+  texts: readonly string[],
+  parts: readonly { readonly judge: SeriesJudge; readonly proof?: string | undefined }[],
+): SeriesJudge {
   const judge = checkingOnce(
     async (options, wording) => {
-      const sum = await sumSeries(light, nobleSuite, texts, options)
+      const sum = await sumSeries(
+        light,
+        nobleSuite,
+        texts,
+        options,
+        parts.map(({ proof }) => proof),
+      )
       const report = sumReport(sum, wording)
       const origin = originOfSeries(light, texts[0] ?? '')
       const details = <Series report={report} verdicts={sum.series} wording={wording} origin={origin} />
@@ -112,7 +122,7 @@ export function sumJudge(light: LightClient, texts: readonly string[], parts: re
   )
   return async (question, onProgress) => {
     for (const part of parts) {
-      const verdict = await part({}, onProgress)
+      const verdict = await part.judge({}, onProgress)
       if (verdict.sentence.isGood === false) return verdict
     }
     return judge(question, onProgress)

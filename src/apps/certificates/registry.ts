@@ -24,6 +24,8 @@ export function fitting(items: Certificate['items'], say: Say): Certificate['ite
   return kept
 }
 
+export const LISTS_FALL_SHORT = 'NOT DECIDED, because the revocation lists do not cover its signer'
+
 /**
  * Returns the reason why a certificate is not valid, or `undefined` if it is.
  * @param needsTrust whether a trusted signature is required, which is the case if trust anchors were given
@@ -32,6 +34,7 @@ export function flawOf(status: DccStatus, signature: SignatureReport, needsTrust
   if (status !== 'valid') return status
   if (signature.state === 'invalid') return 'NOT VALID, because its signature does not match'
   if (signature.state === 'valid') {
+    if (signature.trust.listsFallShort) return LISTS_FALL_SHORT
     return signature.trust.state === 'not-trusted' ? 'NOT VALID, because its signer is not trusted' : undefined
   }
   if (!needsTrust) return undefined

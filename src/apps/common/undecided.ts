@@ -56,6 +56,14 @@ export const UNCOVERED_READINGS = {
   },
 } as const satisfies Record<string, Undecided>
 
+export const UNCOVERED_SIGNER: Undecided = {
+  code: 'proof/not-decided',
+  message: "the given revocation lists do not show whether the signer's chain is revoked",
+  remedy:
+    'Pass a current list of each authority in the chain with --crl (`crl`). To verify the file without checking for a revocation, pass no list.',
+  keys: [],
+}
+
 export const UNSTAMPED: Undecided = {
   code: 'proof/not-decided',
   message: 'the file rests on a block that has no time stamp',

@@ -6,10 +6,12 @@ import { ObjectIdentifier, OctetString, Sequence } from 'asn1js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ExclusiveCanonicalization } from 'xml-crypto'
 import { verifyCertificate } from '../../../src/apps/certificates/dcc/verdict.js'
+import { flawOf } from '../../../src/apps/certificates/registry.js'
 import { trustStoreOf } from '../../../src/apps/common/x509/trust.js'
+import { DAY_MS } from '../../../src/base/units.js'
 import { inProcess, temporaryFolder } from '../../cli/support.js'
 import { signedContainer } from '../../support/signed-container.js'
-import { FROM_MS, newSigner, revocationList, type Signer, unsignedDcc } from '../../support/signed-dcc.js'
+import { FROM_MS, newSigner, revocationList, type Signer, signedDcc, unsignedDcc } from '../../support/signed-dcc.js'
 
 /** One key has two certificates. The one under which it signed is revoked, and a forger puts the other one into the file. */
 
@@ -143,4 +145,22 @@ describe('a signed container', () => {
     expect(signatureOf(signed(other))).toMatchObject(KEY_ONLY)
     expect(signatureOf(signed(other, naming([named], '47', 'md5', '1.2.840.113549.2.5'))).state).toBe('unsupported')
   })
+})
+
+it('a certificate is not decided if the given revocation list is outdated, or is that of another authority', async () => {
+  const root = await newSigner('Root')
+  const file = Buffer.from(signedDcc(await newSigner('Laboratory', { issuer: root })))
+  const outcomeWith = (...lists: readonly string[]) => {
+    const named = (text: string) => ({ name: 'file', bytes: Buffer.from(text) })
+    const store = trustStoreOf([named(root.certificate.toString('pem'))], lists.map(named))
+    const { valid, undecided, signature } = verifyCertificate(file, store)
+    return [valid, undecided?.code, flawOf('valid', signature, true)?.slice(0, 11)]
+  }
+  const [passed, open] = [
+    [true, undefined, undefined],
+    [false, 'proof/not-decided', 'NOT DECIDED'],
+  ]
+  expect([outcomeWith(), outcomeWith(await revocationList(root, [], FROM_MS))]).toEqual([passed, passed])
+  expect(outcomeWith(await revocationList(root, [], FROM_MS - 10_000 * DAY_MS))).toEqual(open)
+  expect(outcomeWith(await revocationList(await newSigner('Other'), [], FROM_MS))).toEqual(open)
 })

@@ -239,12 +239,12 @@ describe.skipIf(!isInstalled)('the files of the verification page', () => {
     expect((await verdict()).text).toMatch(/^The genesis document is missing/)
   })
 
-  it('state in the headline how few entries of an export were checked', async () => {
+  it('state in the headline that an export was altered, although its bill matches', async () => {
     await open()
     await choose('genesis', 'altered-middle', 'gateway')
     await compare('12')
-    expect((await verdict()).text).toBe(
-      'The bill matches the signed readings of 12 kWh. Only 2 of the 3 entries were checked.',
+    expect((await verdict()).text).toMatch(
+      /^The file is not valid: a reading's signature is wrong.* The bill matches the signed readings of 12 kWh.$/,
     )
   })
 

@@ -29,6 +29,7 @@ export interface SeriesSum extends Period {
 /**
  * Verifies several series offline and sums their energy. The period defaults to the earliest start through the latest
  * end.
+ * @param proofs for each series, an additional state file for its instrument
  * @throws EtalonError `verify/bad-option` if two series of the same instrument overlap, and the errors of `readSeries`
  * @example
  * const { bill } = await sumSeries(light, nobleSuite, [oldMeter, newMeter], { billed: '28.8 kWh' })
@@ -38,19 +39,20 @@ export async function sumSeries(
   suite: CryptoSuite,
   texts: readonly string[],
   { billed, ...options }: Omit<SeriesOptions, 'proof' | 'serial' | 'session'> = {},
+  proofs: readonly (string | undefined)[] = [],
 ): Promise<SeriesSum> {
   const amount = billed === undefined ? undefined : parseBilled(billed)
   const files = texts.map((text) => ({ ...parseSeries(text), text }))
   const fromMs = options.fromMs ?? Math.min(...files.map((it) => it.fromMs))
   const toMs = options.toMs ?? Math.max(...files.map((it) => it.toMs))
   const series: SeriesVerdict[] = []
-  for (const file of files) {
+  for (const [index, file] of files.entries()) {
     const part = { fromMs: Math.max(fromMs, file.fromMs), toMs: Math.min(toMs, file.toMs) }
     if (part.fromMs >= part.toMs) throw badFiles(`the series of ${file.instrument} lies outside the period`)
     if (series.some((it) => it.instrument === file.instrument && it.fromMs < part.toMs && part.fromMs < it.toMs)) {
       throw badFiles(`two series of ${file.instrument} overlap, so their energy would count twice`)
     }
-    series.push(await readSeries(light, suite, file.text, { ...options, ...part }))
+    series.push(await readSeries(light, suite, file.text, { ...options, ...part, proof: proofs[index] }))
   }
   const named = series.flatMap(({ findings }) => findings.flatMap(({ instrument }) => instrument ?? []))
   const missing = [...new Set(named)].filter((id) => !series.some(({ instrument }) => instrument === id))

@@ -96,9 +96,9 @@ export const TEXTS = {
     'A rede atesta a chave: ela pertence a {instrument} ({type}), com o endosso de {endorsers}.',
   ],
   unfinished: [
-    'The other readings in the file are still being checked.',
-    'Die übrigen Messwerte der Datei werden noch geprüft.',
-    'As demais leituras do arquivo ainda estão sendo verificadas.',
+    'The other readings in the file are still being checked …',
+    'Die übrigen Messwerte der Datei werden noch geprüft …',
+    'As demais leituras do arquivo ainda estão sendo verificadas …',
   ],
   signatures: ['Signatures', 'Signaturen', 'Assinaturas'],
   goodOfAll: ['{count} of {total} good', '{count} von {total} gültig', '{count} de {total} válidas'],

@@ -84,7 +84,11 @@ function trustIn(
 ): TrustFinding {
   const judge = (revocationLists: TrustStore['revocationLists']): TrustFinding =>
     judgeTrust(signer, certificates, { anchors, revocationLists }, { claimedMs: signingMs, provenMs })
-  const trust = judge(given)
+  const own = judge(given)
+  // No list can cover an anchor, because nobody above it could revoke it.
+  const isCheckable = own.state === 'trusted' && !anchors.some(({ raw }) => raw.equals(signer.raw))
+  const fallShort = isCheckable && given.length > 0 && own.revocation === 'not-checked'
+  const trust: TrustFinding = fallShort ? { ...own, listsFallShort: true } : own
   if (lists.length === 0 || trust.state !== 'trusted') return trust
   const withEmbedded = judge([...given, ...lists])
   return withEmbedded.state === 'trusted' ? trust : withEmbedded

@@ -8,7 +8,7 @@ import type { Certificate } from './certificate.js'
 export interface CertificateVerdict {
   /** Whether the signature is valid for the whole file, and the signer is trusted. */
   readonly valid: boolean
-  /** Present if the signature is good, but no trust anchors were given. */
+  /** Present if the signature is good, but no trust anchors were given, or the given lists do not cover the signer. */
   readonly undecided?: Undecided
   readonly certificate: Certificate
   readonly signature: SignatureReport

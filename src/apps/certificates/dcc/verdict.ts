@@ -1,4 +1,4 @@
-import { unconfirmedKeys } from '../../common/undecided.js'
+import { UNCOVERED_SIGNER, unconfirmedKeys } from '../../common/undecided.js'
 import { fingerprintOf } from '../../common/x509/signer.js'
 import type { TrustStore } from '../../common/x509/trust.js'
 import { readCertificateFile, reportSignature } from './file.js'
@@ -17,6 +17,7 @@ export function verifyCertificate(
   const { certificate, signature: finding } = readCertificateFile(bytes)
   const signature = reportSignature(finding, store?.anchors.length === 0 ? undefined : store, Date.now())
   if (signature.state !== 'valid' || finding.state !== 'valid') return { valid: false, certificate, signature }
+  if (signature.trust.listsFallShort) return { valid: false, undecided: UNCOVERED_SIGNER, certificate, signature }
   if (signature.trust.state !== 'not-checked' || trustFileKey)
     return { valid: signature.trust.state !== 'not-trusted', certificate, signature }
   return { valid: false, undecided: unconfirmedKeys('signer', [fingerprintOf(finding.signer)]), certificate, signature }

@@ -37,6 +37,8 @@ export interface TrustReport {
   readonly revocation: 'not-revoked' | 'revoked' | 'not-checked'
   /** Human-readable reason for `revocation`. */
   readonly revocationWhy: string
+  /** Set for a calibration certificate if revocation lists were given, but they do not cover the chain or the time. */
+  readonly listsFallShort?: true
 }
 
 /** Like `TrustReport`, but `unsupported` if the result depends on a signature that this Node cannot verify. */

@@ -1,5 +1,5 @@
 import type { CertificateVerdict } from '../../../apps/certificates/index.js'
-import { verifyCertificate } from '../../../apps/certificates/index.js'
+import { LISTS_FALL_SHORT, verifyCertificate } from '../../../apps/certificates/index.js'
 import { trustStoreOf } from '../../../apps/common/x509/trust.js'
 import { readTrustFiles } from '../../files/certificate-files.js'
 import { failUnless, printResult } from '../../output.js'
@@ -27,6 +27,7 @@ export function printCertificate(
 }
 
 function titleOf({ signature, undecided }: CertificateVerdict): string {
+  if (signature.state === 'valid' && signature.trust.listsFallShort) return LISTS_FALL_SHORT
   if (undecided !== undefined) return 'NOT DECIDED, because only the file says who signed it'
   switch (signature.state) {
     case 'none':

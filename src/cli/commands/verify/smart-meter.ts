@@ -24,7 +24,7 @@ import { type Evidence, openEvidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 import { BILL, titledReport } from './series.js'
 
-const PROGRESS_MS = 2_000
+const PROGRESS_MS = 5_000
 
 /** Verifies exports from a smart meter gateway, compares them with the bill, and prints the verdict. */
 export async function printSmartMeter(

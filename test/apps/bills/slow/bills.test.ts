@@ -11,7 +11,7 @@ import { shortOrLong } from '../../../support/search.js'
 import { verdictOn } from '../series/cases.js'
 import { HISTORY_TRAITS, historyOf } from '../series/history.js'
 import { meterKey } from '../series/meter.js'
-import { DAY_MS, GENESIS, HOUR_MS, Meter, newLight, START_MS, seriesText } from '../series/operator.js'
+import { DAY_MS, GENESIS, HOUR_MS, Meter, newLight, START_MS, seriesText, stateFile } from '../series/operator.js'
 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)
@@ -82,6 +82,18 @@ describe('several series for one bill', () => {
     expect((await sum('30 kWh', ...texts)).bill?.verdict).toBe('undecided')
     const named = await sumSeries(newLight(), nativeSuite, texts, { billed: '30 kWh', register: '2.8.0' })
     expect(named.bill?.verdict).toBe('differs')
+  })
+
+  it('leave the bill undecided if a newer proof of one meter shows a suspension', async () => {
+    const { state } = new Meter('meter-9')
+      .event('suspended', START_MS + 2.2 * HOUR_MS)
+      .event('resumed', START_MS + 2.4 * HOUR_MS)
+    const proofs = [stateFile('pki/instruments/meter-9', state, 2_000, toMs + DAY_MS)]
+    const [texts, options] = [[hours(0, 12), hours(12, 24)], { billed: '9.6 kWh' }]
+    const verdicts = [[], proofs].map(
+      async (it) => (await sumSeries(newLight(), nativeSuite, texts, options, it)).bill?.verdict,
+    )
+    expect(await Promise.all(verdicts)).toEqual(['matches', 'undecided'])
   })
 
   it('add up across a meter exchange', async () => {
