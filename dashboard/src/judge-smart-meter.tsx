@@ -62,11 +62,10 @@ export function smartMeterJudge(
   return async (question, onProgress) => {
     const decide = async (run: (check: ReturnType<typeof beginSmartMeter>) => Promise<SmartMeterVerdict>) => {
       exports ??= readProfiles(texts)
-      const typed = await run(
-        beginSmartMeter(nobleSuite, exports, question, { given: typedKeys(question.publicKey), proofs }),
-      )
+      const check = beginSmartMeter(nobleSuite, exports, question, { given: typedKeys(question.publicKey), proofs })
+      const typed = await run(check)
       // As in the command, confirming a key does not override a proof.
-      const fileKeys = (proofs === undefined && typed.undecided?.keys) || []
+      const fileKeys = (proofs === undefined && (typed.undecided ?? check.first.undecided)?.keys) || []
       const isConfirmed = fileKeys.length > 0 && fileKeys.every((key) => question.confirmedKeys?.includes(key))
       const given = typedKeys([question.publicKey ?? '', ...fileKeys].join('\n'))
       const verdict = isConfirmed ? await run(beginSmartMeter(nobleSuite, exports, question, { given })) : typed

@@ -114,7 +114,12 @@ describe.skipIf(!isInstalled)('the series check in the browser', () => {
     expect(await page.evaluate('shown')).toContainEqual(expect.stringMatching(interim))
     await compare('12')
     await says(/^The file is not valid.* The bill matches the signed readings of 12 kWh/)
-    expect([await page.evaluate('sent'), errors]).toEqual([sent, []])
+    // A confirmed key carries the bill just as the proof does.
+    await page.getByRole('button', { name: 'Remove proof.json' }).click()
+    await says(/^The file is not valid.*PPC do.$/)
+    await page.getByLabel('I compared it').check()
+    await says(/^The file is not valid.* The bill matches/)
+    expect([await page.evaluate('sent'), errors]).toEqual([2 * sent, []])
   })
 
   it('compares a series with several billed amounts, and verifies each signature only once, using WebCrypto', async () => {

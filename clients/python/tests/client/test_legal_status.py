@@ -91,7 +91,9 @@ def test_a_record_needs_an_anchoring_before_the_revocation_and_a_proof_of_its_ti
     meter, now_ms, key = f"meter-{secrets.token_hex(6)}", int(time.time() * 1000), Ed25519PrivateKey.generate()
     maker = network.client(identity=network.admin("maker"))
     public = key.public_key().public_bytes_raw().hex()
-    result_of(maker.submit("pki", "propose", {"instrument": meter, "type": "m", "publicKey": public, "curve": "ed25519"}))
+    result_of(
+        maker.submit("pki", "propose", {"instrument": meter, "type": "m", "publicKey": public, "curve": "ed25519"})
+    )
     endorsement = {"instrument": meter, "attested": "register", "sinceMs": 0}
     result_of(network.client(identity=network.admin("notified")).submit("pki", "endorse", endorsement))
 
@@ -107,5 +109,7 @@ def test_a_record_needs_an_anchoring_before_the_revocation_and_a_proof_of_its_ti
     event = next(it for it in maker.events("pki", start=receipt.height, follow=False) if it.name == "pki/anchored")
     assert judge_anchored(maker.state(f"pki/instruments/{meter}", fresh=True), event).verdict == "undecided"
     assert [verdict(now_ms - 7 * DAY_MS), verdict(now_ms + DAY_MS)] == ["entitled", "undecided"]
-    result_of(maker.submit("pki", "revoke", {"instrument": meter, "invalidSinceMs": now_ms - DAY_MS, "reason": "theft"}))
+    result_of(
+        maker.submit("pki", "revoke", {"instrument": meter, "invalidSinceMs": now_ms - DAY_MS, "reason": "theft"})
+    )
     assert [verdict(now_ms - 7 * DAY_MS), verdict(now_ms)] == ["undecided", "not-entitled"]
