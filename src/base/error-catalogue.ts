@@ -56,7 +56,7 @@ export const ERROR_GROUPS = {
         remedy: 'Read the warning. To go on, answer the question on a terminal, or pass `--yes`.',
       },
       'cli/personal-data': {
-        title: 'The command would publish personal data, which can never be erased',
+        title: 'The call would publish personal data, which can never be erased',
         remedy: 'Anchor only its hash, or pass `--publish-personal-data`.',
       },
       'cli/no-ledger': {
@@ -362,7 +362,7 @@ export const ERROR_GROUPS = {
           'Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself. If other replicas have joined since the genesis, add the address of one to `peers` instead.',
       },
       'wal/corrupt': {
-        title: 'The write-ahead log is damaged before its end, so votes that were sent may be missing',
+        title: 'The write-ahead log is damaged, so votes that were sent may be missing',
         remedy:
           'Never replace the log with an older copy. Stop the replica, remove the folder `wal` from its data folder, keep the ledger and the keys, and start it. It abstains until its earlier votes no longer matter. Check the disk.',
       },

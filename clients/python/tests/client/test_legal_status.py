@@ -15,7 +15,7 @@ from etalon.verify.key_status import cause_of, key_status
 DAY_MS = 86_400_000
 
 
-def test_the_status_after_unsorted_calls_is_that_of_the_contract(network):
+def test_the_status_after_unsorted_calls_is_that_of_the_contract(network, monkeypatch):
     office = network.client(identity=network.admin("utility"))
     name = secrets.token_hex(6)
     pump, meter, repairer = f"utility::{name}", f"meter-{name}", f"utility::R-{name}"
@@ -66,7 +66,9 @@ def test_the_status_after_unsorted_calls_is_that_of_the_contract(network):
         for time_ms in [day(it + 0.5) for it in (*range(24), 40)]:
             expected = office.query("pki", "legalStatus", {"instrument": instrument, "timeMs": time_ms})
             fields = ("status", "condition", "sinceMs", "untilMs", "dueMs")
-            assert astuple(legal_status_of(state, time_ms)) == tuple(expected[it] for it in fields)
+            with monkeypatch.context() as later:
+                later.setattr(time, "time_ns", lambda: day(41) * 1_000_000)
+                assert astuple(legal_status_of(state, time_ms)) == tuple(expected[it] for it in fields)
             seen.add(expected["status"])
     assert len(seen) == 8
     key = state.value["keys"][0]

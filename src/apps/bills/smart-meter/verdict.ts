@@ -17,7 +17,7 @@ import { type Column, readingsOf, type StatedReading } from './profile.js'
 import { checkingWith, checkSeal, SCHEME, type SealChecker, statedKeyOf } from './seals.js'
 
 /** A reading with the verdict on its signature. */
-interface CheckedReading {
+export interface CheckedReading {
   readonly timeMs: number
   readonly kWh: string
   readonly signature: CryptographicVerdict
