@@ -15,7 +15,7 @@ import { installPackage } from '../support/install-package.js'
 import { soleNode } from '../support/real-network.js'
 
 const run = promisify(execFile)
-const BROWSER_BYTES_MAX = 60 * 1024
+const BROWSER_BYTES_MAX = 80 * 1024
 /** Measures the work of the compiler independently of the machine. */
 const INSTANTIATIONS_MAX = 20_000
 

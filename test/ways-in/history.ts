@@ -102,7 +102,10 @@ async function instruments(): Promise<string> {
   write('record.ocmf', reading(own, 1))
   write('meters.csv', 'instrument\nm-3\n')
   write('bills.csv', 'bill,meter,from,to,kWh\nB-1,m-2,2025-01-01 01:00,2025-01-01 03:00,2\n')
-  const anchored = await as('utility', `meter anchor m-1 42 --counter 1 --time ${now()} --instrument-key m-1.pem --json`)
+  const anchored = await as(
+    'utility',
+    `meter anchor m-1 42 --counter 1 --time ${now()} --instrument-key m-1.pem --json`,
+  )
   const signed = (counter: number) =>
     etalon(`meter sign m-1 42 --counter ${counter} --time ${now()} --instrument-key m-1.pem`)
   write('records', (await signed(2)).stdout + (await signed(3)).stdout)

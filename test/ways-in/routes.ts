@@ -7,7 +7,10 @@ export const ROUTES: readonly Way[] = [
   reading('POST /v1/query/{contract}/{query} /v1/query/governance/view {}'),
   reading('GET /v1/blocks/{height} /v1/blocks/$HEIGHT', PAST),
   reading('GET /v1/blocks/{height}/receipts /v1/blocks/$HEIGHT/receipts', PAST),
-  reading('GET /v1/chains/{id} /v1/chains/$TRANSACTION?event=logbook/recorded&field=subject&value=scale&place=inSubject', PAST),
+  reading(
+    'GET /v1/chains/{id} /v1/chains/$TRANSACTION?event=logbook/recorded&field=subject&value=scale&place=inSubject',
+    PAST,
+  ),
   reading('GET /v1/events /v1/events?from=$HEIGHT', PAST),
   reading('GET /v1/transactions/{id} /v1/transactions/$TRANSACTION', PAST),
   reading('GET /v1/transactions/{id}/content /v1/transactions/$TRANSACTION/content', PAST),

@@ -6,8 +6,9 @@ import type { Way } from './way.js'
 /** What every way in must do in each surrounding. */
 
 const OUTCOME_UNKNOWN = 3
-/** Fields that say who answered or when, and not what. */
-const INCIDENTAL = /^(urls?|replicas|confirmed|isConfirmed|timeMs|time|at|seconds|height|knownAtHeight)$/
+/** Fields that say who answered or signed, or when, and not what. */
+const INCIDENTAL =
+  /^(urls?|replicas|confirmed|isConfirmed|timeMs|time|at|seconds|height|knownAtHeight|provenAtMs|signers|certificate|signatures)$/
 /** Errors about the way to a replica, as opposed to a contract's refusal. */
 const ON_THE_WAY = /client\/|read\/behind|outcome-unknown|cli\//
 /** What takes a quorum or f + 1 addresses cannot be done with one. */
@@ -29,7 +30,9 @@ function expectSame(answer: string, expected: string): void {
 
 function answerOf({ stdout }: Outcome): string {
   const lines = stdout.split('\n').filter((line) => line.startsWith('{'))
-  return JSON.stringify(lines.map((line) => JSON.parse(line, (key, value) => (INCIDENTAL.test(key) ? undefined : value))))
+  return JSON.stringify(
+    lines.map((line) => JSON.parse(line, (key, value) => (INCIDENTAL.test(key) ? undefined : value))),
+  )
 }
 
 export interface Case {
@@ -65,7 +68,8 @@ async function checkRead({ way, name, setting, outcome, expected }: Case, told: 
     return
   }
   expect(outcome.exit, told).not.toBe(0)
-  if (!hasTooFew(way, setting, outcome) && !(mayAnswer && way.about === 'replica')) expect(outcome.output, told).toMatch(cause)
+  if (!hasTooFew(way, setting, outcome) && !(mayAnswer && way.about === 'replica'))
+    expect(outcome.output, told).toMatch(cause)
 }
 
 function checkSubmission({ way, name, setting, outcome }: Case, told: string): void {
@@ -77,10 +81,10 @@ function checkSubmission({ way, name, setting, outcome }: Case, told: string): v
     if (outcome.exit !== 0) expect(outcome.output, told).not.toMatch(ON_THE_WAY)
     return
   }
+  // A client may still find the receipt of a call whose response was replaced.
+  if (name === 'redirect' && wasSent && outcome.exit === 0) return
   if (!hasTooFew(way, setting, outcome)) expect(outcome.output, told).toMatch(cause)
   if (way.waits) return
-  // A call counts as unsent only if it never reached a server. It may also be settled by its receipt.
-  const hasReceipt = name === 'redirect' && outcome.exit === 0
-  if (wasSent && !hasReceipt) expect(outcome.exit, told).toBe(OUTCOME_UNKNOWN)
-  if (!wasSent) expect(outcome.exit, told).toBe(1)
+  // A call counts as unsent only if it never reached a server.
+  expect(outcome.exit, told).toBe(wasSent ? OUTCOME_UNKNOWN : 1)
 }

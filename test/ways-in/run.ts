@@ -52,7 +52,9 @@ export interface Outcome {
 
 export async function run(world: World, { program, way, source, setting, isDoomed, isOver }: Run): Promise<Outcome> {
   const { urls } = setting
-  const { folder, words } = world.prepare(way.line, { URL: urls[0], PATIENCE: isDoomed ? '15s' : '200s' })
+  // A replica shows a transaction's content only to its own organization.
+  const OWNER = world.ownerOf(setting.targets[0]) ?? 'nmi'
+  const { folder, words } = world.prepare(way.line, { OWNER, URL: urls[0], PATIENCE: isDoomed ? '15s' : '200s' })
   const isCommand = program === 'etalon'
   const options = isCommand ? world.optionsOf(way) : []
   const byOption = [
@@ -72,7 +74,7 @@ export async function run(world: World, { program, way, source, setting, isDoome
   const env = {
     ...{ PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? world.compileCache },
     ...{ HOME: folder, XDG_CONFIG_HOME: folder, XDG_STATE_HOME: folder },
-    ...(isCommand ? {} : world.values),
+    ...(isCommand ? {} : { ...world.values, KEY: `${way.line === 'content' ? OWNER : 'maker'}.key.json` }),
     ...((!isCommand || source === 'environment') && byEnvironment),
     ...setting.env,
   }

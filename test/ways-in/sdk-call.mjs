@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs'
 import * as sdk from 'etalon/client'
 
-const { ANCHORING, ETALON_URL, TRANSACTION, HEIGHT } = process.env
+const { ANCHORING, ETALON_URL, KEY: KEY_FILE, TRANSACTION, HEIGHT } = process.env
 const text = (name) => readFileSync(name, 'utf8')
-const identity = sdk.readMemberKey(text('maker.key.json'))
+const identity = sdk.readMemberKey(text(KEY_FILE))
 const client = new sdk.EtalonClient({
   genesis: sdk.parseGenesis(text('genesis.json')),
   urls: ETALON_URL.split(' '),
@@ -38,6 +38,7 @@ const CALLS = {
   anchoredRecords: () => Array.fromAsync(sdk.anchoredRecords(client, 'm-1'), (it) => it.data),
   judgedRecords: async () => (await Array.fromAsync(sdk.judgedRecords(client, 'm-1'))).length,
   currentVerdict: async () => sdk.currentVerdict(client, await client.receipt(ANCHORING)),
+  verifyRecord: () => sdk.verifyRecord(client, { instrument: 'm-6', format: 'ocmf', message: text('record.ocmf') }),
   endOfChain: () => sdk.endOfChain(client, sdk.logChain(chain)),
   eventsOfChain: () => Array.fromAsync(sdk.eventsOfChain(client, sdk.logChain(chain)), (it) => it.data),
   listLog: () => Array.fromAsync(sdk.listLog(client, chain), (it) => it.data),
@@ -52,8 +53,8 @@ const CALLS = {
     const transaction = await client.encode(...note)
     const { kind } = await channel.submit(transaction)
     channel.close()
-    if (kind === 'lost') throw new sdk.OutcomeUnknownError(transaction, 'the channel lost it')
-    return kind
+    // A channel's refusal proves nothing, so its documentation has the caller settle the outcome.
+    return kind === 'final' ? kind : client.outcome(transaction)
   },
 }
 

@@ -56,7 +56,7 @@ async def call(client, method):
 
 async def main(kind, method):
     genesis = etalon.Genesis.parse(Path("genesis.json").read_text())
-    client = getattr(etalon, kind)(genesis, os.environ["ETALON_URL"].split(), etalon.MemberKey.read("maker.key.json"))
+    client = getattr(etalon, kind)(genesis, os.environ["ETALON_URL"].split(), etalon.MemberKey.read(os.environ["KEY"]))
     try:
         result = await call(client, method)
         shown = [getattr(result, name) for name in ("value", "transaction", "hash") if hasattr(result, name)]

@@ -6,6 +6,8 @@ import type { World } from './world.js'
 
 export interface Setting {
   readonly urls: readonly string[]
+  /** The servers behind them. */
+  readonly targets: readonly string[]
   readonly env: Readonly<Record<string, string>>
   /** What has reached a server. */
   readonly fronts: readonly Front[]
@@ -22,7 +24,7 @@ export interface Surrounding {
 
 async function behind(targets: readonly string[], options?: FrontOptions): Promise<Setting> {
   const fronts = await Promise.all(targets.map((target) => Front.start(target, options)))
-  return { urls: fronts.map(({ url }) => url), env: {}, fronts, firewalls: [] }
+  return { urls: fronts.map(({ url }) => url), targets, env: {}, fronts, firewalls: [] }
 }
 
 /** Three of the four voters, which are a quorum. */
@@ -34,7 +36,7 @@ async function behindProxy(world: World, way: Way, refusesTunnels: boolean): Pro
   const { urls, fronts: firewalls } = await behind(targets, { drops: true })
   const proxy = await Front.start(targets[0], { proxies: firewalls, refusesTunnels })
   const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: proxy.url, NO_PROXY: world.directAddresses.join(',') }
-  return { urls, env, fronts: [proxy], firewalls }
+  return { urls, targets, env, fronts: [proxy], firewalls }
 }
 
 export const SURROUNDINGS = {

@@ -123,7 +123,8 @@ export class World {
       await this.live.node(0).append('later')
       return (await fetch(`${this.prunedUrl}/v1/blocks/${this.values.HEIGHT}`)).status === 410
     }, 'replica 3 has pruned the history')
-    for (const node of this.stale.flatMap((it) => it.running())) await node.until(({ staleCode }) => staleCode === 'cut-off', 'is cut off')
+    for (const node of this.stale.flatMap((it) => it.running()))
+      await node.until(({ staleCode }) => staleCode === 'cut-off', 'is cut off')
   }
 
   async #startServices(): Promise<void> {
@@ -166,7 +167,10 @@ export class World {
     const folder = join(this.#root, `run-${number}`)
     cpSync(this.#files, folder, { recursive: true })
     write(join(folder, `scales-${number}.csv`), `instrument,type\nA-${number},scale\nB-${number},scale\n`)
-    write(join(folder, `stations-${number}.csv`), `id,name,address,city\n${number}9,Station ${number},${number} Mill Road,Exampleton\n`)
+    write(
+      join(folder, `stations-${number}.csv`),
+      `id,name,address,city\n${number}9,Station ${number},${number} Mill Road,Exampleton\n`,
+    )
     write(join(folder, `inbox-${number}/record.ocmf`), reading(SPARE, number))
     if (/\$(STOPPED|EMPTY)/.test(line)) cpSync(join(this.#root, 'stopped'), join(folder, 'net'), { recursive: true })
     if (line.includes('$EMPTY')) rmSync(join(folder, 'net/nmi/data'), { recursive: true })
@@ -185,7 +189,12 @@ export class World {
 
   async close(): Promise<void> {
     await this.#stopGateway()
-    await Promise.all([this.live?.close(), ...this.stale.map((it) => it.close()), this.#authority?.close(), this.#postgres?.remove()])
+    await Promise.all([
+      this.live?.close(),
+      ...this.stale.map((it) => it.close()),
+      this.#authority?.close(),
+      this.#postgres?.remove(),
+    ])
     rmSync(this.#root, { recursive: true, force: true })
   }
 }

@@ -17,7 +17,7 @@ import type { ContractVersion } from '../../protocol/types/index.js'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
 import { namesReplica } from '../connect/named-replica.js'
 import { urlsOf } from '../network.js'
-import { printResult, usage } from '../output.js'
+import { printResult, sayingOnce, usage } from '../output.js'
 import { columns, indent, wrap } from '../table.js'
 import { callersText } from '../text/code-text.js'
 import { argumentRows } from '../text/schema-text.js'
@@ -80,7 +80,7 @@ async function catalogueOf(wanted: string | undefined, options: Options): Promis
 
 async function catalogueOfReplica(options: Options): Promise<Catalogue> {
   const urls = urlsOf(options)
-  const { url, answer } = await askFirst(urls, (url) => askReplica(url, '/v1/contracts'))
+  const { url, answer } = await askFirst(urls, (url) => askReplica(url, '/v1/contracts', {}, sayingOnce('warning')))
   const { contractVersions: versions = [] } = (await askReplica(url, '/v1/status')) as NodeStatus
   return { described: (answer as Description).contracts, versions }
 }

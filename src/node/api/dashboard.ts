@@ -34,7 +34,8 @@ const POLICY = [
 ].join('; ')
 
 /** Content security policy for the verification page, a self-contained file that makes no network requests. */
-const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
+const POLICY_ALONE =
+  "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; worker-src blob:"
 
 /**
  * Serves the dashboard under `/`, and returns its routes. It uses relative URLs, so it also works behind a proxy that

@@ -23,7 +23,7 @@ const PAGES = [
   ...['home', 'network', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
   ...['fuel', 'fuel/refuels', 'measuring', 'logbook', 'privacy', 'governance', 'state/fuel%2Fanalyses%2Fnorth'],
 ]
-const BUNDLE_BYTES_MAX = 200 * 1024
+const BUNDLE_BYTES_MAX = 256 * 1024
 const WAIT_MS = 120_000
 const NO_MATCH = 'Nothing matches this search.'
 

@@ -73,8 +73,10 @@ describe.each(OPENED)('the files of %s', (release) => {
     for (const name of ['first-view', 'meter']) expect(read(name).value).toMatchObject({ instrument: 'meter-77' })
     expect(read('absent')).toMatchObject({ key: 'pki/instruments/m-404', value: undefined })
     expect(await etalon(at, 'verify /files/meter.proof.json G')).toMatchObject({ exit: 0, json: { present: true } })
-    const checked = await etalon(at, 'meter check /files/meter.proof.json --at 2025-01-07T00:00:00Z G')
+    const checked = await etalon(at, 'meter check /files/meter.proof.json G')
     expect(checked).toMatchObject({ exit: 0, json: { entitled: true } })
+    const later = await etalon(at, 'meter check /files/meter.proof.json --at 2025-01-07T00:00:00Z G')
+    expect(later).toMatchObject({ exit: 1, json: { status: 'active', entitled: false, undecided: 'after-proof' } })
     const changed = textOf(at('files/meter.proof.json')).replace(/"value": ?"./, '"value":"A')
     expect(() => readStateFile(new LightClient(genesis), sha256, changed)).toThrow(
       'the state proof does not match the state root',

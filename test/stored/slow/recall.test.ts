@@ -38,7 +38,10 @@ describe.each(releasesSince('f575f63'))('the recalled type of %s', (release) => 
       const lift = (organization: string) =>
         run(`meter resume recalled-1 --key /network/${organization}/admin.key.json`)
       expect(await lift('notified')).toMatchObject({ status: 'refused', code: 'pki/suspension-reserved' })
-      expect(await lift('nmi')).toMatchObject({ status: 'done', events: expect.arrayContaining([expect.objectContaining({ name: 'pki/resumed' })]) })
+      expect(await lift('nmi')).toMatchObject({
+        status: 'done',
+        events: expect.arrayContaining([expect.objectContaining({ name: 'pki/resumed' })]),
+      })
     })
   })
 })

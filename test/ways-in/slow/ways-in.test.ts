@@ -42,7 +42,9 @@ function typescriptMethods(): string[] {
 
 describe('every way in is classed', () => {
   const expectClassed = (names: readonly string[], ways: readonly Way[]) =>
-    expect([...new Set(ways.map((way) => nameIn(names, way) ?? way.line)).symmetricDifference(new Set(names))]).toEqual([])
+    expect([...new Set(ways.map((way) => nameIn(names, way) ?? way.line)).symmetricDifference(new Set(names))]).toEqual(
+      [],
+    )
 
   it('among the commands', () => expectClassed([...COMMAND_OPTIONS.keys()], COMMANDS))
   it("among a replica's routes", async () =>
@@ -158,7 +160,8 @@ describe('a route that reads', () => {
         expect(`${stale.stale} ${stale.status} ${stale.text}`).toMatch(/cut-off|^null 503/)
         return expect(pruned.status).toBe(200)
       }
-      if (pruned.status === 200 && !pruned.text.includes('event: pruned')) expect(contentOf(pruned.text)).toBe(contentOf(current.text))
+      if (pruned.status === 200 && !pruned.text.includes('event: pruned'))
+        expect(contentOf(pruned.text)).toBe(contentOf(current.text))
       else expect(pruned.text).toMatch(/prune|transaction\/not-held/)
       if (way.about === 'past') return expect(contentOf(stale.text)).toBe(contentOf(current.text))
       expect({ ...stale, code: JSON.parse(stale.text).code }).toMatchObject({

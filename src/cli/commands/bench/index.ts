@@ -41,6 +41,7 @@ As soon as its receipt is verified, the next one is sent. The measurement includ
     const { client } = submittingClient(options)
     say(`${clients} transactions at a time for ${options.for}`)
     const measured = await measure(client, clients, forMs, length)
+    if (measured.done === 0 && measured.unanswered > 0) throw await noneFinal(client, measured.unanswered)
     const { p50, p99, max } = Latencies.of([measured.latencies]).percentiles
     const result = {
       transactions: measured.done,
@@ -81,6 +82,15 @@ async function measure(client: EtalonClient, clients: number, forMs: number, len
     throw failure.signal.reason
   }
   return await load.end()
+}
+
+/** Returns the error for a run in which nothing became final, with the reason that a replica gives. */
+async function noneFinal(client: EtalonClient, unanswered: number): Promise<EtalonError> {
+  const { stale } = await client.status()
+  const why = stale === undefined ? '' : `, and the replica may be behind the network: ${stale}`
+  return new EtalonError('transaction/outcome-unknown', `none of ${unanswered} transactions became final${why}`, {
+    remedy: '`etalon why` explains what holds the network up.',
+  })
 }
 
 function errorOf(submitted: Submitted): EtalonError {
