@@ -19,9 +19,10 @@ const MATCHES = [
 
 /** The files that may match messages, by reason, with the number of lines that do. */
 const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'the message comes from LevelDB, PostgreSQL or the operating system': {
+  'the message comes from LevelDB, PostgreSQL, `fetch` or the operating system': {
     'src/apps/common/postgres/permanent-errors.ts': 1,
     'src/base/disk-full.ts': 1,
+    'src/client/transport/dial-errors.ts': 1,
     'src/ledger/blocks/content-store.ts': 1,
     'src/ledger/corrupt.ts': 1,
     'src/ledger/level/storage.ts': 1,

@@ -2,7 +2,7 @@ import type { CryptoSuite } from '../base/crypto/index.js'
 import type { EtalonError } from '../base/errors.js'
 import type { Digest, Genesis } from '../protocol/types/index.js'
 import type { Identity } from './calls/transaction.js'
-import type { WebSocketLike } from './transport/channel.js'
+import type { WebSocketLike } from './transport/dial.js'
 import type { Environment } from './transport/environment.js'
 
 /** Options for `EtalonClient`. */

@@ -181,7 +181,10 @@ describe('a service with a token', () => {
     const database = first.replace('http://', 'postgres://nobody@')
     const target = { url: `${database}/none`, schema: 'public', network: networkOf(network), from: undefined }
     const ended = new Feed(chain, target, logger).run(false).catch((error: unknown) => error)
-    await vi.waitUntil(() => problems.some((it) => it.startsWith(`${own} does not answer; only members`)), 30_000)
+    await vi.waitUntil(
+      () => problems.some((it) => it.startsWith(`${own} does not answer: other side closed; only members`)),
+      30_000,
+    )
     ownState = 'refusing'
     expect(await ended).toMatchObject({ code: 'api/unauthorized', message: expect.stringMatching(/^members only/) })
     expect([...receivers]).toEqual([own])

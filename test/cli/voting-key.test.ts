@@ -30,7 +30,7 @@ it('etalon keys show says which key in the file votes in the current view, or "u
   await inProcess('keys', 'replica', '--out', at('other.json'))
   expect(await votes(at('other.json'), url)).toEqual([{ network, view: 0 }, `no key in this file votes ${where}`])
 
-  const silent = 'http://127.0.0.1:1'
+  const silent = 'http://127.0.0.1:2'
   const reason = `unknown: ${silent} does not answer; use --url to specify a running replica`
   expect(await votes(own, silent)).toEqual([null, reason])
 })

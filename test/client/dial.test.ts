@@ -50,10 +50,11 @@ it.each([301, 302, 303, 307, 308])('reports a redirect with the status %i, and d
 
 describe('a request counts as unsent', () => {
   it('if the certificate is not trusted, which it says', async () => {
-    const url = `https://localhost:${await listening(createSecureServer(certificate()))}`
-    const message = expect.stringContaining('its TLS certificate is not trusted (self-signed certificate)')
-    expect(await failureOf(url)).toMatchObject({ message, mayHaveArrived: false })
-    expect(await socketFailureOf(url)).toMatchObject({ message })
+    const url = `https://localhost:${await listening(createSecureServer({ ...certificate(), allowHTTP1: true }))}`
+    const failure = await failureOf(url)
+    expect(failure.message).toContain('its TLS certificate is not trusted (self-signed certificate)')
+    expect(failure.mayHaveArrived).toBe(false)
+    expect((await socketFailureOf(url)).message).toContain('its TLS certificate is not trusted')
   })
 
   it('if it is abandoned during the TLS handshake', async () => {

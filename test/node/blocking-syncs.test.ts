@@ -22,8 +22,10 @@ const BLOCKING = {
   ],
   'node/keys/key-ring.ts': [],
   // Before a replica starts, and after it has stopped
+  'ledger/level/clean-stop.ts': [],
   'ledger/level/damaged-logs.ts': [],
   'ledger/level/kept-logs.ts': [],
+  'ledger/level/torn-bytes.ts': [],
   'ledger/tables/table-repair.ts': [],
   'node/create-node.ts': [],
   'node/keys/writable-keys.ts': ['withWritableKeys'],

@@ -1,6 +1,5 @@
 import { USER_AGENT_HEADER } from '../../base/release.js'
 import { inForeground } from '../../net/names.js'
-import type { WebSocketLike } from './channel.js'
 import { type DispatchHandler, type DispatchOptions, dispatcherFor, nameOf } from './connections.js'
 import { NotSent, Redirected, wasNeverSent } from './dial-errors.js'
 
@@ -70,6 +69,22 @@ export async function dial(url: string, init: RequestInit, send: Fetch = fetchOn
   if (response.type !== 'opaqueredirect' && !REDIRECTS.includes(response.status)) return response
   response.body?.cancel().catch(() => undefined)
   throw new Redirected(url, response.headers?.get('location'))
+}
+
+/** The subset of WebSocket that the channel uses, provided by browsers and by `ws`. */
+export interface WebSocketLike {
+  binaryType: string
+  readonly bufferedAmount: number
+  /** Sends one binary message. */
+  send(data: Uint8Array): void
+  /** Closes the connection. */
+  close(): void
+  /** Closes the connection without waiting for the peer. Not available in browsers. */
+  terminate?(): void
+  /** Registers a listener for connection events. */
+  addEventListener(type: 'open' | 'close' | 'error', listener: () => void): void
+  /** Registers a listener for messages, whose `data` is an `ArrayBuffer`. */
+  addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void
 }
 
 /** The part of Node's `ClientRequest` through which `ws` makes its handshake. */

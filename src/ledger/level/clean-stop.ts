@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, fsyncSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { closeSync, existsSync, fstatSync, fsyncSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncFolderOf } from '../../platform/files.js'
 import { writeNewSynced } from '../../platform/private-files.js'
@@ -64,6 +64,8 @@ export function stoppedLengths(folder: string, manifest: LevelManifest): Stopped
 
 export function removeCleanStop(folder: string): void {
   const path = join(folder, CLEAN_STOP_FILE)
-  rmSync(path, { force: true })
+  // A running replica opens temporary databases, which have no mark, and must not wait for a sync.
+  if (!existsSync(path)) return
+  rmSync(path)
   syncFolderOf(path)
 }

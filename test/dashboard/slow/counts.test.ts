@@ -162,7 +162,7 @@ describe.skipIf(!isInstalled)("the first page's counts", () => {
     await expect.poll(() => rowsOf(page).getByRole('link').allTextContents(), POLL).toEqual(['Posto sealed, Pump 2'])
 
     const cut = await newPage()
-    await cut.route('**/v1/query/fuel/stationRanking', async (route) => {
+    await cut.route('**/v1/query/fuel/stationRanking?*', async (route) => {
       const { value } = await (await route.fetch()).json()
       const stations = value.stations.filter((it: JudgedStation) => it.station === 'sp/short')
       await route.fulfill({ json: { height: 1, value: { ...value, stations, complete: false } } })

@@ -63,7 +63,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
   })
 
   test('finds an instrument by serial number even if it is missing from the serial number index', async () => {
-    await page.route('**/v1/query/pki/bySerial', (route) => route.fulfill({ json: { height: 1, value: [] } }))
+    await page.route('**/v1/query/pki/bySerial?*', (route) => route.fulfill({ json: { height: 1, value: [] } }))
     await page.goto(`${network.node(0).url}/#/instrument/42`)
     await page.getByRole('heading', { name: 'Instruments with this serial number' }).waitFor()
     await page.getByRole('link', { name: 'old', exact: true }).waitFor()

@@ -105,7 +105,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
   })
 
   test('says what a search left out, and then neither opens a match nor denies one', async () => {
-    await page.route('**/v1/query/fuel/listedStations', (route) => route.fulfill({ status: 502 }))
+    await page.route('**/v1/query/fuel/listedStations?*', (route) => route.fulfill({ status: 502 }))
     await open('organizations')
     expect(await offered('87654321')).toEqual(['87654321'])
     await page.getByText('Not searched: HTTP 502').waitFor()

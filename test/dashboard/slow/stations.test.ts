@@ -121,7 +121,7 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
   test('indicates when the ranking is incomplete', async () => {
     const page = await open('#/blocks')
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
-    await page.route('**/v1/query/fuel/stationRanking', (route) => route.fulfill({ json: { height: 1, value } }))
+    await page.route('**/v1/query/fuel/stationRanking?*', (route) => route.fulfill({ json: { height: 1, value } }))
     await page.getByRole('link', { name: 'Fuel', exact: true }).click()
     await expect
       .poll(() => page.locator('.problem').allTextContents(), POLL)

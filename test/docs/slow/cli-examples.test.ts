@@ -131,7 +131,7 @@ function matches(shown: readonly string[], output: string): boolean {
 const addressed = (command: string): string =>
   command.replaceAll(/127\.0\.0\.1:[89][04]0([1-9])/g, (_, n: string) => {
     const running = cluster.running().find(({ id }) => id === Number(n) - 1)
-    return running === undefined ? '127.0.0.1:1' : new URL(running.url).host
+    return running === undefined ? '127.0.0.1:2' : new URL(running.url).host
   })
 
 function startOf(list: Readonly<Record<string, string>>, command: string): string | undefined {

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import WebSocket from 'ws'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { Channel, type WebSocketLike } from '../../../../src/client/transport/channel.js'
+import { Channel } from '../../../../src/client/transport/channel.js'
+import type { WebSocketLike } from '../../../../src/client/transport/dial.js'
 import { EtalonClient, type Submitted } from '../../../../src/entries/client.js'
 import { CHANNEL_PENDING_MAX } from '../../../../src/node/api/channel.js'
 import {
