@@ -21,6 +21,6 @@ export function isPublicRecord(value: Uint8Array | undefined): boolean {
 export function isPublicRead({ ledger }: RouteModules, request: FastifyRequest): boolean {
   if (request.routeOptions.url !== '/v1/state/*' || request.headers.authorization !== undefined) return false
   const { '*': key = '' } = request.params as { readonly '*'?: string }
-  const waits = Object.keys(request.query as object).some((name) => name !== 'recent')
+  const waits = Object.keys(request.query as object).some((name) => name !== 'recent' && name !== 'allowStale')
   return !waits && key.startsWith(PREFIX) && isPublicRecord(ledger.get(key))
 }

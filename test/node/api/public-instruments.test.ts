@@ -87,3 +87,8 @@ it('an instrument that becomes private while a read waits is not served', async 
   await refused(get('state/pki/instruments/nmi::changing?recent=true'))
   expect(requestBlock).toHaveBeenCalledOnce()
 })
+
+it('anyone may allow old state, as the dashboard does, but nobody may wait for a height', async () => {
+  expect((await get(`state/${PUBLIC}?allowStale=true`)).status).toBe(200)
+  await refused(get(`state/${PUBLIC}?allowStale=true&minHeight=1`))
+})

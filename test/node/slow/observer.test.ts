@@ -240,12 +240,15 @@ it("an observer forwards through fetch's dispatcher, so that Node's proxy settin
   }
   onTestFinished(() => void Reflect.set(globalThis, key, direct))
   expect(await forwarderTo([unreachable.url]).forward()).toBeUndefined()
-  expect([paths, unreachable.headers]).toEqual([['/v1/transactions'], []])
+  expect([paths, unreachable.headers]).toEqual([['/v1/channel', '/v1/transactions'], []])
 })
 
 it("an observer does not report a proxy's refusal as a voter's refusal", async () => {
   const { forward, forwarder } = forwarderTo([(await httpProxy(readOnly)).url])
-  expect(await forward()).toMatchObject({ code: 'replica/following', detail: expect.stringContaining('status 403') })
+  expect(await forward()).toMatchObject({
+    code: 'transaction/outcome-unknown',
+    detail: expect.stringContaining('status 403'),
+  })
   expect(forwarder.problem).toContain('status 403')
 })
 

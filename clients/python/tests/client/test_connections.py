@@ -77,7 +77,7 @@ def test_a_silent_replica_fills_only_its_share_and_is_used_again(network, server
         assert sent_to_silent(server) <= share
         server.wake.set()
         deadline = time.monotonic() + 60
-        while "/silent/v1/query/c/last" not in server.paths:
+        while "/silent/v1/query/c/last?allowStale=true" not in server.paths:
             assert it.query("c", "last") == 7 and time.monotonic() < deadline
         assert sent_to_silent(server) <= share
 
