@@ -22,7 +22,7 @@ async function replica(oldest?: number): Promise<string[]> {
 
 describe('an export', () => {
   it.each([[[]], [['--format', 'csv']]])(
-    'skips early blocks only if all replicas have pruned them, or with --from (format options: %j)',
+    'skips early blocks with --from, and as a file also if all replicas have pruned them (format options: %j)',
     async (format) => {
       const [pruned, away] = [await replica(15), await replica()]
       const run = (name: string, ...more: string[]) =>
@@ -33,7 +33,8 @@ describe('an export', () => {
       })
       expect(lastJson(await run('a', ...away, ...(await replica(1)), '--json'))).toMatchObject({ from: 1 })
       expect(lastJson(await run('b', ...away, '--from', '15', '--json'))).toMatchObject({ from: 15 })
-      expect(lastJson(await run('c', '--json'))).toMatchObject({ from: 15 })
+      const unasked = format.length === 0 ? { from: 15 } : { error: { code: 'block/pruned' } }
+      expect(lastJson(await run('c', '--json'))).toMatchObject(unasked)
     },
   )
 

@@ -22,6 +22,14 @@ const SAMPLE_SEED = 1
 /** How many cases of each program CI runs in each surrounding, for reading and again for submitting. */
 const SAMPLE = { etalon: 3, typescript: 1, python: 1, 'async python': 0 }
 const OFFLINE_SAMPLE = 10
+/** Cases that CI always runs, because nothing else covers their paths: the line's start, by surrounding. */
+const ALWAYS = {
+  proxy: ['channel', 'meter import'],
+  'proxy without tunnels': ['meter import'],
+  redirect: ['submitEncoded'],
+  stale: ['bench'],
+  untrusted: ['status', 'why'],
+}
 
 const world = new World()
 vi.setConfig({ maxConcurrency: isLong ? 6 : 3 })
@@ -185,6 +193,8 @@ for (const kind of ['reading', 'submitting']) {
     const turn = name === 'current' ? undefined : index
     const isWanted = (way: Way): boolean => way.kind === kind && surrounding.appliesTo?.(way) !== false
     const cells = Object.entries(SAMPLE).flatMap(([program, count]) => cellsOf(program, isWanted, count, turn))
+    const isAlways = (way: Way): boolean => !isLong && isWanted(way) && nameIn(ALWAYS[name] ?? [], way) !== undefined
+    cells.push(...['etalon', 'typescript'].flatMap((program) => cellsOf(program, isAlways, Infinity, index)))
     if (cells.length === 0) continue
     describe(`${kind}, ${name}`, () => {
       for (const cell of cells) {

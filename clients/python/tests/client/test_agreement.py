@@ -88,3 +88,9 @@ def test_waits_for_a_replica_that_is_catching_up(grown, seconds, expected):
 def test_reads_stale_state_at_once_if_told_to(grown, caplog):
     assert (outcome(grown, [CUT_OFF], reject_stale=False), grown.clock.seconds) == ("entitled", 0)
     assert caplog.messages == ["http://127.0.0.1:1 may be behind the network: it is cut-off"]
+
+
+def test_the_error_says_that_exactly_f_plus_one_addresses_tolerate_no_outage(simulation):
+    assert outcome(simulation, [TRUE, down]) == "client/no-quorum"
+    with pytest.raises(EtalonError, match=r"with exactly f \+ 1 = 2 addresses, all must answer"):
+        simulation.client(2).query("pki", "status")

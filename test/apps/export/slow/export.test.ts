@@ -84,12 +84,16 @@ describe('etalon export --format', () => {
   })
 
   it('reports pruned blocks instead of leaving a gap', async () => {
-    const late = await run('late', PRUNED)
-    expect(late.stderr).toContain(`the tables lack the blocks below ${late.json.from}, which are pruned`)
+    const unasked = await run('late', PRUNED)
+    expect(unasked).toMatchObject(refusal('block/pruned', 'needs block 1'))
+    const from = Number(/pass --from (\d+)/.exec(unasked.stderr)?.[1])
+    expect(await run('late', `${PRUNED} --from ${from}`)).toMatchObject({ exit: 0, json: { from } })
+    const continued = await run('late', PRUNED)
+    expect(continued).toMatchObject({ exit: 0, json: { from } })
+    expect(continued.stderr).toContain(`the tables lack the blocks below ${from}, which are pruned`)
     await run('early', `${ARCHIVE} --to 2`)
     expect(await run('early', PRUNED)).toMatchObject(refusal('block/pruned', 'needs block 3'))
     expect(await run('none', `${PRUNED} --from 1`)).toMatchObject(refusal('block/pruned', 'needs block 1'))
-    expect(await run('none', PRUNED)).toMatchObject({ exit: 0, json: { from: late.json.from } })
   })
 
   it('refuses a folder whose export it cannot resume', async () => {

@@ -312,6 +312,7 @@ describe('L4: leader timeouts and reads:', () => {
     const running = await InProcessNetwork.start(4, { turnMs: 1, finishMs: 1 })
     network = running
     const url = await running.serve(0)
+    await until(() => running.get(0).replica.status().stale === undefined, 'replica 0 has heard its peers')
     const state = `${url}/v1/state/${encodeURIComponent('identity/organizations/org0')}`
     const reads = await Promise.all(Array.from({ length: 200 }, () => fetch(state)))
     expect(reads.every(({ ok }) => ok)).toBe(true)
