@@ -185,3 +185,14 @@ describe('if every answer is stale, a query', () => {
     expect(await outcome(() => client.keys('a/'))).toBe('read/behind')
   })
 })
+
+it.each([
+  [2, true],
+  [3, false],
+])('with one answer from %i addresses, the error says that f + 1 tolerate no outage: %s', async (count, explains) => {
+  const { client, outcome } = networkOf(4, [TRUE, down, down].slice(0, count))
+  const message = await outcome(() => client.query('pki', 'status', {}).catch((error) => error.message))
+  const explanation = `with exactly f + 1 = 2 addresses, all must answer, and ${urlOf(1)} did not`
+  expect(message).toContain('fewer than 2')
+  expect(message.includes(explanation)).toBe(explains)
+})

@@ -90,7 +90,7 @@ def test_reads_stale_state_at_once_if_told_to(grown, caplog):
     assert caplog.messages == ["http://127.0.0.1:1 may be behind the network: it is cut-off"]
 
 
-def test_the_error_says_that_exactly_f_plus_one_addresses_tolerate_no_outage(simulation):
-    assert outcome(simulation, [TRUE, down]) == "client/no-quorum"
+def test_the_error_says_that_exactly_f_plus_one_addresses_tolerate_no_outage(grown):
+    assert outcome(grown, [TRUE, down]) == "client/no-quorum"
     with pytest.raises(EtalonError, match=r"with exactly f \+ 1 = 2 addresses, all must answer"):
-        simulation.client(2).query("pki", "status")
+        grown.client(2).query("pki", "status")
