@@ -29,6 +29,8 @@ const EXPIRED = 'transaction/expired'
 const SETTLE = '?settle=true'
 /** Refusals that can be caused by a wrong client clock. */
 const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
+/** Failures between the client and a replica, which no replica's status explains. */
+const ON_THE_WAY = ['client/unreachable', 'client/unexpected-answer']
 
 /**
  * Submits transactions and determines their outcome, including whether the caller can sign the same call again without
@@ -207,7 +209,8 @@ export class Submissions {
       return await searchExpired({ transaction, validFromMs, later, ...sources })
     } catch (error) {
       if (!(error instanceof EtalonError)) throw error
-      throw new OutcomeUnknownError(transaction, REASONS[error.code] ?? (await this.#reason()), error)
+      const own = ON_THE_WAY.includes(error.code) ? `; ${error.message}` : ''
+      throw new OutcomeUnknownError(transaction, REASONS[error.code] ?? (await this.#reason()) + own, error)
     }
   }
 
