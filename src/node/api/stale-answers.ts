@@ -25,6 +25,9 @@ const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
   'transaction/unknown',
 ])
 
+/** Refusals of a call that depend on the members and contracts of the newest block. */
+const BY_STATE = /^(identity|runtime)\//
+
 /** The parameters of every route that reads the state. */
 export const StateParameters = Type.Object({
   ...MinHeight.properties,
@@ -72,7 +75,10 @@ export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): voi
  * also added to `detail`, which every client displays.
  */
 export function markStaleProblem(reply: FastifyReply, problem: Problem, modules: ApiModules): Problem {
-  const stale = OF_MISSING_BLOCKS.has(problem.code) ? markIfStale(reply, modules) : undefined
+  // A query's refusal stays as it is, because clients compare it between replicas.
+  const isCall = !AT_TIP.has(reply.request.routeOptions.url ?? '')
+  const mayChange = OF_MISSING_BLOCKS.has(problem.code) || (isCall && BY_STATE.test(problem.code))
+  const stale = mayChange ? markIfStale(reply, modules) : undefined
   if (stale === undefined) return problem
   return { ...problem, detail: `${problem.detail}; this replica may be behind the network: ${stale}` }
 }
