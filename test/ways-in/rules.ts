@@ -8,7 +8,7 @@ import type { Way } from './way.js'
 const OUTCOME_UNKNOWN = 3
 /** Fields that say who answered or signed, or when, and not what. */
 const INCIDENTAL =
-  /^(urls?|replicas|confirmed|isConfirmed|timeMs|time|at|seconds|height|knownAtHeight|provenAtMs|signers|certificate|signatures)$/
+  /^(urls?|replicas|confirmed|isConfirmed|timeMs|time|at|seconds|height|knownAtHeight|provenAtMs|signers|certificate|signatures|pid)$/
 /** Errors about the way to a replica, as opposed to a contract's refusal. */
 const ON_THE_WAY = /client\/|read\/behind|outcome-unknown|cli\//
 /** What takes a quorum or f + 1 addresses cannot be done with one. */
@@ -86,5 +86,5 @@ function checkSubmission({ way, name, setting, outcome }: Case, told: string): v
   if (!hasTooFew(way, setting, outcome)) expect(outcome.output, told).toMatch(cause)
   if (way.waits) return
   // A call counts as unsent only if it never reached a server.
-  expect(outcome.exit, told).toBe(wasSent ? OUTCOME_UNKNOWN : 1)
+  expect(outcome.exit, told).toBe(wasSent || way.mayResend ? OUTCOME_UNKNOWN : 1)
 }

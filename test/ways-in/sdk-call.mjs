@@ -58,9 +58,14 @@ const CALLS = {
   },
 }
 
-const withoutBytes = (_, value) => (value instanceof Uint8Array ? value.toHex() : value)
+function printable(key, value) {
+  // A receipt's file is JSON too, and is compared field by field.
+  if (key === 'file' && typeof value === 'string') return JSON.parse(value)
+  return value instanceof Uint8Array ? value.toHex() : value
+}
+
 try {
-  console.log(JSON.stringify({ result: await CALLS[process.argv[2]]() }, withoutBytes))
+  console.log(JSON.stringify({ result: await CALLS[process.argv[2]]() }, printable))
 } catch (error) {
   if (!(error instanceof sdk.EtalonError)) throw error
   console.log(JSON.stringify({ error: { code: error.code, message: error.message, remedy: error.remedy } }))

@@ -34,7 +34,8 @@ export const PYTHON: readonly Way[] = [
   ...['receipt', 'content', 'block', 'outcome'].map((name) => reading(name, PAST)),
   ...['height', 'blocks', 'events', 'query', 'state'].map((name) => reading(name)),
   reading('confirmed_query', SEVERAL),
-  ...['submit', 'send', 'log.submit'].map((name) => submitting(name)),
+  ...['submit', 'log.submit'].map((name) => submitting(name)),
+  submitting('send', { mayResend: true }),
   submitting('measure', SEVERAL),
   submitting('log.invoke', NEEDS_SERVICE),
 ]

@@ -16,6 +16,8 @@ export interface Way {
   readonly about?: 'past' | 'replica'
   /** It outlasts an outage, so it is stopped once it has reported one. */
   readonly waits?: boolean
+  /** It takes bytes that may have been sent before, so it never knows that they were not. */
+  readonly mayResend?: boolean
   /** It can do without an answer, as a client can without the network's time. */
   readonly isBestEffort?: boolean
   /** It talks to a gateway instead of a replica. */

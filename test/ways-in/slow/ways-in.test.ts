@@ -185,8 +185,22 @@ describe('a route that reads', () => {
   }
 })
 
-/** The answers with current replicas. Reads come first, so that nothing changes the ledger meanwhile. */
+/** The answers with current replicas, by height. Reads come first, so that the ledger rarely grows meanwhile. */
 const expected = new Map<string, Promise<Outcome>>()
+
+async function driveAndCheck(cell: Cell, name: SurroundingName): Promise<void> {
+  const height = await world.live.height()
+  const usual = { ...cell, source: 'option' } as const
+  const baseline = () =>
+    expected.getOrInsertComputed(`${titleOf(usual)} at ${height}`, async () => (await drive(usual, 'current')).outcome)
+  try {
+    await check({ way: cell.way, name, ...(await drive(cell, name)), expected: baseline })
+  } catch (error) {
+    // Settling an outcome adds an empty block, so the two answers may be for different ledgers.
+    if (cell.way.kind !== 'reading' || height === (await world.live.height())) throw error
+    await driveAndCheck(cell, name)
+  }
+}
 
 for (const kind of ['reading', 'submitting']) {
   for (const [index, [name, surrounding]] of Object.entries<Surrounding>(SURROUNDINGS).entries()) {
@@ -198,12 +212,9 @@ for (const kind of ['reading', 'submitting']) {
     if (cells.length === 0) continue
     describe(`${kind}, ${name}`, () => {
       for (const cell of cells) {
-        it.concurrent.skipIf(cannotRun(cell))(titleOf(cell), async () => {
-          const usual = { ...cell, source: 'option' } as const
-          const baseline = () =>
-            expected.getOrInsertComputed(titleOf(usual), async () => (await drive(usual, 'current')).outcome)
-          await check({ way: cell.way, name, ...(await drive(cell, name)), expected: baseline })
-        })
+        // Other calls would take the ledger to that height first.
+        const concurrent = !cell.way.line.includes('$AHEAD')
+        it.skipIf(cannotRun(cell))(titleOf(cell), { concurrent }, () => driveAndCheck(cell, name))
       }
     })
   }
