@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { esmExternalRequirePlugin } from 'rolldown/plugins'
 import { portablePath } from '../dist/src/platform/files.js'
+import { asPublished } from './as-published.mjs'
 import { recordPackages } from './bundled-packages.mjs'
-import { escapeBeyondLatin1 } from './latin-1.mjs'
 import { licensesOf } from './licenses.mjs'
 import { pureDoors } from './pure-doors.mjs'
 import { leaveOutUnreached } from './unreached.mjs'
@@ -72,7 +72,7 @@ async function writeBundle(name, input, { plugins = [], ...options } = {}) {
     input,
     platform: 'node',
     external: EXTERNAL,
-    plugins: [pureDoors, pinoOutside(), sealedOutside(folder), ...plugins],
+    plugins: [pureDoors, pinoOutside(), sealedOutside(folder), ...plugins, asPublished],
     makeAbsoluteExternalsRelative: false,
     // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails. The timings would appear in the output
     // of `npm start` on a slow machine.
@@ -80,10 +80,9 @@ async function writeBundle(name, input, { plugins = [], ...options } = {}) {
   })
   rmSync(folder, { recursive: true, force: true })
   const comments = { jsdoc: false, legal: true }
-  const { output } = await bundle.write({ dir: folder, chunkFileNames: '[name].js', comments, ...options })
-  for (const file of output) {
-    if (file.type === 'chunk') writeFileSync(join(folder, file.fileName), escapeBeyondLatin1(file.code))
-  }
+  // V8 keeps a module's source in memory, and uses two bytes for every character if a single one is beyond Latin-1.
+  const written = { dir: folder, chunkFileNames: '[name].js', comments, charset: 'ascii' }
+  const { output } = await bundle.write({ ...written, ...options })
   recordPackages(name, output)
   return licensesOf(output)
 }

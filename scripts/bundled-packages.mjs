@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { assertCompared } from './as-published.mjs'
 
 /** @typedef {{ name: string, version: string, license: string }} Package */
 /** @typedef {readonly { moduleIds?: readonly string[] }[]} Output the files that a bundler wrote */
@@ -35,6 +36,7 @@ export const installedPackage = (name) => packageIn(join(root, 'node_modules', n
  * @type {(output: Output) => Package[]}
  */
 export function packagesOf(output) {
+  assertCompared(modulesOf(output))
   const bundlers = ['rolldown', 'vite'].filter((name) => modulesOf(output).some((id) => id.startsWith(`\0${name}/`)))
   return [...packageFolders(output).map(packageIn), ...bundlers.map(installedPackage)]
 }

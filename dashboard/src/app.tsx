@@ -1,65 +1,24 @@
-import type { JSX } from 'preact'
 import { useEffect, useErrorBoundary } from 'preact/hooks'
 import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
 import type { NodeStatus } from '../../src/node/api/responses.js'
 import type { Genesis } from '../../src/protocol/types/index.js'
 import { useAddress } from './address.js'
 import { formatTime } from './format.js'
-import { type Live, needsSignIn, useCurrent, useLive } from './live.js'
+import type { PAGES } from './later-pages.js'
+import { type Live, needsSignIn, useCurrent, useData, useLive } from './live.js'
 import { nameOf, setNames } from './names.js'
-import { ApiPage } from './pages/api.js'
-import { ApprovalPage } from './pages/approval.js'
-import { BlockPage } from './pages/block.js'
-import { BlocksPage, OlderBlocksPage } from './pages/blocks.js'
-import { ContractsPage } from './pages/contracts.js'
-import { FuelPage } from './pages/fuel.js'
-import { GovernancePage } from './pages/governance.js'
+import { type LaterPage, pageNamed } from './page-names.js'
 import { HomePage } from './pages/home.js'
-import { InstrumentPage } from './pages/instrument.js'
-import { InstrumentsPage } from './pages/instruments.js'
-import { LogbookPage } from './pages/logbook.js'
-import { MeasuringPage } from './pages/measuring.js'
-import { NetworkPage } from './pages/network.js'
-import { OrganizationsPage } from './pages/organizations.js'
-import { PrivacyPage } from './pages/privacy.js'
-import { ProposalPage } from './pages/proposal.js'
-import { SearchPage } from './pages/search.js'
 import { SignInPage } from './pages/sign-in.js'
-import { StatePage } from './pages/state.js'
-import { TransactionPage } from './pages/transaction.js'
 import { Header } from './parts/header.js'
 import { Verdict } from './parts/verdict.js'
 import { entries, get } from './replica.js'
 import { t } from './texts.js'
 
-const isHeight = (text: string): boolean => /^\d{1,15}$/.test(text)
-
-const PAGES: Readonly<Record<string, (live: Live, argument: string, status: NodeStatus) => JSX.Element>> = {
-  home: (live, _, status) => <HomePage live={live} status={status} />,
-  network: (live) => <NetworkPage live={live} />,
-  blocks: (live, below) => (isHeight(below) ? <OlderBlocksPage below={Number(below)} /> : <BlocksPage live={live} />),
-  block: (_, height) =>
-    isHeight(height) ? <BlockPage height={height} /> : <Verdict text={t('noHeight', { height })} />,
-  transaction: (_, id) => <TransactionPage id={id} />,
-  instruments: () => <InstrumentsPage />,
-  instrument: (live, id) => <InstrumentPage id={id} live={live} />,
-  approval: (_, id) => <ApprovalPage id={id} />,
-  fuel: (_, view) => <FuelPage view={view} />,
-  measuring: () => <MeasuringPage />,
-  logbook: () => <LogbookPage />,
-  privacy: () => <PrivacyPage />,
-  governance: (live, id) => (id === '' ? <GovernancePage live={live} /> : <ProposalPage id={id} live={live} />),
-  search: (_, text) => <SearchPage text={text.trim()} />,
-  state: (_, key) => <StatePage stateKey={key} />,
-  organizations: () => <OrganizationsPage />,
-  contracts: (_, name) => <ContractsPage contract={name} />,
-  api: () => <ApiPage />,
-}
-
 export function App() {
   const live = useLive()
   const { page: asked, argument } = useAddress()
-  const page = Object.hasOwn(PAGES, asked) ? asked : 'home'
+  const page = pageNamed(asked)
   const hasNames = useNames(live.status)
   return (
     <>
@@ -96,18 +55,30 @@ function useNames(status: NodeStatus | undefined): boolean {
   return data === true || error !== undefined
 }
 
+let laterPages: typeof PAGES | undefined
+
+/** Loads the other pages once one is needed, and again when the replica returns. */
+function useLaterPages(isNeeded: boolean, isReachable: boolean) {
+  const load = async (): Promise<void> => {
+    if (isNeeded) laterPages ??= (await import('./later-pages.js')).PAGES
+  }
+  const { error } = useData(load, isNeeded, isReachable)
+  return { pages: laterPages, hasFailed: error !== undefined }
+}
+
 /** Pages whose entire content is verified in the browser. All other pages show a note that they are unproven. */
 const PROVEN = ['transaction', 'state']
 
 function Page(properties: {
   readonly live: Live
-  readonly page: string
+  readonly page: LaterPage | 'home'
   readonly argument: string
   readonly hasNames: boolean
 }) {
   const { live, page, argument, hasNames } = properties
   const { status, isReachable, answeredMs } = live
   const [error, retry] = useErrorBoundary()
+  const later = useLaterPages(page !== 'home', isReachable)
   // Other filters may work.
   useEffect(() => {
     if (error === undefined) return undefined
@@ -119,8 +90,15 @@ function Page(properties: {
   const isSignedOut = needsSignIn(status)
   if (isSignedOut && page !== 'instrument') return <SignInPage />
   if (!hasNames && isReachable) return <p class="note">{t('loading')}</p>
+  const pending = later.hasFailed ? (
+    <Verdict isGood={false} text={t('pageNotLoaded')} />
+  ) : (
+    <p class="note">{t('loading')}</p>
+  )
+  const content =
+    page === 'home' ? <HomePage live={live} status={status} /> : (later.pages?.[page](live, argument) ?? pending)
   // An instrument's page begins with its answer, which includes the notices below.
-  if (page === 'instrument') return PAGES[page]?.(live, argument, status)
+  if (page === 'instrument') return content
   return (
     <>
       {PROVEN.includes(page) ? null : (
@@ -132,7 +110,7 @@ function Page(properties: {
       {isReachable && status.stale !== undefined ? (
         <Verdict isGood={false} text={t('behind')} note={t('behindNote', { height: status.finalized })} />
       ) : null}
-      {PAGES[page]?.(live, argument, status)}
+      {content}
     </>
   )
 }

@@ -35,7 +35,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
     },
     verify: {
       description: 'verify a receipt, proof, bill, export or certificate offline',
-      load: async () => (await import('./commands/verify/index.js')).verify,
+      load: async () => (await import('./commands/verify/index.js')).verifyWith(() => import('./commands/ledger.js')),
     },
     init: {
       description: 'create the keys and files for a network',

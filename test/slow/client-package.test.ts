@@ -15,7 +15,8 @@ import { installPackage } from '../support/install-package.js'
 import { soleNode } from '../support/real-network.js'
 
 const run = promisify(execFile)
-const BROWSER_BYTES_MAX = 80 * 1024
+/** A quarter above its size, to notice an accident. */
+const BROWSER_BYTES_MAX = 200_000
 /** Measures the work of the compiler independently of the machine. */
 const INSTANTIATIONS_MAX = 20_000
 
@@ -99,14 +100,12 @@ describe('the package etalon-client', () => {
     ])
   })
 
-  it('needs none of the protobuf field types that the browser build omits', () => {
-    const generated = readFileSync('src/protocol/codec/generated/wire.js', 'utf8')
-    const used = new Set(Array.from(generated.matchAll(/(?:\breader|\bwriter|\))\.(\w+)\(/g), ([, method]) => method))
-    expect(used).toContain('uint64')
-    expect(generated).not.toMatch(/ProtocolError|base64|rawField|long(To|From)|boolFromKey/)
-    expect(
-      [...used].filter((method) => /^int64|sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? '')),
-    ).toEqual([])
+  it('has a browser build with the whole client', async () => {
+    const [browser, whole] = await Promise.all(
+      ['browser.js', 'index.js'].map((name) => import(pathToFileURL(join(built, name)).href)),
+    )
+    expect(Object.keys(browser)).toEqual(Object.keys(whole))
+    expect(browser.EtalonClient.prototype.log).toBeTypeOf('function')
   })
 
   it('has a browser build that can sign, and can verify signatures against compressed keys on every ECDSA curve', async () => {

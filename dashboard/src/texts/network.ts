@@ -309,6 +309,11 @@ export const NETWORK = {
     'Diese Seite lässt sich nicht anzeigen.',
     'Não é possível mostrar esta página.',
   ],
+  pageNotLoaded: [
+    'This page could not be loaded. Reload it once the replica responds.',
+    'Diese Seite ließ sich nicht laden. Laden Sie sie neu, sobald die Replik antwortet.',
+    'Não foi possível carregar esta página. Recarregue-a quando a réplica responder.',
+  ],
   pageFailedNote: [
     'Check the address, or choose a page from the menu.',
     'Prüfen Sie die Adresse, oder wählen Sie eine Seite im Menü.',

@@ -1,5 +1,5 @@
 /**
- * Looks for a user in a record without the formats' parsers, which would make the SDK's browser build a fifth larger.
+ * Looks for a user in a record without the formats' parsers.
  * It relies neither on the stated format nor on a valid record, because a refused call is published too. The Python client
  * has the same patterns, and both are tested on the same texts.
  */

@@ -6,6 +6,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { compiledFile } from '../../base/compiled-file.js'
 import { portablePath } from '../../platform/files.js'
 import type { Logger } from '../../protocol/ports.js'
+import { compressedFile, encodingFor } from './compressed-files.js'
 import { ProblemError } from './problems.js'
 
 /** The folder with the dashboard's built files. */
@@ -69,15 +70,19 @@ async function sendFile(path: string, request: FastifyRequest, reply: FastifyRep
   const file = await send(request.raw, path, { root, cacheControl: false })
   if (file.type === 'error')
     throw file.statusCode === 404 ? new ProblemError('api/not-found', `GET /${path}`) : file.metadata.error
-  return reply
-    .code(file.statusCode)
-    .headers({
-      ...file.headers,
-      // Only assets have content-hashed names, so only they can be cached indefinitely.
-      'cache-control': path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
-      'content-security-policy': path === 'verify.html' ? POLICY_ALONE : POLICY,
-      'x-content-type-options': 'nosniff',
-      'referrer-policy': 'no-referrer',
-    })
-    .send(file.stream)
+  reply.code(file.statusCode).headers({
+    ...file.headers,
+    // Only assets have content-hashed names, so only they can be cached indefinitely.
+    'cache-control': path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
+    'content-security-policy': path === 'verify.html' ? POLICY_ALONE : POLICY,
+    'x-content-type-options': 'nosniff',
+    'referrer-policy': 'no-referrer',
+    vary: [reply.getHeader('vary') ?? [], 'accept-encoding'].flat().join(', '),
+  })
+  // A range refers to the file as it is.
+  const encoding = file.statusCode === 200 ? encodingFor(request.headers['accept-encoding']) : undefined
+  if (encoding === undefined) return reply.send(file.stream)
+  file.stream.destroy()
+  const body = await compressedFile(join(root, path), `${file.headers.ETag}`, encoding)
+  return reply.headers({ 'content-encoding': encoding, 'content-length': body.length }).send(body)
 }

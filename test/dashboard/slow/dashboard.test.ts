@@ -23,7 +23,8 @@ const PAGES = [
   ...['home', 'network', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
   ...['fuel', 'fuel/refuels', 'measuring', 'logbook', 'privacy', 'governance', 'state/fuel%2Fanalyses%2Fnorth'],
 ]
-const BUNDLE_BYTES_MAX = 256 * 1024
+/** A quarter above their size, to notice an accident. */
+const BUNDLE_BYTES_MAX = 395_000
 const WAIT_MS = 120_000
 const NO_MATCH = 'Nothing matches this search.'
 

@@ -6,6 +6,7 @@ import { RealNetwork } from '../../support/real-network.js'
 import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
 
 const [NMI, NOTIFIED, MAKER] = [0, 1, 2]
+const FIRST_PAGE_BYTES_MAX = 240_000
 
 describe.skipIf(!isInstalled)("the dashboard's first page", () => {
   let network: RealNetwork
@@ -44,6 +45,33 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
   afterAll(async () => {
     await browser?.close()
     await network?.close()
+  })
+
+  test.each(['br', 'gzip'])('stays within its budget of bytes until it shows data, with %s', async (encoding) => {
+    const fresh = await browser.newPage()
+    let bytes = 0
+    // The test fetches for the browser, which would not let it choose the encoding.
+    await fresh.route(/^(?!.*\/v1\/events)/, async (route) => {
+      const response = await route.fetch({ headers: { ...route.request().headers(), 'accept-encoding': encoding } })
+      const { length } = await response.body()
+      bytes += Number(response.headers()['content-length'] ?? length) + JSON.stringify(response.headers()).length
+      await route.fulfill({ response })
+    })
+    await fresh.goto(network.node(0).url)
+    await fresh.getByRole('region', { name: 'Suspended instruments' }).getByText('stopped').waitFor({ timeout: 120_000 })
+    expect(bytes).toBeGreaterThan(50_000)
+    expect(bytes).toBeLessThan(FIRST_PAGE_BYTES_MAX)
+    await fresh.unrouteAll({ behavior: 'ignoreErrors' })
+    await fresh.close()
+  })
+
+  test('says so if another page cannot be loaded, and keeps working', async () => {
+    await page.route('**/assets/later-pages-*', (route) => route.abort())
+    await open('network')
+    await page.getByText('This page could not be loaded.').waitFor()
+    await page.unrouteAll()
+    await page.goto(`${network.node(0).url}/#/home`)
+    await expect.poll(() => itemsOf('Suspended instruments').allTextContents(), { timeout: 120_000 }).toEqual(['stopped'])
   })
 
   test('lists only what needs attention, and links each item to its page', async () => {

@@ -3,11 +3,23 @@ import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
 import type { Check } from '../../check.js'
 import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../../output.js'
+import type { printLedger } from '../ledger.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
 import { declared, type VerifyOptions } from './options.js'
 
-/** Detects a file's kind, and verifies it offline. */
-export const verify = declared.action(async (path, further, options) => {
+/** Loads the verifier of data folders, which needs LevelDB, and so is not part of `etalon-verify`. */
+type LoadLedgerVerifier = () => Promise<{ readonly printLedger: typeof printLedger }>
+
+/** Returns the command that detects a file's kind, and verifies it offline. */
+export const verifyWith = (loadLedgerVerifier: LoadLedgerVerifier) =>
+  declared.action((path, further, options) => verify(path, further, options, loadLedgerVerifier))
+
+async function verify(
+  path: string,
+  further: readonly string[],
+  options: VerifyOptions,
+  loadLedgerVerifier: LoadLedgerVerifier,
+): Promise<void> {
   try {
     if (options.language !== undefined && options.page === undefined)
       throw usage('--language needs --page', 'Add that option, or omit this one.')
@@ -16,7 +28,7 @@ export const verify = declared.action(async (path, further, options) => {
     const stamps = checkFlags(path, evidence.kind, options)
       ? new (await import('./age.js')).AgeCheck(options)
       : undefined
-    const failed = await print(evidence, path, options, stamps).catch((error: unknown) => {
+    const failed = await print(evidence, path, options, loadLedgerVerifier, stamps).catch((error: unknown) => {
       if (error instanceof CheckFailed) return error
       throw error
     })
@@ -31,7 +43,7 @@ export const verify = declared.action(async (path, further, options) => {
     if (options.json === true) printJson({ valid: false, error: errorDocument(error) })
     throw new CheckFailed()
   }
-})
+}
 
 const ALL_KINDS = {
   ...KINDS,
@@ -81,7 +93,13 @@ async function printSeveral(
  * Verifies a file and prints the verdict. Each verifier is imported lazily, because loading takes longer than most
  * verifications.
  */
-async function print(evidence: Evidence, path: string, options: VerifyOptions, check?: Check): Promise<void> {
+async function print(
+  evidence: Evidence,
+  path: string,
+  options: VerifyOptions,
+  loadLedgerVerifier: LoadLedgerVerifier,
+  check?: Check,
+): Promise<void> {
   switch (evidence.kind) {
     case 'certificate':
       return (await import('./certificate.js')).printCertificate(evidence, options)
@@ -92,7 +110,7 @@ async function print(evidence: Evidence, path: string, options: VerifyOptions, c
     case 'series':
       return await (await import('./series.js')).printSeries(fileText(evidence.bytes), options, check)
     case 'ledger': {
-      const { printLedger } = await import('../ledger.js')
+      const { printLedger } = await loadLedgerVerifier()
       return await printLedger({ ...options, data: evidence.data }, (valid) => ({ kind: evidence.kind, valid }))
     }
     default:

@@ -1,1 +1,0 @@
-export function escapeBeyondLatin1(code: string): string
