@@ -7,7 +7,6 @@ interface Modules {
   'apps/benchmark/ordering-contract': typeof import('../../src/apps/benchmark/ordering-contract.js')
   'base/crypto/native': typeof import('../../src/base/crypto/native.js')
   'cli/v8-flags': Partial<typeof import('../../src/cli/v8-flags.js')>
-  'cli/young-generation': { limitYoungGeneration(): void }
   'consensus/index': typeof import('../../src/consensus/index.js')
   'contracts/index': typeof import('../../src/contracts/index.js')
   'ledger/index': typeof import('../../src/ledger/index.js')

@@ -1,7 +1,6 @@
 // The process of one build. It records or replays a stream, and loads only what that needs.
 import { once } from 'node:events'
 import { setFlagsFromString } from 'node:v8'
-import { hasModule, moduleOf } from './build.js'
 import type { StreamOrder } from './record.js'
 import type { ReplayOrder } from './replay.js'
 
@@ -18,9 +17,6 @@ async function meet(): Promise<void> {
 const job = JSON.parse(process.argv[2] ?? '') as Job
 // Set at run time, as `etalon start` does.
 for (const flag of process.argv.slice(3)) setFlagsFromString(flag)
-// Releases up to 0.9.0 also limit the young generation.
-if (hasModule(job.root, 'cli/young-generation'))
-  (await moduleOf(job.root, 'cli/young-generation')).limitYoungGeneration()
 if ('record' in job) {
   const { record } = await import('./record.js')
   await record(job.root, job.stream, job.record)

@@ -126,8 +126,7 @@ def facts(subject, module, node, hidden=()):
         yield subject, ["class"]
         for key, annotation in zip(node.args[1].keys, node.args[1].values, strict=True):
             is_marked = ast.unparse(annotation).startswith("NotRequired[")
-            # The only keyword is `total=False`, which 0.9.0 uses.
-            required = [] if is_marked or node.keywords else ["required"]
+            required = [] if is_marked else ["required"]
             accepts = typed("accepts", module, annotation.slice if is_marked else annotation)
             yield f"{subject} .{key.value}", required + accepts
     else:

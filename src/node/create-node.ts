@@ -6,7 +6,6 @@ import type { ReplicaInfo } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import type { Attester } from './api/attester.js'
 import { createApi, ServiceReplies } from './api/index.js'
-import { UNSET_READS } from './api/readers.js'
 import { unknownPeersText } from './checkup/unknown-peers.js'
 import type { NodeConfig } from './config/config.js'
 import { attestationOptions } from './config/config-defaults.js'
@@ -109,7 +108,6 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     },
   )
   run.serves(api.url)
-  if (config.api.reads === undefined) options.logger.warn({}, UNSET_READS)
   live.onReload(() => forwarder.use(live.forwardTo))
   forwarder.watch(() => replica.isObserver())
   // Only close once. By the time of a second call, another node may be using the data folder.

@@ -83,13 +83,12 @@ export class History {
     this.seed = seed
     this.#plan = plan
     this.#random = new Random(seed)
-    const { n, link, rounds: _, twins = [], adversaries = [], observers = 0, outdated, ...rest } = plan
+    const { n, link, rounds: _, twins = [], adversaries = [], observers = 0, ...rest } = plan
     const organizations = rest.organizations ?? n
     const governance = observers > 0 ? '2.5.0' : '2.4.0'
     const contracts = observers > 0 || plan.deploysCode === true ? { contracts: { governance } } : {}
     this.world = new World({ ...rest, ...contracts, n, organizations, random: this.#random, link })
     for (const id of twins) this.world.addTwin(id)
-    if (outdated !== undefined) this.world.machine(outdated.target).outdatedUntilMs = outdated.untilMs
     addObservers(this.world, observers)
     this.#safety = new SafetyCheck(this.world)
     const { agreement } = this.#safety

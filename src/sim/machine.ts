@@ -67,8 +67,6 @@ export interface Machine {
   recovering: boolean
   /** Set if its ledger has blocks that a recovery abandoned, in which case it must halt. */
   leftBehind: boolean
-  /** A process that starts before this time behaves like release 0.9.0 (faults/outdated.ts). */
-  outdatedUntilMs: number
   /** Set if it has been switched off permanently. */
   gone: boolean
   /** The error code with which it halted since its last start, if any. A halt on a full disk is not recorded. */
@@ -112,7 +110,6 @@ export function newMachine(
     adversary: undefined,
     recovering: false,
     leftBehind: false,
-    outdatedUntilMs: 0,
     gone: false,
     halt: undefined,
   }

@@ -3,7 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import type { Random } from '../base/random.js'
 import type { CoreTimings } from '../consensus/index.js'
 import { networkIdOf } from '../protocol/codec/genesis.js'
-import type { LogFields, NewBlock, Transport } from '../protocol/ports.js'
+import type { LogFields, NewBlock } from '../protocol/ports.js'
 import {
   type Digest,
   difference,
@@ -24,7 +24,6 @@ import { Promises, viewProblem } from './checks/promises.js'
 import type { Violation, ViolationKind } from './checks/violation.js'
 import { Conformance } from './conformance/conformance.js'
 import { isVote, oldDiskOf } from './faults/old-disks.js'
-import { outdated } from './faults/outdated.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
 import { type Backup, isByzantine, type Machine, mayHalt, mayVote, missingKey, newMachine } from './machine.js'
 import { type Address, type LinkQuality, SimNetwork } from './network.js'
@@ -214,7 +213,7 @@ export class World {
     machine.starts += 1
     const start = machine.starts
     if (!votesLost) machine.startsOnDisk = start
-    const transport = this.#transportOf(machine, process)
+    const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
     const running = await boot(this.#boot, {
       machine,
       process,
@@ -238,16 +237,6 @@ export class World {
     // Once the replica has started, its log records any loss of votes, so the start counter on the disk can now be
     // updated.
     machine.startsOnDisk = start
-  }
-
-  #transportOf(machine: Machine, process: SimProcess): Transport {
-    const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
-    if (this.scheduler.nowMs >= machine.outdatedUntilMs) return transport
-    this.count('outdated-starts')
-    return outdated(transport, this.crypto.suite.sha256, (from, kind) => {
-      if (isByzantine(machine) || this.machines.some((sender) => sender.id === from && isByzantine(sender))) return
-      this.violate('unreadable', machine.address, `replica ${from} sent it a ${kind} frame`)
-    })
   }
 
   #onWritten(machine: Machine, { sealed, transactions }: NewBlock): void {

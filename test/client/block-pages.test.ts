@@ -23,8 +23,6 @@ const paging =
     return new Response(JSON.stringify({ ...blockAt(height), following }) + padding)
   }
 const correct = paging()
-/** Release 0.9.0 ignores `following`. */
-const older: Replica = (url) => recordedAnswer(url, 1, TIP)
 
 /** Reads up to the tip. Returns the heights or the code of an error, and the pages that each replica was asked for. */
 async function read(replicas: readonly Replica[], options: BlocksOptions = { to: TIP }, nowMs = Date.now()) {
@@ -73,7 +71,6 @@ describe('pages of blocks', () => {
     ['sends no list', paging(() => null)],
     ['cuts off a page', paging((it) => it.slice(0, 2))],
     ['cuts off a page and pads it', paging(() => [], ' '.repeat(PAGE_LENGTH_MAX))],
-    ['knows no pages', older],
   ])('come from another replica once the first %s', async (_, faulty) => {
     const { found, pages } = await read([faulty, correct])
     expect(found).toEqual(ALL)
@@ -98,8 +95,8 @@ describe('pages of blocks', () => {
     expect(openMax).toBeLessThanOrEqual(2 * 3 + 1)
   })
 
-  it('give way to concurrent requests for single blocks if no replica knows them', async () => {
-    expect(await read([older])).toEqual({ found: ALL, pages: [TIP], openMax: 8 })
+  it('give way to concurrent requests for single blocks if the only replica sends one at a time', async () => {
+    expect(await read([paging(() => [])])).toEqual({ found: ALL, pages: [TIP], openMax: 8 })
   })
 
   it.each([{ to: TIP }, {}])('shrink if the line cannot carry them: %j', async (options) => {

@@ -169,26 +169,26 @@ describe('a lying replica', () => {
 })
 
 describe('a replica that lacks something', () => {
-  function older() {
+  function blocking() {
     const asked = { pages: 0, receipts: 0 }
     const serve: Address = (at, init) => {
       if (at.pathname.startsWith('/v1/transactions/')) asked.receipts += 1
       if (!isPage(at)) return replica(at, init)
       asked.pages += 1
-      return problem('api/not-found', 404)
+      return new Response('Not Found', { status: 404 })
     }
     return { serve, asked }
   }
 
   it('serves single receipts if it lacks the route, and is asked for a page only once', async () => {
-    const { serve, asked } = older()
+    const { serve, asked } = blocking()
     const client = clientOf(network, [serve])
     for (const _ of [1, 2]) expect(await counters(client, {}, 3)).toEqual(down(COUNT, COUNT - 2))
     expect(asked).toEqual({ pages: 1, receipts: 6 })
   })
 
   it('leaves the pages to a replica that has the route, unless that one lies', async () => {
-    const { serve, asked } = older()
+    const { serve, asked } = blocking()
     expect(await counters(clientOf(network, [serve, replica]))).toHaveLength(COUNT)
     expect(asked).toEqual({ pages: 1, receipts: 0 })
     const liar = serving(() => [])

@@ -1,10 +1,10 @@
-import { execFile, spawn } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { freeContents, isLedgerOpen, verifyLedger } from '../../src/ledger/index.js'
 import { LOCK_FILE, lockStore } from '../../src/ledger/level/store-lock.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -53,22 +53,6 @@ it('an open ledger refuses this thread, another path to it, a worker and another
   await ledger.close()
   expect(isLedgerOpen(path)).toBe(false)
 })
-
-it.each(['', 'contents'])(
-  'a ledger whose database "%s" an earlier release has open is left alone',
-  async (database) => {
-    const path = at(`earlier-${database}`)
-    await (await openWith({ path })).close()
-    rmSync(join(path, LOCK_FILE))
-    const script = `${rawAttempt(join(path, database))}.then(() => { console.log(); process.stdin.resume() })`
-    const holder = spawn(process.execPath, ['-e', script])
-    onTestFinished(() => void holder.kill())
-    await once(holder.stdout, 'data')
-    const before = filesBelow(path)
-    await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/locked' })
-    expect(filesBelow(path)).toEqual(before)
-  },
-)
 
 it('a lock writes nothing, so that it works on a full disk', () => {
   const lock = lockStore(at('full'))

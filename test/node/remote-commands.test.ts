@@ -152,14 +152,14 @@ describe('invoke', () => {
     expect(witness?.count('failover')).toBe(1)
   })
 
-  it('asks again while services are behind, and lets no older release outvote them', async () => {
+  it('asks again while services are behind, and lets no replicas without the service outvote them', async () => {
     for (const id of [2, 3]) serve(id)
     const asked = new Set<string>()
     const { log, posted } = connect({
       fetch: async (url, init) => {
         if (!isReplyRequest(url)) return fetch(url, init)
         const { origin } = new URL(String(url))
-        if ([node(0).url, node(1).url].includes(origin)) return problem(404, 'api/not-found')
+        if ([node(0).url, node(1).url].includes(origin)) return problem(404, 'reply/no-service')
         if (asked.has(origin)) return fetch(url, init)
         asked.add(origin)
         return problem(503, 'reply/pending')
@@ -169,7 +169,7 @@ describe('invoke', () => {
     expect(posted).toHaveLength(1)
   })
 
-  it('says that the command was ordered if replies are not bytes, services halt, or releases are old', async () => {
+  it('says that the command was ordered if replies are not bytes, or services halt', async () => {
     const fragile = ({ bytes }: LogCommand) => {
       if (textOf(bytes) === 'poison') throw new Error('cannot apply')
       return 'text'
@@ -179,10 +179,6 @@ describe('invoke', () => {
     expect((await noReply(log.invoke(bytesOf('plain')))).message).toContain('the reply is not a `Uint8Array`')
     expect((await noReply(log.invoke(bytesOf('poison')))).reportedCodes).toEqual(['reply/no-service'])
     expect(posted).toHaveLength(2)
-    const old = connect({
-      fetch: async (url, init) => (isReplyRequest(url) ? problem(404, 'api/not-found') : fetch(url, init)),
-    })
-    expect((await noReply(old.log.invoke(bytesOf('old')))).message).toContain('its release serves no replies')
   })
 
   it('keeps the receipt if it is cancelled while it waits for the reply', async () => {

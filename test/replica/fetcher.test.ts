@@ -225,7 +225,7 @@ describe.each(['backfill', 'repair'] as const)('%s', (purpose) => {
   )
 })
 
-it('marks requests with the heights that 0.9.0 peers expect', () => {
+it('marks requests with the heights that peers expect', () => {
   const frames = [manifestFrame(), FRAMES.repair, FRAMES.snapshot, FRAMES.backfill]
   expect(frames.map(({ request }) => 'height' in request && request.height)).toEqual([0, 0, 30, 2 ** 52 + 1])
   expect(frames.map(purposeOf)).toEqual(['snapshot', 'repair', 'snapshot', 'backfill'])

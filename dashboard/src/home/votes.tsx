@@ -6,7 +6,7 @@ import { t } from '../texts.js'
 import type { Found } from './topic.js'
 
 /** The proposals on which this replica's organization has not voted: what each changes, and how to vote. */
-export const awaitedVotes = ({ awaitingVote = [] }: NodeStatus): Found => ({
+export const awaitedVotes = ({ awaitingVote }: NodeStatus): Found => ({
   items: awaitingVote.map(({ proposal, expiresMs }) => ({
     href: proposalAddress(proposal),
     label: `${t('proposal')} ${proposal}`,

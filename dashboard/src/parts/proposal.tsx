@@ -136,7 +136,7 @@ export function OpenProposals(properties: {
 export function YourVote({ id, status }: { readonly id: number; readonly status: NodeStatus | undefined }) {
   return (
     <>
-      {status?.awaitingVote?.some(({ proposal }) => proposal === id) ? (
+      {status?.awaitingVote.some(({ proposal }) => proposal === id) ? (
         <p class="wraps">
           <Mark>{t('proposalAwaits', { organization: nameOf(status.organization) })}</Mark>
         </p>

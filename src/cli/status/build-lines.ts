@@ -2,7 +2,7 @@ import type { NodeStatus } from '../../node/api/responses.js'
 import { buildText } from '../../platform/build-identity.js'
 import { escaped } from '../table.js'
 
-/** Returns a line for each build that replicas report. Releases before 0.9.0 report none. */
+/** Returns a line for each build that replicas report. */
 export function buildLines(states: readonly NodeStatus[]): readonly string[] {
   const replicas = new Map<string, number[]>()
   for (const { build, replica } of states) {

@@ -10,7 +10,7 @@ export function uplinkSentences(states: readonly NodeStatus[]): readonly string[
   const sentences = states.flatMap(({ organization, replica, uplink }) => {
     if (uplink?.limited !== true) return []
     const mbit = (uplink.bytesPerS / 125_000).toFixed(1)
-    const how = uplink.mode === undefined ? '' : MODES[uplink.mode]
+    const how = MODES[uplink.mode]
     const facts = `it sends transactions${how} at ${mbit} Mbit/s, with ${sizeText(uplink.queuedBytes)} waiting`
     return `Replica ${replica} of ${organization} is limited by its uplink: ${facts}.`
   })

@@ -88,14 +88,14 @@ export interface ReportedStatus extends Record<string, unknown> {
     /** A warning for each organization that has used most or all of its budget. */
     warnings: Record<string, string>
   }
-  /** The open proposals on which this replica's organization may vote and has not, soonest expiry first. Absent before 0.9.0. */
-  awaitingVote?: {
+  /** The open proposals on which this replica's organization may vote and has not, soonest expiry first. */
+  awaitingVote: {
     /** Number of the proposal. */
     proposal: number
     /** The last block time at which a vote is accepted. */
     expiresMs: number
   }[]
-  /** The build that the replica was started from. Absent before 0.9.0, and if another program has bundled etalon. */
+  /** The build that the replica was started from. Absent if another program has bundled etalon. */
   build?: {
     /** SHA-256 of the list of program files and their hashes, in hex. */
     hash: string
@@ -178,8 +178,8 @@ export interface ReportedStatus extends Record<string, unknown> {
     windowBytes: number
     /** How long recent batches queued on their way to a quorum. */
     queueingDelayMs: number
-    /** How the batches travel. Absent up to release 0.9.0. */
-    mode?: string
+    /** How the batches travel. */
+    mode: string
   }
   /** Median and 99th percentile latency of recent receipts, in ms. Absent if there were none in the last minute. */
   latencyMs?: {
@@ -357,7 +357,7 @@ export interface ReportedStatus extends Record<string, unknown> {
   replica: number
   /** Id of the organization that runs the replica. */
   organization: string
-  /** The replicated services on this replica. Absent if it has none, and up to release 0.9.0. */
+  /** The replicated services on this replica. Absent if it has none. */
   services?: {
     /** The name of its log. */
     log: string
@@ -381,7 +381,7 @@ export interface ReportedStatus extends Record<string, unknown> {
       missed: boolean
     }
   }[]
-  /** The logs with checkpoints. Absent if there are none, and up to release 0.9.0. */
+  /** The logs with checkpoints. Absent if there are none. */
   checkpoints?: {
     /** The name of the log. */
     log: string

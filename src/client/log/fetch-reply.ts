@@ -84,7 +84,7 @@ async function askVoters(
   failures.clear()
   const judge = (attempt: FailedAttempt): FailedAttempt => {
     failures.set(attempt.url, attempt.error)
-    // Replicas without the reply, such as those of an older release, must not outvote f + 1 that have it.
+    // Replicas without the reply must not outvote f + 1 that have it.
     return { ...attempt, elsewhere: attempt.error.code !== 'reply/unusable' }
   }
   const { value } = await queries.read(
@@ -108,10 +108,9 @@ function decrypted(
 }
 
 function noReply({ receipt }: OrderedCommand, reason: string, failures: Failures, cause: unknown): NoReplyError {
-  const reports = [...failures].map(([url, { code, message }]) => {
-    const text = code === 'api/not-found' ? 'its release serves no replies' : message
-    return `${shownAddress(url)}: ${text.slice(0, REASON_LENGTH_MAX)}`
-  })
+  const reports = [...failures].map(
+    ([url, { message }]) => `${shownAddress(url)}: ${message.slice(0, REASON_LENGTH_MAX)}`,
+  )
   const codes = [...new Set([...failures.values()].map(({ code }) => code))].sort()
   return new NoReplyError(receipt, reports.length === 0 ? reason : `${reason} (${reports.join('; ')})`, codes, cause)
 }

@@ -44,12 +44,12 @@ export class BlockPager {
         this.size = this.#sizeMax = Math.ceil(count / 4)
       return answer
     }
-    const { url, blocks, hasPages } = answer.value
+    const { url, blocks } = answer.value
     const next = height + blocks.length
     // Measure the verified blocks, because a replica could pad its answer.
     const fullness = JSON.stringify(blocks).length / PAGE_LENGTH_MAX
     const isShort = blocks.length < count && fullness < 1
-    const isCut = !hasPages || (isShort && next <= final)
+    const isCut = isShort && next <= final
     if (isCut) demote(url)
     if (this.#short?.next === height && Date.parse(blocks[0]?.time ?? '') < this.#short.askedMs - SPREAD_MS)
       demote(this.#short.url)

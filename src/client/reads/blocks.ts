@@ -52,18 +52,18 @@ export class Blocks {
     return this.#requests.ask(pathOf(height), {}, this.#reader(height))
   }
 
-  /** Returns 1 to `count` consecutive blocks from any replica. One without `hasPages` serves only single blocks. */
+  /** Returns 1 to `count` consecutive blocks from any replica. */
   page(
     height: Height,
     count: number,
     question: Question,
-  ): Promise<BlockAnswer<{ url: string; blocks: readonly ProvenBlockDocument[]; hasPages: boolean }>> {
+  ): Promise<BlockAnswer<{ url: string; blocks: readonly ProvenBlockDocument[] }>> {
     return this.#requests.askAll(`${pathOf(height)}&following=${count - 1}`, question, (text, url) => {
-      const { following, ...first } = readJson(text) as Partial<BlockPage>
-      if (following !== undefined && !(Array.isArray(following) && following.length < count))
+      const { following = [], ...first } = readJson(text) as Partial<BlockPage>
+      if (!(Array.isArray(following) && following.length < count))
         throw unproven(`${url} returned no page of at most ${count} blocks`)
       const read = (block: unknown, i: number) => readBlockAnswer(this.#light, this.#sha256, height + i, block)
-      return { url, blocks: [first, ...(following ?? [])].map(read), hasPages: following !== undefined }
+      return { url, blocks: [first, ...following].map(read) }
     })
   }
 

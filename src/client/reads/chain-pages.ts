@@ -6,7 +6,7 @@ import type { FailedAttempt } from '../transport/attempts.js'
 import { waitToRetry } from '../transport/busy-retry.js'
 import { UnknownView, unproven } from './state-answer.js'
 
-/** How long a replica that lacks the route is not asked for pages again, in ms. It may be upgraded meanwhile. */
+/** How long an address whose proxy blocks the route is not asked for pages again, in ms. */
 const LACKING_MS = 600_000
 
 /** For each client, the monotonic time until which an address is taken to lack the route. */
@@ -26,12 +26,12 @@ export async function fetchPage<Page extends { readonly isWhole: boolean }>(
   endMs = parts.requests.clock.monotonicMs() + parts.requests.timeoutMs,
 ): Promise<Page | undefined> {
   const { requests } = parts
-  const old = lacking.get(parts) ?? new Map<string, number>()
-  lacking.set(parts, old)
-  const isOld = (url: string): boolean => requests.clock.monotonicMs() < (old.get(url) ?? -Infinity)
+  const blocked = lacking.get(parts) ?? new Map<string, number>()
+  lacking.set(parts, blocked)
+  const isBlocked = (url: string): boolean => requests.clock.monotonicMs() < (blocked.get(url) ?? -Infinity)
   const attempts: FailedAttempt[] = []
   for (const url of await requests.ordered()) {
-    if (isOld(url)) continue
+    if (isBlocked(url)) continue
     const answer = await requests.askOne(url, path, {}, (text) => {
       const page = follow(readPage(parts, text))
       if (!page.isWhole && text.length < CHAIN_PAGE_BYTES_MAX) requests.avoid(url)
@@ -42,11 +42,11 @@ export async function fetchPage<Page extends { readonly isWhole: boolean }>(
       return answer.value
     }
     // A proxy that lets only known paths through does not answer with a problem document.
-    const isLacking = !answer.elsewhere && /^(api\/not-found|client\/unexpected-answer)$/.test(answer.error.code)
-    if (isLacking) old.set(url, requests.clock.monotonicMs() + LACKING_MS)
+    const isLacking = !answer.elsewhere && answer.error.code === 'client/unexpected-answer'
+    if (isLacking) blocked.set(url, requests.clock.monotonicMs() + LACKING_MS)
     else attempts.push(answer)
   }
-  if (requests.urls.some(isOld)) return undefined
+  if (requests.urls.some(isBlocked)) return undefined
   const pauseMs = Math.min(...attempts.map(({ retryAfterMs = Infinity }) => retryAfterMs))
   if (await waitToRetry(pauseMs, { clock: requests.clock, endMs })) return fetchPage(parts, path, follow, endMs)
   throw requests.errorOf(attempts)

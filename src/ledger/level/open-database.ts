@@ -1,6 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
 import { corrupt } from '../corrupt.js'
-import { CONTENTS_FOLDER } from '../tables/table-list.js'
 import type { Database } from './database.js'
 import { type OpenOptions, openLevel } from './open-level.js'
 import { isStoreError } from './store-error.js'
@@ -23,12 +22,12 @@ export function openDatabase(path: string, name: string, options: OpenOptions<Bu
  * @throws EtalonError `ledger/locked` or `ledger/unavailable`
  */
 export const lockLedger = (path: string, name = path): Promise<StoreLock> =>
-  orUnavailable(name, async () => lockStore(path, [CONTENTS_FOLDER]))
+  orUnavailable(name, async () => lockStore(path))
 
 /** Returns whether a ledger is open, in this or another process. The check changes nothing. */
 export function isLedgerOpen(path: string): boolean {
   try {
-    refuseLocked(path, [CONTENTS_FOLDER])
+    refuseLocked(path)
     return false
   } catch (error) {
     if (isStoreError(error, 'locked')) return true

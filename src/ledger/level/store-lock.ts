@@ -27,11 +27,10 @@ const held = new Set<DatabaseSync>()
 
 /**
  * Locks a folder, and creates it if it is missing. A refusal changes nothing.
- * @param subfolders further databases that the lock covers
  * @throws StoreError `locked`, or an error of the file system
  */
-export function lockStore(folder: string, subfolders: readonly string[] = []): StoreLock {
-  refuseLocked(folder, subfolders)
+export function lockStore(folder: string): StoreLock {
+  refuseLocked(folder)
   mkdirSync(folder, { recursive: true })
   const file = join(folder, LOCK_FILE)
   const database = openFile(file, false, WAIT_MS)
@@ -56,11 +55,8 @@ export function lockStore(folder: string, subfolders: readonly string[] = []): S
  * Throws if a store is in use. It needs only read access, and changes nothing.
  * @throws StoreError `locked`
  */
-export function refuseLocked(folder: string, subfolders: readonly string[] = []): void {
-  // Releases up to 0.9.0 hold only LevelDB's locks. These come last, because testing one that this process holds would
-  // release it.
-  const levelLocks = ['', ...subfolders].map((subfolder) => join(folder, subfolder, LEVEL_LOCK_FILE))
-  if ([join(folder, LOCK_FILE), ...levelLocks].some((file) => isLocked(file, WAIT_MS))) throw lockedError(folder)
+export function refuseLocked(folder: string): void {
+  if (isLocked(join(folder, LOCK_FILE), WAIT_MS)) throw lockedError(folder)
 }
 
 function isLocked(file: string, waitMs: number): boolean {

@@ -13,10 +13,6 @@ import { ProblemError } from './problems.js'
  */
 export const SIGNED_READ_MS_MAX = 120_000
 
-/** The upgrade step for a config without `api.reads`, which was open up to release 0.9.0. */
-export const UNSET_READS =
-  'api.reads is not set, which now means "members": give readers a key or token, or set it to "open" in the config'
-
 /**
  * Identifies a reader by its bearer token, or by its signature of the request.
  * @param paths the request paths over which a signature is accepted
@@ -68,8 +64,7 @@ function organizationOf(modules: RouteModules, authorization: string): string {
     if (/^Bearer /i.test(authorization) && clientOf(modules, authorization).client !== undefined) {
       return context.organization
     }
-    const need = 'this read needs a bearer token or the signature of a member'
-    throw refusal(modules.reads === undefined ? `${need}; ${UNSET_READS}` : need)
+    throw refusal('this read needs a bearer token or the signature of a member')
   }
   const key = keyRecord(modules, read.publicKey)
   if (key === undefined || key.keyType !== read.keyType) throw refusal('the key does not belong to a member')

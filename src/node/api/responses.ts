@@ -49,11 +49,10 @@ export interface NodeStatus
   /** Daily budget usage. Absent if the network has no budget. */
   readonly budget?: status.BudgetStatus
   /**
-   * The open proposals on which this replica's organization may vote and has not, soonest expiry first. Absent before
-   * 0.9.0.
+   * The open proposals on which this replica's organization may vote and has not, soonest expiry first.
    */
-  readonly awaitingVote?: readonly status.AwaitedVote[]
-  /** The build that the replica was started from. Absent before 0.9.0, and if another program has bundled etalon. */
+  readonly awaitingVote: readonly status.AwaitedVote[]
+  /** The build that the replica was started from. Absent if another program has bundled etalon. */
   readonly build?: BuildIdentity
 }
 

@@ -39,8 +39,8 @@ export interface LogCheckpoints {
 
 /** The part of a node's status that describes logs. */
 export interface LogsStatus {
-  /** The replicated services on this replica. Absent if it has none, and up to release 0.9.0. */
+  /** The replicated services on this replica. Absent if it has none. */
   readonly services?: readonly ServiceStatus[]
-  /** The logs with checkpoints. Absent if there are none, and up to release 0.9.0. */
+  /** The logs with checkpoints. Absent if there are none. */
   readonly checkpoints?: readonly LogCheckpoints[]
 }

@@ -15,7 +15,7 @@ export const PAGE_LENGTH_MAX = 524_288
 export interface BlockPage extends ProvenBlockDocument {
   /**
    * The next blocks, without gaps. There may be fewer than requested, so a short page does not show where the ledger
-   * ends. Replicas of release 0.9.0 omit this field.
+   * ends.
    */
   readonly following?: readonly ProvenBlockDocument[]
 }

@@ -1,4 +1,4 @@
-/** The frames that carry the chunks of a replicated service's checkpoint. Releases up to 0.9.0 drop them. */
+/** The frames that carry the chunks of a replicated service's checkpoint. */
 import { type Digest, LIMITS } from '../types/index.js'
 import { digestBytes, isCount, toDigest } from './statements.js'
 import type { wire } from './wire.js'

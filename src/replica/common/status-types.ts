@@ -203,8 +203,8 @@ export interface UplinkStatus {
   readonly windowBytes: number
   /** How long recent batches queued on their way to a quorum. */
   readonly queueingDelayMs: number
-  /** How the batches travel. Absent up to release 0.9.0. */
-  readonly mode?: SendingMode
+  /** How the batches travel. */
+  readonly mode: SendingMode
 }
 
 /**

@@ -98,11 +98,11 @@ export class PeerRequests {
     return bytes.length
   }
 
-  /** Compresses a reply if the line is the limit, and the peer has announced that it can inflate it (rule L9). */
+  /** Compresses a reply if the line is the limit (rule L9). */
   #pack(peer: ReplicaId, reply: Uint8Array): Uint8Array {
-    const { clock, counters, ordering, pacer, peering } = this.#modules
+    const { counters, ordering, pacer } = this.#modules
     const isSlow = pacer.isSlow(peer) || ordering.uplink.mode !== 'whole'
-    if (!isSlow || peering.peers.recent(peer, clock.monotonicMs())?.unpacks !== true) return reply
+    if (!isSlow) return reply
     const packed = this.#deflaterOf(peer).pack(reply)
     counters.add('bytes.saved', reply.length - packed.length)
     return packed

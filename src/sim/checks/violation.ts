@@ -42,8 +42,6 @@ export type ViolationKind =
   | 'bound'
   /** A replica reported misbehaviour, lost blocks or lost votes, or punished a peer, and no fault explains that. */
   | 'accused'
-  /** A correct replica sent a peer a kind of frame that the peer's release cannot read. */
-  | 'unreadable'
   /** A correct replica contradicted its earlier messages. */
   | 'broken-promise'
   /** A correct replica took a step that the specification in spec/ forbids. */

@@ -544,13 +544,4 @@ export const SIMULATED: readonly Mutant[] = [
     replace: '!isPieceAt($$$ARGUMENTS) && !peering.budgets.ban(author)',
     plans: { strategy: 'false-pieces' },
   },
-  {
-    name: 'everybody-unpacks',
-    rule: 'L11',
-    about: 'Compressed batches also go to a member that has not announced that it can read them.',
-    in: 'BatchSender.unpacks',
-    replace: 'return true',
-    plans: { strategy: 'mute-forwarder' },
-    firstSeed: 2,
-  },
 ]

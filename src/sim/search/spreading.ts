@@ -6,9 +6,6 @@ import type { Fault, Round } from '../faults/fault.js'
 /** Share of the histories with limited links in which one member uploads, and of those in which a liar takes part. */
 const UPLOADS_CHANCE = 0.6
 const LIAR_CHANCE = 0.6
-/** Share of those histories with a member that runs release 0.9.0, and the time until which it may, in ms. */
-const OUTDATED_CHANCE = 0.25
-const OUTDATED_MS_MAX = 300_000
 /** Uploads take much CPU time, so only the first rounds have one. An ambush needs its round to itself. */
 const UPLOAD_ROUNDS = 4
 /** Possible speeds of the author's uplink, in Mbit/s. Most of its peers are faster. */
@@ -37,7 +34,7 @@ export const drawsUploads = ({ n, lines, adversaries }: History, random: Random)
 export const drawLiar = (random: Random): Strategy | undefined =>
   random.chance(LIAR_CHANCE) ? random.pick(SPREADING_STRATEGIES) : undefined
 
-/** Makes one member at a time fill its uplink, sometimes in a network that is only partly upgraded. */
+/** Makes one member at a time fill its uplink. */
 export function withUploads<Plan extends History>(plan: Plan, random: Random): Plan {
   const first = random.below(plan.n)
   // After a failure, an author does not spread for a minute. So the members take turns.
@@ -46,12 +43,7 @@ export function withUploads<Plan extends History>(plan: Plan, random: Random): P
       ? withUpload(round, (first + i) % plan.n, random)
       : round,
   )
-  if (!random.chance(OUTDATED_CHANCE)) return { ...plan, rounds }
-  const outdated = {
-    target: (first + 1 + random.below(plan.n - 1)) % plan.n,
-    untilMs: 1 + random.below(OUTDATED_MS_MAX),
-  }
-  return { ...plan, rounds, outdated }
+  return { ...plan, rounds }
 }
 
 function withUpload({ faults, lastsMs, ...round }: Round, author: number, random: Random): Round {

@@ -3,7 +3,6 @@ import { Payloads } from '../../../src/base/payloads.js'
 import { Random } from '../../../src/base/random.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { PeerBudgets } from '../../../src/replica/peering/peer-budgets.js'
-import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
 import { createWorld } from '../../../src/sim/wide-area/experiment.js'
 import { Load } from '../../../src/sim/wide-area/load.js'
 import { settingsOf } from '../../../src/sim/wide-area/settings.js'
@@ -59,23 +58,17 @@ describe('L11: an author that spreads', () => {
 
 describe('L9: a download', () => {
   it.each([
-    ['is compressed on a slow line', 5, true, true],
-    ['is not compressed on a fast line', 1_000, true, false],
-    ['is not compressed for a peer that does not announce it', 5, false, false],
-  ])('%s', async (_, slowDownlinkMbit, unpacks, isCompressed) => {
+    ['is compressed on a slow line', 5, true],
+    ['is not compressed on a fast line', 1_000, false],
+  ])('%s', async (_, slowDownlinkMbit, isCompressed) => {
     const lines = { uplinkMbit: 1_000, slow: [3], slowUplinkMbit: 1_000, slowDownlinkMbit }
     const { world, line, load, run, status } = await network(lines, [0, 1, 2])
     load.openLoop([0], 150, 2_000)
     await run(3_000)
-    const { note } = PeerStatuses.prototype
-    const statuses = vi.spyOn(PeerStatuses.prototype, 'note').mockImplementation(function (from, it, atMs) {
-      note.call(this, from, { ...it, unpacks }, atMs)
-    })
     const kinds = new Set()
     line.isLost = (_, to, { kind }) => void (to === 3 && kinds.add(kind))
     world.start(world.machine(3))
     await run(6_000)
-    statuses.mockRestore()
     expect([kinds.has('deflated'), status(3).finalized]).toEqual([isCompressed, status(0).finalized])
   })
 })

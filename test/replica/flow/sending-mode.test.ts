@@ -118,13 +118,12 @@ describe('L9: a line counts as full', () => {
 })
 
 describe('L11: the members allow spreading', () => {
-  const [READY, BUSY, OLD, SILENT] = [{ unpacks: true, forwards: true }, { unpacks: true }, {}, undefined]
+  const [READY, BUSY, SILENT] = [{ forwards: true }, {}, undefined]
 
   it.each([
     ['if all have room', [READY, READY, READY], 'beginning'],
     ['if f are silent', [READY, READY, SILENT], 'beginning'],
     ['only to continue, if too few have room', [READY, BUSY, BUSY], 'continuing'],
-    ['not beside an older release', [READY, READY, OLD], 'none'],
     ['not if too few are present', [READY, { ...READY, catchingUp: true }, SILENT], 'none'],
     ['not among three replicas', [READY, READY], 'none'],
   ])('%s', (_, statuses, support) => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { Random } from '../../../src/base/random.js'
 import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { unpackFrame } from '../../../src/replica/common/deflation.js'
 import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
@@ -8,7 +9,8 @@ import { BASE_DELAY_VALID_MS, IN_TRANSIT_MS_MAX, UNFILLED_WINDOW_MS } from '../.
 import { transportMs, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.js'
 
 const PEERS = [1, 2, 3]
-const DATA = new Uint8Array(256 * 1024)
+/** Compression leaves it as it is, so the line carries what the lane sends. */
+const DATA = new Random(1).bytes(256 * 1024)
 
 const pieceOf = (bytes) => ({
   author: 1,
@@ -29,11 +31,10 @@ class Line {
   /** Returns the time that a peer reports, or `undefined` to withhold the acknowledgement. */
   report = (_peer, receivedMs) => receivedMs
   isOpen = true
+  data = DATA
   frames = []
   kinds = new Set()
   pieceBytes = 0
-  /** The peers that announce that they read compressed frames and pieces. */
-  unpacking = []
   saturated = []
   warnings = []
   notices = []
@@ -55,7 +56,7 @@ class Line {
       clock: { monotonicMs: () => this.nowMs },
       peering: {
         measures: { isSaturated: () => this.saturated.includes(0) },
-        peers: { isHeard: () => true, recent: (peer) => ({ unpacks: this.unpacking.includes(peer) }) },
+        peers: { isHeard: () => true, recent: () => ({}) },
       },
       cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
       counters: { add: (name, count = 1) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
@@ -79,7 +80,7 @@ class Line {
 
   publish(bytes) {
     this.#number += 1
-    const batch = { number: this.#number, digest: `${this.#number}`, bytes: DATA.subarray(0, Math.max(1, bytes)) }
+    const batch = { number: this.#number, digest: `${this.#number}`, bytes: this.data.subarray(0, Math.max(1, bytes)) }
     this.uplink.publish(batch)
     return batch
   }
@@ -313,19 +314,19 @@ describe('L9: a full line', () => {
     expect(line.uplink.mode).toBe(mode)
   })
 
-  it('compresses only for the peers that announce it', () => {
-    const line = new Line({ unpacking: [1, 2] })
+  it('compresses for every peer once the line is full', () => {
+    const line = new Line({ data: new Uint8Array(DATA.length) })
     line.saturate(2_000)
     line.kinds.clear()
     line.saturate(2_000)
-    expect([...line.kinds].sort()).toEqual(['1 deflated', '2 deflated', '3 batch'])
+    expect([...line.kinds].sort()).toEqual(['1 deflated', '2 deflated', '3 deflated'])
     expect(line.uplink.status(0).mode).toBe('compressed')
   })
 })
 
 describe("L11: another author's pieces", () => {
   it('fill an idle line without a long queue, however many arrive', () => {
-    const line = new Line({ unpacking: PEERS })
+    const line = new Line()
     line.saturate(3_000, { sends: false, pieceBytes: 20_000 })
     const { share, queueMs } = line.saturate(11_000, { sends: false, pieceBytes: 20_000 })
     expect([share > 0.9, queueMs < 250], `${share} ${queueMs}`).toEqual([true, true])
@@ -334,7 +335,7 @@ describe("L11: another author's pieces", () => {
   })
 
   it("take nothing from the replica's own transactions", () => {
-    const line = new Line({ unpacking: [3] })
+    const line = new Line()
     line.saturate(100)
     line.saturate(3_000, { pieceBytes: 5_000 })
     expect([line.pieceBytes, line.uplink.forwards]).toEqual([0, false])
@@ -348,7 +349,6 @@ describe("L11: another author's pieces", () => {
     line.nowMs += UNFILLED_WINDOW_MS
     const batch = line.publish(0.6 * line.uplink.windowBytes)
     line.nowMs += BASE_DELAY_VALID_MS
-    line.unpacking = PEERS
     line.uplink.forwardPiece(pieceOf(4_000))
     expect(line.pieceBytes).toBeGreaterThan(0)
     // The unused window is halved, so the lane must wait for its batch.
@@ -359,13 +359,13 @@ describe("L11: another author's pieces", () => {
   })
 
   it('are not forwarded if one would block the line', () => {
-    const line = new Line({ unpacking: PEERS })
+    const line = new Line()
     line.saturate(1_000, { sends: false, pieceBytes: 250_000 })
     expect(line.pieceBytes).toBe(0)
   })
 
   it("stay far within each receiver's budget on a fast line", () => {
-    const line = new Line({ unpacking: PEERS, bytesPerMs: 125_000, oneWayMs: 1 })
+    const line = new Line({ bytesPerMs: 125_000, oneWayMs: 1 })
     line.saturate(1_000, { sends: false, pieceBytes: 20_000 })
     line.saturate(9_000, { sends: false, pieceBytes: 80_000 })
     const receiverMsPerSecond = transportMs(line.pieceBytes / 2 / 10)

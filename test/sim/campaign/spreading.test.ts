@@ -24,8 +24,8 @@ function upload(plan: Partial<Plan>, ...others: readonly Fault[]): Promise<Histo
   return run(1, { n: 4, link: GOOD_LINK, rounds: [{ lastsMs: ROUND_MS, restMs: 0, faults }], ...plan })
 }
 
-it('L11: random histories with limited links reach both modes, with liars and with members of release 0.9.0', async () => {
-  const missing = new Set([...SPREAD, 'spreading.pieces-dropped', 'outdated-starts', 'adversary.false-pieces'])
+it('L11: random histories with limited links reach both modes, also with liars', async () => {
+  const missing = new Set([...SPREAD, 'spreading.pieces-dropped', 'adversary.false-pieces'])
   for (let seed = 1; seed <= 200 && missing.size > 0; seed++) {
     const plan = makePlan(seed, HOURS, { dense: true, limitedLinks: true })
     if (!plan.rounds[0]?.faults.some(({ parameters }) => parameters.uploadMs)) continue
@@ -66,10 +66,4 @@ it('L11: spreading survives view changes', async () => {
   const counts = await upload({ organizations: 5, changePauseMs: 3_000 })
   expect(counts.get('uplink-modes.spread')).toBeGreaterThan(0)
   expect(counts.get('views-begun')).toBeGreaterThan(0)
-})
-
-it('L11: beside a member of release 0.9.0, an author compresses for the others, and does not spread', async () => {
-  const counts = await upload({ outdated: { target: 2, untilMs: 1 } })
-  expect(counts.get('bytes.saved')).toBeGreaterThan(0)
-  expect(counts.has('uplink-modes.spread')).toBe(false)
 })

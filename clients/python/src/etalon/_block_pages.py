@@ -90,7 +90,7 @@ class BlockPages:
             blocks = [self._reads.block_in(it, height + i) for i, it in enumerate(documents)]
             # Measure the verified blocks, because a replica could pad its answer.
             is_short = len(blocks) < count and len(str(documents)) < FULL_PAGE_LENGTH
-            if "following" not in answer.document or (is_short and self._last is not None):
+            if is_short and self._last is not None:
                 self._demoted_at[answer.url] = time.monotonic()
             if self._short is not None and blocks[0].time.timestamp() < self._short.asked_at - SPREAD_SECONDS:
                 self._demoted_at[self._short.url] = time.monotonic()

@@ -98,7 +98,7 @@ class _Round:
         return self._rule.early(self.counted(answers)) is not None
 
     def counted(self, answers: list[Answer]) -> list[Answer]:
-        # Replicas without the reply, such as those of an older release, must not outvote f + 1 that have it.
+        # Replicas without the reply must not outvote f + 1 that have it.
         return [it if it.error else self._open(it) for it in answers if it.code in ("", "reply/unusable")]
 
     def _open(self, answer: Answer) -> Answer:
@@ -129,6 +129,4 @@ def _no_reply(receipt: Receipt, answers: list[Answer], rule: Rule) -> NoReplyErr
 def _summary(answer: Answer) -> str:
     if answer.is_observer:
         return "an observer, which does not count"
-    if answer.code == "api/not-found":
-        return "its release serves no replies"
     return "a reply" if answer.error is None else answer.error.message

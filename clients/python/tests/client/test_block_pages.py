@@ -21,14 +21,13 @@ def long(grown):
 
 
 def change_pages(simulation, change, padding=""):
-    """Makes replica 0 change the blocks after the first of a page. With `None`, it answers like release 0.9.0."""
+    """Makes replica 0 change the blocks after the first of a page."""
 
     def respond(request):
         if "following" not in request.url.params:
             return None
         page = simulation.ledger.respond(0, request).json()
-        following = change(page.pop("following"))
-        page |= {} if following is None else {"following": following}
+        page["following"] = change(page["following"])
         return httpx.Response(200, text=json.dumps(page) + padding)
 
     simulation.faults[0] = respond
@@ -57,7 +56,6 @@ FAULTS = {
     "sends no blocks": (lambda _: [None, []], ""),
     "cuts off a page": (lambda it: it[:2], ""),
     "cuts off a page and pads it": (lambda _: [], " " * 2**20),
-    "knows no pages": (lambda _: None, ""),
 }
 
 
@@ -91,8 +89,8 @@ def test_a_follower_stays_with_a_replica_whose_short_pages_end_at_the_tip(grown)
     assert set(asked_for_pages(grown)) == {0}
 
 
-def test_reads_from_a_sole_replica_without_pages(long):
-    change_pages(long, lambda _: None)
+def test_reads_from_a_sole_replica_that_sends_one_block_at_a_time(long):
+    change_pages(long, lambda _: [])
     assert heights(long.client(1)) == ALL
 
 

@@ -8,7 +8,6 @@ from client_support import forward, is_submission, note, problem, raises
 
 
 def observe(replica, request):
-    assert request.headers["etalon-client"] == "python"
     if replica != 0:
         return None
     response = forward(request)

@@ -12,7 +12,7 @@ const RATIO_MIN = 1 / 10
 /** Weight of the newest batch in the expected ratio. */
 const NEW_SHARE = 0.25
 
-export type BatchSenderModules = Pick<Dependencies, 'clock' | 'context' | 'counters' | 'peering' | 'transport'>
+export type BatchSenderModules = Pick<Dependencies, 'context' | 'counters' | 'transport'>
 
 export interface Sent {
   /** The peers that will get the batch. */
@@ -23,7 +23,7 @@ export interface Sent {
   readonly packedBytes: number
 }
 
-/** Sends a batch in one of the three modes, to each peer in a form that it has announced (rules L9 and L11). */
+/** Sends a batch in one of the three modes (rules L9 and L11). */
 export class BatchSender {
   readonly #modules: BatchSenderModules
   readonly #deflater = new Deflater()
@@ -36,19 +36,11 @@ export class BatchSender {
 
   /** Returns how many bytes on the uplink each byte of the lane's next batch is expected to take. */
   costOf(mode: SendingMode): number {
-    const { self, views } = this.#modules.context
-    const { members, view } = views.current
+    const { members, view } = this.#modules.context.views.current
     const copies = Math.max(1, members.size - 1)
     if (mode === 'whole') return copies
     const code = mode === 'spread' ? codeOf(view) : undefined
-    if (code !== undefined) return (this.#ratio * code.pieces) / code.needed
-    const { peers } = this.#modules.peering
-    const plain = views.othersThan(self).filter((peer) => peers.isHeard(peer, this.#nowMs()) && !this.unpacks(peer))
-    return plain.length + this.#ratio * (copies - plain.length)
-  }
-
-  unpacks(peer: ReplicaId): boolean {
-    return this.#modules.peering.peers.recent(peer, this.#nowMs())?.unpacks === true
+    return code === undefined ? this.#ratio * copies : (this.#ratio * code.pieces) / code.needed
   }
 
   /** Sends each peer its own copy. The cost is that of a copy for every member, as the window counts it. */
@@ -56,24 +48,11 @@ export class BatchSender {
     const modules = this.#modules
     const copies = Math.max(1, modules.context.views.current.members.size - 1)
     const frame = encodeFrame({ kind: 'batch', bytes, ...(sequence !== undefined && { sequence }) })
-    const unpacking = compresses ? to.filter((peer) => this.unpacks(peer)) : []
-    if (unpacking.length === 0)
-      return {
-        to: sendEncoded(modules, to, 'batch', 'batch', frame),
-        bytes: bytes.length * copies,
-        packedBytes: bytes.length,
-      }
-    const packed = this.#pack(frame)
-    const plain = to.filter((peer) => !unpacking.includes(peer))
-    modules.counters.add('bytes.saved', (frame.length - packed.length) * unpacking.length)
-    return {
-      to: [
-        ...sendEncoded(modules, unpacking, 'batch', 'batch', packed),
-        ...sendEncoded(modules, plain, 'batch', 'batch', frame),
-      ],
-      bytes: frame.length * plain.length + packed.length * (copies - plain.length),
-      packedBytes: packed.length,
-    }
+    const isPacked = compresses && to.length > 0
+    const sent = isPacked ? this.#pack(frame) : frame
+    if (isPacked) modules.counters.add('bytes.saved', (frame.length - sent.length) * to.length)
+    const packedBytes = isPacked ? sent.length : bytes.length
+    return { to: sendEncoded(modules, to, 'batch', 'batch', sent), bytes: packedBytes * copies, packedBytes }
   }
 
   /** Sends each of these peers its piece. Each restores the batch from those that the others forward. */
@@ -99,9 +78,5 @@ export class BatchSender {
     const packed = this.#deflater.pack(frame)
     this.#ratio += NEW_SHARE * (Math.max(RATIO_MIN, packed.length / frame.length) - this.#ratio)
     return packed
-  }
-
-  #nowMs(): number {
-    return this.#modules.clock.monotonicMs()
   }
 }

@@ -6,8 +6,7 @@ import { codeOf } from './pieces.js'
 export function supportOf({ context, peering }: Pick<Dependencies, 'context' | 'peering'>, nowMs: number): Support {
   const code = codeOf(context.views.current.view)
   const heard = context.views.othersThan(context.self).flatMap((peer) => peering.peers.recent(peer, nowMs) ?? [])
-  // A member that cannot restore batches would have to fetch every one.
-  if (code === undefined || heard.some(({ unpacks }) => unpacks !== true)) return 'none'
+  if (code === undefined) return 'none'
   const present = heard.filter(({ catchingUp }) => catchingUp !== true)
   if (present.length < code.needed) return 'none'
   return present.filter(({ forwards }) => forwards).length < code.needed ? 'continuing' : 'beginning'
