@@ -1,26 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config'
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { WORKER_FLAGS } from './test/support/worker-flags.js'
+import { WORKER_FLAGS } from './test/support/worker-flags.ts'
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
-const SOURCE = new RegExp(`^${at('.')}((?:src|bench)/.*)\\.[jt]s$`)
-
-/**
- * Runs the compiled program instead of the sources, which halves the time to load it. `npm test` compiles first and
- * sets the variable. Without it, as in `npx vitest`, the sources run.
- */
-const compiled: Plugin = {
-  name: 'compiled-sources',
-  enforce: 'pre',
-  async resolveId(path, importer, options) {
-    if (process.env.ETALON_TEST_COMPILED !== '1' || !/^(\.|\/|etalon)/.test(path)) return undefined
-    const found = await this.resolve(path, importer, { ...options, skipSelf: true })
-    const [, name] = SOURCE.exec(found?.id ?? '') ?? []
-    return name === undefined ? undefined : at(`dist/${name}.js`)
-  },
-}
+/** Node loads these files itself, twice as fast as Vite does. Tests and examples go through Vite, which has their aliases. */
+const NATIVE = new RegExp(`^${RegExp.escape(at('.'))}(?:src|bench|spec|dist)/`)
 
 /** Returns the pattern of the tests in all folders with a name. That name decides when they run (CONTRIBUTING.md). */
 const testsIn = (folder: string): string => `test/**/${folder}/**/*.test.ts`
@@ -28,7 +14,7 @@ const testsIn = (folder: string): string => `test/**/${folder}/**/*.test.ts`
 const SLOW = testsIn('slow')
 const CAMPAIGN = testsIn('campaign')
 const RELEASES = testsIn('releases')
-/** These replace modules, which works with sources only, and in a process of their own. */
+/** These replace modules, which works only through Vite, and in a process of their own. */
 const ISOLATED = testsIn('isolated')
 
 /** Returns the test files whose source matches a pattern. */
@@ -38,14 +24,13 @@ const testsWith = (pattern: RegExp): string[] =>
     .filter((path) => path.endsWith('.test.ts') && pattern.test(readFileSync(at(path), 'utf8')))
 
 /** Files whose searches are larger in `npm run test:campaigns`. */
-const searches = (): string[] => testsWith(/\/support\/search\.js/)
+const searches = (): string[] => testsWith(/\/support\/search\.ts/)
 /** Files that run the commands of a page, for `npm run docs:refresh`. */
-const pages = (): string[] => testsWith(/\/support\/(pages|journey)\.js/)
+const pages = (): string[] => testsWith(/\/support\/(pages|journey)\.ts/)
 
 const project = (name: string, test: TestProjectInlineConfiguration['test']) => ({
   extends: true as const,
-  plugins: [compiled],
-  test: { ...test, name },
+  test: { ...test, name, server: { deps: { external: [NATIVE] } } },
 })
 
 /** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
@@ -85,7 +70,7 @@ export default defineConfig({
     ],
   },
   test: {
-    globalSetup: 'scripts/unpack-fixtures.mjs',
+    globalSetup: 'scripts/release/unpack-fixtures.mjs',
     setupFiles: ['test/support/loopback-only.ts', 'test/support/worker-flags.ts'],
     reporters: ['minimal', './test/support/progress-reporter.ts', './test/support/count-reporter.ts'],
     // A hung test must end at some time. No test may fail because the machine is slow.
@@ -98,7 +83,6 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     // Files share processes, so that each process loads the program once.
     isolate: false,
-    server: { deps: { external: [/\/dist\/(src|bench)\//] } },
     projects: projectsOf(process.env.ETALON_TEST_TIER),
   },
 })

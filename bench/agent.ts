@@ -1,22 +1,23 @@
 import type { ChildProcess } from 'node:child_process'
 import { resolve } from 'node:path'
-import { Agent, type Demand } from '../src/apps/benchmark/agent.js'
-import { serveAgent } from '../src/apps/benchmark/host.js'
-import type { Workload } from '../src/apps/benchmark/load.js'
-import type { LoadResult } from '../src/apps/benchmark/measurement.js'
+import { Agent, type Demand } from '../src/apps/benchmark/agent.ts'
+import { serveAgent } from '../src/apps/benchmark/host.ts'
+import type { Workload } from '../src/apps/benchmark/load.ts'
+import type { LoadResult } from '../src/apps/benchmark/measurement.ts'
 import {
   fleetWorkload,
   ORDERING_CONTRACT,
   randomText,
   type Senders,
   textWorkload,
-} from '../src/apps/benchmark/workloads.js'
-import { forkReplica } from '../src/node/cluster/fork-replica.js'
-import type { NodeConfigFile } from '../src/node/config/config.js'
-import { developmentOrganization } from '../src/node/config/network-files.js'
-import type { ClusterBenchOptions } from './cluster.js'
-import { restrictToCores } from './process-family.js'
-import { refuelWorkload } from './refuels.js'
+} from '../src/apps/benchmark/workloads.ts'
+import { compiledFile } from '../src/base/compiled-file.ts'
+import { forkReplica } from '../src/node/cluster/fork-replica.ts'
+import type { NodeConfigFile } from '../src/node/config/config.ts'
+import { developmentOrganization } from '../src/node/config/network-files.ts'
+import type { ClusterBenchOptions } from './cluster.ts'
+import { restrictToCores } from './process-family.ts'
+import { refuelWorkload } from './refuels.ts'
 
 /** The arguments of this program are its role, which a profile needs, the options as JSON, and the number of the attacker. */
 const options = JSON.parse(process.argv[3] as string) as ClusterBenchOptions
@@ -34,7 +35,7 @@ class ClusterAgent extends Agent {
 
   protected override fork(id: number, configPath: string, log: number): ChildProcess {
     const { attack = 'none', checkout, cores } = options
-    const byzantine = { path: new URL('./byzantine-node.js', import.meta.url), args: [attack] }
+    const byzantine = { path: compiledFile('bench/byzantine-node.js'), args: [attack] }
     const usual =
       checkout === undefined ? undefined : { path: resolve(checkout, 'dist/bundle/cli/main.js'), args: ['start'] }
     const child = forkReplica(configPath, log, id === attacker && attack !== 'none' ? byzantine : usual)

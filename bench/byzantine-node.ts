@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Adversary } from '../src/adversary/adversary.js'
-import { Flooder } from '../src/adversary/floods.js'
-import { type Attack, type Insider, runAttacker } from '../src/apps/benchmark/attacker/run.js'
-import { systemClock } from '../src/node/machine/system-clock.js'
-import { LIMITS } from '../src/protocol/types/index.js'
-import { ACTORS } from '../src/sim/adversary/actors.js'
-import { Coalition } from '../src/sim/adversary/coalition.js'
-import { STRATEGIES, type Strategy } from '../src/sim/adversary/strategies.js'
-import { FLOODS, type Flood, isFlood } from './flood-names.js'
+import { Adversary } from '../src/adversary/adversary.ts'
+import { Flooder } from '../src/adversary/floods.ts'
+import { type Attack, type Insider, runAttacker } from '../src/apps/benchmark/attacker/run.ts'
+import { systemClock } from '../src/node/machine/system-clock.ts'
+import { LIMITS } from '../src/protocol/types/index.ts'
+import { ACTORS } from '../src/sim/adversary/actors.ts'
+import { Coalition } from '../src/sim/adversary/coalition.ts'
+import { STRATEGIES, type Strategy } from '../src/sim/adversary/strategies.ts'
+import { FLOODS, type Flood, isFlood } from './flood-names.ts'
 
 /** A replica that is Byzantine from its start, with any flood or any strategy of the simulator. */
 

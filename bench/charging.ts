@@ -1,4 +1,4 @@
-import { ocmfRecord } from '../src/apps/demo/ocmf.js'
+import { ocmfRecord } from '../src/apps/demo/ocmf.ts'
 
 /**
  * Returns the arguments of `pki.anchor` for a charging session with its begin and end, in kWh.

@@ -1,19 +1,20 @@
 import { resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import type { FleetOrder } from '../src/apps/benchmark/fleet.js'
-import { Latencies } from '../src/apps/benchmark/latencies.js'
-import { USUAL_CLIENTS } from '../src/apps/benchmark/load.js'
-import { marksOf } from '../src/apps/benchmark/marks.js'
-import { INTERVAL_MS, type LoadResult } from '../src/apps/benchmark/measurement.js'
-import { type Observed, round, runOf, type Settings } from '../src/apps/benchmark/results.js'
-import { observe } from '../src/apps/benchmark/run.js'
-import type { Variation } from '../src/apps/benchmark/running.js'
-import { membersOf } from '../src/apps/benchmark/workloads.js'
-import type { LocalCluster } from '../src/node/cluster/local-cluster.js'
-import type { DevelopmentOptions } from '../src/node/config/network-files.js'
-import { REFUEL_PARTIES } from './refuels.js'
-import type { Totals } from './totals.js'
-import { type Watched, watcher } from './watcher.js'
+import type { FleetOrder } from '../src/apps/benchmark/fleet.ts'
+import { Latencies } from '../src/apps/benchmark/latencies.ts'
+import { USUAL_CLIENTS } from '../src/apps/benchmark/load.ts'
+import { marksOf } from '../src/apps/benchmark/marks.ts'
+import { INTERVAL_MS, type LoadResult } from '../src/apps/benchmark/measurement.ts'
+import { type Observed, round, runOf, type Settings } from '../src/apps/benchmark/results.ts'
+import { observe } from '../src/apps/benchmark/run.ts'
+import type { Variation } from '../src/apps/benchmark/running.ts'
+import { membersOf } from '../src/apps/benchmark/workloads.ts'
+import { compiledFile } from '../src/base/compiled-file.ts'
+import type { LocalCluster } from '../src/node/cluster/local-cluster.ts'
+import type { DevelopmentOptions } from '../src/node/config/network-files.ts'
+import { REFUEL_PARTIES } from './refuels.ts'
+import type { Totals } from './totals.ts'
+import { type Watched, watcher } from './watcher.ts'
 
 export interface ClusterBenchOptions {
   readonly auth: 'signed' | 'vouched'
@@ -82,8 +83,8 @@ export interface ClusterBenchResult {
 
 /** Leader of the first regency. */
 const ATTACKER = 1
-const OWN_CHECKOUT = fileURLToPath(new URL('../..', import.meta.url))
-const AGENT = fileURLToPath(new URL('./agent.js', import.meta.url))
+const OWN_CHECKOUT = fileURLToPath(compiledFile('..'))
+const AGENT = fileURLToPath(compiledFile('bench/agent.js'))
 
 /** Runs the options with the runner of `etalon bench run`, and adds the figures that only local processes can give. */
 export async function benchCluster(

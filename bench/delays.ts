@@ -1,11 +1,11 @@
-import { Random } from '../src/base/random.js'
-import { DEFAULT_TIMINGS } from '../src/consensus/index.js'
-import type { Machine } from '../src/sim/machine.js'
-import { GOOD_LINK } from '../src/sim/network.js'
-import { EPOCH_MS } from '../src/sim/process.js'
-import type { Scheduler } from '../src/sim/scheduler.js'
-import { type Call, TransactionMaker } from '../src/sim/transactions.js'
-import { World } from '../src/sim/world.js'
+import { Random } from '../src/base/random.ts'
+import { DEFAULT_TIMINGS } from '../src/consensus/index.ts'
+import type { Machine } from '../src/sim/machine.ts'
+import { GOOD_LINK } from '../src/sim/network.ts'
+import { EPOCH_MS } from '../src/sim/process.ts'
+import type { Scheduler } from '../src/sim/scheduler.ts'
+import { type Call, TransactionMaker } from '../src/sim/transactions.ts'
+import { World } from '../src/sim/world.ts'
 
 export interface DelaysOptions {
   readonly replicas: number

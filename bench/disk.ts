@@ -3,14 +3,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { type Meter, makeMeter, proposal, signText } from '../src/apps/demo/meter.js'
-import { ocmfTime } from '../src/apps/demo/ocmf.js'
-import { assert } from '../src/base/assert.js'
-import { nativeSuite } from '../src/base/crypto/native.js'
-import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/entries/client.js'
-import { recordStatement } from '../src/metrology/rules/pki/statements.js'
-import { LocalCluster } from '../src/node/cluster/local-cluster.js'
-import { chargingSession } from './charging.js'
+import { type Meter, makeMeter, proposal, signText } from '../src/apps/demo/meter.ts'
+import { ocmfTime } from '../src/apps/demo/ocmf.ts'
+import { assert } from '../src/base/assert.ts'
+import { nativeSuite } from '../src/base/crypto/native.ts'
+import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/entries/client.ts'
+import { recordStatement } from '../src/metrology/rules/pki/statements.ts'
+import { LocalCluster } from '../src/node/cluster/local-cluster.ts'
+import { chargingSession } from './charging.ts'
 
 export interface DiskOptions {
   readonly readings: number

@@ -1,6 +1,6 @@
-import { nativeSuite } from '../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
-import { createSigner } from '../src/node/keys/signer.js'
+import { nativeSuite } from '../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../src/base/crypto/native-keys.ts'
+import { createSigner } from '../src/node/keys/signer.ts'
 
 export function cpuMicrosOf(work: () => void): number {
   const before = process.cpuUsage()

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type ProcessUsage, processUsage } from '../src/apps/benchmark/process-usage.js'
+import { type ProcessUsage, processUsage } from '../src/apps/benchmark/process-usage.ts'
 
 /** The cost of a flood at the correct replica that it hits hardest. */
 export interface FloodCost {

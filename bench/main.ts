@@ -1,9 +1,9 @@
 import { Command } from 'commander'
-import { say, sayError } from '../src/cli/output.js'
-import { addApplicationCommands } from './commands/applications.js'
-import { addReplicaCommands } from './commands/replicas.js'
-import { addVersionCommands } from './commands/versions.js'
-import { BenchError } from './report/bench-error.js'
+import { say, sayError } from '../src/cli/output.ts'
+import { addApplicationCommands } from './commands/applications.ts'
+import { addReplicaCommands } from './commands/replicas.ts'
+import { addVersionCommands } from './commands/versions.ts'
+import { BenchError } from './report/bench-error.ts'
 
 const program = new Command('npm run bench --').exitOverride().showHelpAfterError()
 addReplicaCommands(program)

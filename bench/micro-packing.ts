@@ -1,10 +1,10 @@
-import { nativeSuite } from '../src/base/crypto/native.js'
-import { Payloads } from '../src/base/payloads.js'
-import { encodeFrame } from '../src/protocol/codec/frame.js'
-import { Deflater, unpackFrame } from '../src/replica/common/deflation.js'
-import { restoreData } from '../src/replica/ordering/flow/spreading/erasure-code.js'
-import { cutFrame, isPieceAt } from '../src/replica/ordering/flow/spreading/pieces.js'
-import type { Measure } from './measure.js'
+import { nativeSuite } from '../src/base/crypto/native.ts'
+import { Payloads } from '../src/base/payloads.ts'
+import { encodeFrame } from '../src/protocol/codec/frame.ts'
+import { Deflater, unpackFrame } from '../src/replica/common/deflation.ts'
+import { restoreData } from '../src/replica/ordering/flow/spreading/erasure-code.ts'
+import { cutFrame, isPieceAt } from '../src/replica/ordering/flow/spreading/pieces.ts'
+import type { Measure } from './measure.ts'
 
 /** The size of a spread batch on a line of 10 Mbit/s. */
 const BATCH_BYTES = 25_000

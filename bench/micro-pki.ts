@@ -1,10 +1,10 @@
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
-import { utf8 } from '../src/base/bytes.js'
-import { isProblem } from '../src/metrology/formats/frozen/problem.js'
-import { type PublicKey, parsePublicKey } from '../src/metrology/formats/frozen/public-key.js'
-import { ownScheme } from '../src/metrology/rules/pki/signed-record.js'
-import { possessionStatement, recordStatement } from '../src/metrology/rules/pki/statements.js'
-import { chargingSession } from './charging.js'
+import { utf8 } from '../src/base/bytes.ts'
+import { isProblem } from '../src/metrology/formats/frozen/problem.ts'
+import { type PublicKey, parsePublicKey } from '../src/metrology/formats/frozen/public-key.ts'
+import { ownScheme } from '../src/metrology/rules/pki/signed-record.ts'
+import { possessionStatement, recordStatement } from '../src/metrology/rules/pki/statements.ts'
+import { chargingSession } from './charging.ts'
 
 /** Instruments with keys of each algorithm, and a sequence of records that they sign. */
 export interface PkiCase {

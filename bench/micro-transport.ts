@@ -1,8 +1,8 @@
-import { clientSeed } from '../src/apps/benchmark/workloads.js'
-import { decodeTransportKey, peerIdOf } from '../src/p2p/keys.js'
-import { createLibp2pTransport } from '../src/p2p/libp2p-transport.js'
-import type { Logger, Transport } from '../src/protocol/ports.js'
-import type { Measure } from './measure.js'
+import { clientSeed } from '../src/apps/benchmark/workloads.ts'
+import { decodeTransportKey, peerIdOf } from '../src/p2p/keys.ts'
+import { createLibp2pTransport } from '../src/p2p/libp2p-transport.ts'
+import type { Logger, Transport } from '../src/protocol/ports.ts'
+import type { Measure } from './measure.ts'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {} }
 const COALESCED = 128

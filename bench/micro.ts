@@ -2,11 +2,11 @@ import { generateKeyPairSync, generatePrimeSync, type KeyObject, sign as signEcd
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { clientPublicKey, clientSeed, randomText } from '../src/apps/benchmark/workloads.js'
-import { fromHex, toHex, utf8 } from '../src/base/bytes.js'
-import { MerkleTree } from '../src/base/crypto/index.js'
-import { nativeSuite } from '../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
+import { clientPublicKey, clientSeed, randomText } from '../src/apps/benchmark/workloads.ts'
+import { fromHex, toHex, utf8 } from '../src/base/bytes.ts'
+import { MerkleTree } from '../src/base/crypto/index.ts'
+import { nativeSuite } from '../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../src/base/crypto/native-keys.ts'
 import {
   ciphertextProblem,
   modulusProblem,
@@ -15,9 +15,9 @@ import {
   proveModulus,
   verifyModulus,
   verifyOpening,
-} from '../src/base/crypto/paillier.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../src/contracts/index.js'
-import { ALGORITHMS } from '../src/contracts/measuring/algorithms.js'
+} from '../src/base/crypto/paillier.ts'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../src/contracts/index.ts'
+import { ALGORITHMS } from '../src/contracts/measuring/algorithms.ts'
 import {
   type Call,
   contributionStatement,
@@ -27,24 +27,24 @@ import {
   type Identity,
   paillierPublicPart,
   possessionStatement,
-} from '../src/entries/client.js'
-import { openLedger } from '../src/ledger/index.js'
-import { createSigner } from '../src/node/keys/signer.js'
-import { systemClock } from '../src/node/machine/system-clock.js'
-import { genesisBlock } from '../src/node/storage/genesis-block.js'
-import { decodeReceipt, encodeReceipt, makeValue } from '../src/protocol/codec/block.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../src/protocol/codec/genesis.js'
-import { batchDigest } from '../src/protocol/codec/statements.js'
-import { decodeBatch, decodeTransaction, encodeBatch, encodeBatchBody } from '../src/protocol/codec/transaction.js'
-import { type Batch, type Genesis, LIMITS, ROLES, type Transaction } from '../src/protocol/types/index.js'
-import { Executor } from '../src/replica/execution/executor.js'
-import { contextOf } from '../src/replica/index.js'
-import { Measures } from '../src/replica/peering/measures.js'
-import type { Measure } from './measure.js'
-import { benchPacking } from './micro-packing.js'
-import { instrumentPublicKey, pkiCases } from './micro-pki.js'
-import { benchTransport } from './micro-transport.js'
-import { type FuelCall, Refuelling, registrations } from './refuels.js'
+} from '../src/entries/client.ts'
+import { openLedger } from '../src/ledger/index.ts'
+import { createSigner } from '../src/node/keys/signer.ts'
+import { systemClock } from '../src/node/machine/system-clock.ts'
+import { genesisBlock } from '../src/node/storage/genesis-block.ts'
+import { decodeReceipt, encodeReceipt, makeValue } from '../src/protocol/codec/block.ts'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../src/protocol/codec/genesis.ts'
+import { batchDigest } from '../src/protocol/codec/statements.ts'
+import { decodeBatch, decodeTransaction, encodeBatch, encodeBatchBody } from '../src/protocol/codec/transaction.ts'
+import { type Batch, type Genesis, LIMITS, ROLES, type Transaction } from '../src/protocol/types/index.ts'
+import { Executor } from '../src/replica/execution/executor.ts'
+import { contextOf } from '../src/replica/index.ts'
+import { Measures } from '../src/replica/peering/measures.ts'
+import type { Measure } from './measure.ts'
+import { benchPacking } from './micro-packing.ts'
+import { instrumentPublicKey, pkiCases } from './micro-pki.ts'
+import { benchTransport } from './micro-transport.ts'
+import { type FuelCall, Refuelling, registrations } from './refuels.ts'
 
 const BLOCK = LIMITS.batchTransactionsMax
 const { sha256 } = nativeSuite

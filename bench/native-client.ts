@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { nativeSuite } from '../src/base/crypto/native.js'
-import { EtalonClient } from '../src/entries/client.js'
-import type { LocalCluster } from '../src/node/cluster/local-cluster.js'
-import { createSigner } from '../src/node/keys/signer.js'
+import { nativeSuite } from '../src/base/crypto/native.ts'
+import { EtalonClient } from '../src/entries/client.ts'
+import type { LocalCluster } from '../src/node/cluster/local-cluster.ts'
+import { createSigner } from '../src/node/keys/signer.ts'
 
 /** Signs with native code, because the portable signer cannot keep up with the rate. */
 export function fastClient(cluster: LocalCluster, organization: string, url: string): EtalonClient {

@@ -7,7 +7,7 @@ import {
   processUsage,
   ticksOf,
   ticksOfSecond,
-} from '../src/apps/benchmark/process-usage.js'
+} from '../src/apps/benchmark/process-usage.ts'
 
 /** Returns the CPU time of the children of this process that have ended, in µs. */
 export function endedChildrenMicros(): number {

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
-import type { Workload } from '../src/apps/benchmark/load.js'
-import { type Senders, transactionOf } from '../src/apps/benchmark/workloads.js'
-import { toHex } from '../src/base/bytes.js'
-import { nativeSuite } from '../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
-import { commitArguments, commitReading, revealArguments } from '../src/entries/client.js'
-import { createSigner } from '../src/node/keys/signer.js'
+import type { Workload } from '../src/apps/benchmark/load.ts'
+import { type Senders, transactionOf } from '../src/apps/benchmark/workloads.ts'
+import { toHex } from '../src/base/bytes.ts'
+import { nativeSuite } from '../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../src/base/crypto/native-keys.ts'
+import { commitArguments, commitReading, revealArguments } from '../src/entries/client.ts'
+import { createSigner } from '../src/node/keys/signer.ts'
 
 /**
  * Organizations that enrol the vehicles and own the dispensers. They must differ, since vehicles of the owner do not

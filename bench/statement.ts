@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
-import { inventStations, statementLines } from '../src/apps/fuel/invented/statements.js'
-import { Random } from '../src/base/random.js'
+import { inventStations, statementLines } from '../src/apps/fuel/invented/statements.ts'
+import { PROGRAM } from '../src/base/compiled-file.ts'
+import { Random } from '../src/base/random.ts'
 
 /** What it costs to survey a fleet's large statement. */
 
-const PROGRAM = fileURLToPath(new URL('../bundle/cli/main.js', import.meta.url))
 const REPORT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))'
 const REFUELS = 40
@@ -35,7 +35,7 @@ export async function benchStatement(rows: number, columns: number) {
         yield line.trimEnd() + others
     }, createWriteStream(path))
     const began = performance.now()
-    const args = ['--import', REPORT_USAGE, PROGRAM, 'fuel', 'survey', path, '--json']
+    const args = ['--import', REPORT_USAGE, fileURLToPath(PROGRAM), 'fuel', 'survey', path, '--json']
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: 2 ** 28 })
     if (status !== 0) throw new Error(stderr)
     const usage = JSON.parse(stderr) as NodeJS.ResourceUsage

@@ -1,6 +1,6 @@
-import { processUsage } from '../src/apps/benchmark/process-usage.js'
-import type { ClusterReplica } from '../src/node/cluster/local-cluster.js'
-import { WASTE_MS_PER_SECOND } from '../src/replica/peering/peer-time.js'
+import { processUsage } from '../src/apps/benchmark/process-usage.ts'
+import type { ClusterReplica } from '../src/node/cluster/local-cluster.ts'
+import { WASTE_MS_PER_SECOND } from '../src/replica/peering/peer-time.ts'
 
 export const NOTHING = {
   cpu: 0,

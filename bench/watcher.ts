@@ -1,11 +1,11 @@
-import type { RunningReplica } from '../src/apps/benchmark/network.js'
-import { processUsage } from '../src/apps/benchmark/process-usage.js'
-import { round } from '../src/apps/benchmark/results.js'
-import type { Variation } from '../src/apps/benchmark/running.js'
-import { VerifyProbe } from '../src/apps/benchmark/verify-probe.js'
-import { floodCost } from './flood-cost.js'
-import { isFlood } from './flood-names.js'
-import { cpuOf, NOTHING, Tally, type Totals } from './totals.js'
+import type { RunningReplica } from '../src/apps/benchmark/network.ts'
+import { processUsage } from '../src/apps/benchmark/process-usage.ts'
+import { round } from '../src/apps/benchmark/results.ts'
+import type { Variation } from '../src/apps/benchmark/running.ts'
+import { VerifyProbe } from '../src/apps/benchmark/verify-probe.ts'
+import { floodCost } from './flood-cost.ts'
+import { isFlood } from './flood-names.ts'
+import { cpuOf, NOTHING, Tally, type Totals } from './totals.ts'
 
 const MINUTE_MS = 60_000
 

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { buildIfChanged } from '../scripts/build-stamp.mjs'
+import { buildIfChanged } from '../scripts/build/build-stamp.mjs'
 import { writeApiPages } from './api.mjs'
 import { brokenLinks } from './links.mjs'
 import { manualSidebar } from './navigation.mjs'

@@ -1,8 +1,8 @@
-import { type Obligation, obligationsOf } from './obligations.js'
-import { Value } from './system.js'
-import type { Action } from './tools/action.js'
-import { type SortSizes, scriptOf } from './tools/smt.js'
-import type { Solver } from './tools/solvers.js'
+import { type Obligation, obligationsOf } from './obligations.ts'
+import { Value } from './system.ts'
+import type { Action } from './tools/action.ts'
+import { type SortSizes, scriptOf } from './tools/smt.ts'
+import type { Solver } from './tools/solvers.ts'
 
 /** Finds out whether the proof needs a guard. Only a counterexample shows that: a solver may give up on a true claim. */
 

@@ -1,4 +1,4 @@
-import * as s from './state.js'
+import * as s from './state.ts'
 import {
   allOf,
   candidate,
@@ -24,7 +24,7 @@ import {
   viewAt,
   viewOf,
   W,
-} from './system.js'
+} from './system.ts'
 import {
   and,
   eq,
@@ -44,7 +44,7 @@ import {
   type Term,
   type Terms,
   within,
-} from './tools/logic.js'
+} from './tools/logic.ts'
 
 /**
  * The inductive invariant: it holds initially, and every action preserves it. A reader who trusts the solver need not read

@@ -1,11 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { ACTIONS } from './actions/index.js'
-import { describeFinding, type Finding, judgeGuard } from './guards.js'
-import { allObligations, type Obligation } from './obligations.js'
-import { scriptOf } from './tools/smt.js'
-import { type Answer, cvc5, type Solver, z3 } from './tools/solvers.js'
+import { ACTIONS } from './actions/index.ts'
+import { describeFinding, type Finding, judgeGuard } from './guards.ts'
+import { allObligations, type Obligation } from './obligations.ts'
+import { scriptOf } from './tools/smt.ts'
+import { type Answer, cvc5, type Solver, z3 } from './tools/solvers.ts'
 
 const USAGE = `npm run prove -- [options]
 

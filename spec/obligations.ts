@@ -1,12 +1,12 @@
-import { ACTIONS } from './actions/index.js'
-import { certify } from './actions/voting.js'
-import { INVARIANTS } from './invariants.js'
-import { QUORUM_FACTS } from './quorums.js'
-import * as s from './state.js'
-import { AXIOMS, candidate, correct, Header, Node, Quorum, Value, View, valueAt } from './system.js'
-import { excusesOnly, THEOREMS } from './theorems.js'
-import { type Action, parameterOf } from './tools/action.js'
-import { after, and, type Expression, eq, type Formula, forall, Int, implies, le, within } from './tools/logic.js'
+import { ACTIONS } from './actions/index.ts'
+import { certify } from './actions/voting.ts'
+import { INVARIANTS } from './invariants.ts'
+import { QUORUM_FACTS } from './quorums.ts'
+import * as s from './state.ts'
+import { AXIOMS, candidate, correct, Header, Node, Quorum, Value, View, valueAt } from './system.ts'
+import { excusesOnly, THEOREMS } from './theorems.ts'
+import { type Action, parameterOf } from './tools/action.ts'
+import { after, and, type Expression, eq, type Formula, forall, Int, implies, le, within } from './tools/logic.ts'
 
 /** Splits the proof into small questions for the solver. Nothing here adds an assumption. */
 

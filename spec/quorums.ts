@@ -1,4 +1,4 @@
-import { and, declare, divide, type Formula, Int, type Integer, implies, le, lt, minus, plus } from './tools/logic.js'
+import { and, declare, divide, type Formula, Int, type Integer, implies, le, lt, minus, plus } from './tools/logic.ts'
 
 /** The sizes of `quorumOf` in src/protocol/types/quorum.ts. A test compares the two for every permitted n. */
 export function sizesOf(n: Integer): Readonly<Record<'f' | 'votes' | 'join' | 'stopData', Integer>> {

@@ -13,7 +13,7 @@ import {
   valueAt,
   viewOf,
   W,
-} from './system.js'
+} from './system.ts'
 import {
   type Assignment,
   and,
@@ -37,7 +37,7 @@ import {
   type Term,
   type Terms,
   within,
-} from './tools/logic.js'
+} from './tools/logic.ts'
 
 /** The state variables with their initial values. One without a value starts with any. */
 

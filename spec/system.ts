@@ -13,7 +13,7 @@ import {
   sort,
   type Term,
   within,
-} from './tools/logic.js'
+} from './tools/logic.ts'
 
 /**
  * What never changes: replicas, views, quorums and headers, with the axioms about them. Read this file first, then

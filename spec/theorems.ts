@@ -1,5 +1,5 @@
-import * as s from './state.js'
-import { allOf, correct, Header, Node, type NodeTerm, quorumView, sound, View, valueAt } from './system.js'
+import * as s from './state.ts'
+import { allOf, correct, Header, Node, type NodeTerm, quorumView, sound, View, valueAt } from './system.ts'
 import {
   type Assignment,
   after,
@@ -14,7 +14,7 @@ import {
   lt,
   or,
   within,
-} from './tools/logic.js'
+} from './tools/logic.ts'
 
 /** What holds in every reachable state. The solver derives each theorem from the invariant. */
 export const THEOREMS = {

@@ -2,8 +2,8 @@ import { globSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { rolldown } from 'rolldown'
 import { expect, it } from 'vitest'
-import { asPublished } from '../scripts/as-published.mjs'
-import { packagesOf } from '../scripts/bundled-packages.mjs'
+import { asPublished } from '../scripts/build/as-published.mjs'
+import { packagesOf } from '../scripts/build/bundled-packages.mjs'
 
 async function bundled(module: string, plugins: readonly object[]) {
   const build = await rolldown({ input: resolve('node_modules', module), plugins })

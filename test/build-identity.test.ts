@@ -3,14 +3,14 @@ import { appendFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFile
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { cleanCommit, recordedCommit, recordIdentity } from '../scripts/build-identity.mjs'
-import { otherBuild } from '../src/apps/operations/running-checkup.js'
-import { RELEASE } from '../src/base/release.js'
-import { buildLines } from '../src/cli/status/build-lines.js'
-import { buildFinding } from '../src/node/checkup/build-checkup.js'
-import { sumsOf, sumsText } from '../src/node/files/program-files.js'
-import { readBuildIdentity } from '../src/platform/build-identity.js'
-import { stateOf } from './cli/states.js'
+import { cleanCommit, recordedCommit, recordIdentity } from '../scripts/build/build-identity.mjs'
+import { otherBuild } from '../src/apps/operations/running-checkup.ts'
+import { RELEASE } from '../src/base/release.ts'
+import { buildLines } from '../src/cli/status/build-lines.ts'
+import { buildFinding } from '../src/node/checkup/build-checkup.ts'
+import { sumsOf, sumsText } from '../src/node/files/program-files.ts'
+import { readBuildIdentity } from '../src/platform/build-identity.ts'
+import { stateOf } from './cli/states.ts'
 
 const HASH = 'a'.repeat(64)
 const COMMIT = 'c'.repeat(40)

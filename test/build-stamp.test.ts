@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync, utim
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { buildIfChanged } from '../scripts/build-stamp.mjs'
+import { buildIfChanged } from '../scripts/build/build-stamp.mjs'
 
 let folder: string
 const at = (path: string): string => join(folder, path)

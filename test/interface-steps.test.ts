@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { problemsOf } from '../scripts/interface/upgrade-steps.mjs'
+import { problemsOf } from '../scripts/release/interface/upgrade-steps.mjs'
 
 const BREAK = 'commands etalon status: has lost --wait='
 const MARK = `<!-- breaks: ${BREAK} -->`

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { compiledInto } from '../scripts/wasm-contents.mjs'
-import { contentsOf, packagesLicensedIn, packagesNamedIn, purlOf, readBom } from './support/bill-of-materials.js'
+import { compiledInto } from '../scripts/build/wasm-contents.mjs'
+import { contentsOf, packagesLicensedIn, packagesNamedIn, purlOf, readBom } from './support/bill-of-materials.ts'
 
 const json = (path: string) => JSON.parse(readFileSync(path, 'utf8'))
 const installed = (name: string): string => purlOf(name, json(`node_modules/${name}/package.json`).version)
@@ -50,7 +50,7 @@ describe('the bill of materials', () => {
   })
 
   it('cannot be written for a version of an engine whose contents are unknown', () => {
-    expect(() => compiledInto({ name: 'libxml2-wasm', version: '9.0.0' })).toThrow('scripts/wasm-contents.mjs')
+    expect(() => compiledInto({ name: 'libxml2-wasm', version: '9.0.0' })).toThrow('scripts/build/wasm-contents.mjs')
   })
 
   it("gives each npm package a version, a licence and the lock file's hash", () => {

@@ -1,13 +1,13 @@
-import { toHex } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
+import { toHex } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
 import {
   type Channel,
   type EncodedTransaction,
   EtalonClient,
   type Identity,
   type Submitted,
-} from '../../src/entries/client.js'
-import type { Digest, Genesis } from '../../src/protocol/types/index.js'
+} from '../../src/entries/client.ts'
+import type { Digest, Genesis } from '../../src/protocol/types/index.ts'
 
 /** A receipt that a client has verified. */
 export interface Seen {

@@ -1,12 +1,12 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { printJson, say, sayError } from '../../src/cli/output.js'
-import { type ChaosOptions, runChaos } from './campaign.js'
-import { runDisks } from './disks/campaign.js'
-import { FAULTS, NAME_FAULTS } from './faults.js'
-import { type InvoiceOptions, runInvoices } from './invoices/campaign.js'
-import { MODES } from './linearizability/check.js'
-import { isInNamespaces, rerunInNamespaces } from './names.js'
-import { EPISODE_NAMES, runStorage, type StorageOptions } from './storage/campaign.js'
+import { printJson, say, sayError } from '../../src/cli/output.ts'
+import { type ChaosOptions, runChaos } from './campaign.ts'
+import { runDisks } from './disks/campaign.ts'
+import { FAULTS, NAME_FAULTS } from './faults.ts'
+import { type InvoiceOptions, runInvoices } from './invoices/campaign.ts'
+import { MODES } from './linearizability/check.ts'
+import { isInNamespaces, rerunInNamespaces } from './names.ts'
+import { EPISODE_NAMES, runStorage, type StorageOptions } from './storage/campaign.ts'
 
 /** Longest time for which dead names may stall the healthy quorum, ms. */
 const STALL_MS_MAX = 10_000

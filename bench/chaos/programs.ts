@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { machineClock } from '../../src/client/transport/environment.js'
-import { type EncodedTransaction, EtalonClient, EtalonError, OutcomeUnknownError } from '../../src/entries/client.js'
-import type { Digest, Genesis } from '../../src/protocol/types/index.js'
-import type { LoadTarget } from './clients.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { machineClock } from '../../src/client/transport/environment.ts'
+import { type EncodedTransaction, EtalonClient, EtalonError, OutcomeUnknownError } from '../../src/entries/client.ts'
+import type { Digest, Genesis } from '../../src/protocol/types/index.ts'
+import type { LoadTarget } from './clients.ts'
 
 /** Shorter than many faults, so that transactions expire while their outcome is open, ms. */
 const VALID_FOR_MS = 4_000

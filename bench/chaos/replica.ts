@@ -1,7 +1,7 @@
 // Runs `etalon start CONFIG` with a clock that is wrong by as many milliseconds as a file beside the config says.
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { clockFileOf } from './clock-file.js'
+import { clockFileOf } from './clock-file.ts'
 
 const READ_MS = 100
 

@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
-import { printJson, printResult, say } from '../../src/cli/output.js'
-import type { DistanceOptions } from '../distance/main.js'
-import type { BackfillOptions } from '../feed/backfill.js'
-import type { GatewayBenchOptions } from '../gateway.js'
-import { restrictToCores } from '../process-family.js'
-import { BenchError } from '../report/bench-error.js'
+import { printJson, printResult, say } from '../../src/cli/output.ts'
+import type { DistanceOptions } from '../distance/main.ts'
+import type { BackfillOptions } from '../feed/backfill.ts'
+import type { GatewayBenchOptions } from '../gateway.ts'
+import { restrictToCores } from '../process-family.ts'
+import { BenchError } from '../report/bench-error.ts'
 
-import { integer, number } from './arguments.js'
+import { integer, number } from './arguments.ts'
 
 interface GatewayFlags
   extends GatewayBenchOptions,
@@ -70,14 +70,14 @@ export function addApplicationCommands(program: Command): void {
         else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
       }
       if (flags.month === true || flags.closing === true) {
-        const { benchMonth, benchClosing } = await import('../gateway/archive.js')
+        const { benchMonth, benchClosing } = await import('../gateway/archive.ts')
         return print(await (flags.month === true ? benchMonth : benchClosing)(flags.meters, say))
       }
-      if (flags.failover === true) return print(await (await import('../gateway/failover.js')).tryFailover(flags, say))
+      if (flags.failover === true) return print(await (await import('../gateway/failover.ts')).tryFailover(flags, say))
       const fleet = `${flags.inbox === true ? 'inbox' : 'enrolled'}-${flags.meters}x${flags.readings}`
       const options = { ...flags, keep: flags.keep && join(flags.keep, fleet) }
-      if (flags.inbox === true) return print(await (await import('../gateway/inbox.js')).benchInbox(options, say))
-      const { benchGateway, isExact } = await import('../gateway.js')
+      if (flags.inbox === true) return print(await (await import('../gateway/inbox.ts')).benchInbox(options, say))
+      const { benchGateway, isExact } = await import('../gateway.ts')
       const result = await benchGateway(options, say)
       print(result)
       if (!isExact(result)) process.exitCode = 1
@@ -92,7 +92,7 @@ export function addApplicationCommands(program: Command): void {
     .option('--round-trip <ms>', 'time of a round trip', number(2, 1_000), 30)
     .option('--json', 'the result as one line of JSON')
     .action(async (names: readonly string[], flags: DistanceOptions & { readonly json?: boolean }) => {
-      const { benchDistance, tableOf } = await import('../distance/main.js')
+      const { benchDistance, tableOf } = await import('../distance/main.ts')
       const result = await benchDistance(names, flags, say)
       printResult(flags.json, result, tableOf(result))
       if (result.failed.length > 0) process.exitCode = 1
@@ -104,7 +104,7 @@ export function addApplicationCommands(program: Command): void {
     .option('--bills <n>', 'rows of the table', number(1, 1_000_000), 10_000)
     .option('--meters <n>', 'meters, which the rows name in turn', number(2, 1_000_000), 1_000)
     .action(async ({ meters, bills }: Readonly<Record<'meters' | 'bills', number>>) => {
-      printJson(await (await import('../gateway/bills.js')).benchBills(meters, bills, say))
+      printJson(await (await import('../gateway/bills.ts')).benchBills(meters, bills, say))
     })
 
   program
@@ -115,7 +115,7 @@ export function addApplicationCommands(program: Command): void {
     .option('--from <height>', 'first block', number(1, 1e12), 1)
     .option('--readings <n>', 'end after so many readings', number(1, 1e12), 1e12)
     .action(async (flags: BackfillOptions) => {
-      const { benchBackfill } = await import('../feed/backfill.js')
+      const { benchBackfill } = await import('../feed/backfill.ts')
       printJson(await benchBackfill(flags, say))
     })
 
@@ -125,7 +125,7 @@ export function addApplicationCommands(program: Command): void {
     .option('--days <n>', 'days of the first run, and days that follow it', number(1, 1_000), 1)
     .option('--blocks <n>', 'blocks of a day', number(1, 1e7), 86_400)
     .action(async ({ days, blocks }: Readonly<Record<'days' | 'blocks', number>>) => {
-      const { benchTimestamp } = await import('../timestamp/days.js')
+      const { benchTimestamp } = await import('../timestamp/days.ts')
       printJson(await benchTimestamp(days, blocks, say))
     })
 
@@ -134,7 +134,7 @@ export function addApplicationCommands(program: Command): void {
     .description('CPU time of deployed code, waits beside a member that burns fuel, and memory of many contracts')
     .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
     .action(async (flags: { readonly seconds: number }) => {
-      const { benchCode } = await import('../code.js')
+      const { benchCode } = await import('../code.ts')
       printJson(await benchCode(flags))
     })
 
@@ -143,7 +143,7 @@ export function addApplicationCommands(program: Command): void {
     .description('latency and throughput of attested measurements, also beside a member with hostile programs')
     .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
     .action(async (flags: { readonly seconds: number }) => {
-      const { benchPrograms } = await import('../programs/main.js')
+      const { benchPrograms } = await import('../programs/main.ts')
       printJson(await benchPrograms(flags))
     })
 
@@ -153,6 +153,6 @@ export function addApplicationCommands(program: Command): void {
     .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)
     .option('--columns <n>', 'columns of the file; WEX exports 77', number(10, 200), 10)
     .action(async ({ rows, columns }: Readonly<Record<'rows' | 'columns', number>>) => {
-      printJson(await (await import('../statement.js')).benchStatement(rows, columns))
+      printJson(await (await import('../statement.ts')).benchStatement(rows, columns))
     })
 }

@@ -1,18 +1,18 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../../src/apps/benchmark/fleet.js'
-import { CONTENTS } from '../../src/base/payloads.js'
-import { printJson, say } from '../../src/cli/output.js'
-import { STRATEGIES } from '../../src/sim/adversary/strategies.js'
-import type { ClusterBenchOptions } from '../cluster.js'
-import type { DiskOptions } from '../disk.js'
-import { FLOODS } from '../flood-names.js'
-import type { LedgerBenchOptions } from '../ledger.js'
-import type { LinksOptions } from '../links/links.js'
-import type { ContestOptions } from '../peers/contest.js'
-import { ROWS, type RowName } from '../peers/rows.js'
-import { BenchError } from '../report/bench-error.js'
+import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../../src/apps/benchmark/fleet.ts'
+import { CONTENTS } from '../../src/base/payloads.ts'
+import { printJson, say } from '../../src/cli/output.ts'
+import { STRATEGIES } from '../../src/sim/adversary/strategies.ts'
+import type { ClusterBenchOptions } from '../cluster.ts'
+import type { DiskOptions } from '../disk.ts'
+import { FLOODS } from '../flood-names.ts'
+import type { LedgerBenchOptions } from '../ledger.ts'
+import type { LinksOptions } from '../links/links.ts'
+import type { ContestOptions } from '../peers/contest.ts'
+import { ROWS, type RowName } from '../peers/rows.ts'
+import { BenchError } from '../report/bench-error.ts'
 
-import { integer, number } from './arguments.js'
+import { integer, number } from './arguments.ts'
 
 export interface ClusterFlags extends Omit<ClusterBenchOptions, 'sync' | 'delayMs' | 'warmUpSecondsMax'> {
   readonly warmUp: number
@@ -31,7 +31,7 @@ interface DelaysFlags {
 }
 
 async function runCluster({ warmUp, delay, sync, killLeaderAt, json, ...flags }: ClusterFlags): Promise<void> {
-  const { benchCluster } = await import('../cluster.js')
+  const { benchCluster } = await import('../cluster.ts')
   const renamed = { warmUpSecondsMax: warmUp, delayMs: delay, killLeaderAtSeconds: killLeaderAt }
   const result = await benchCluster({ ...flags, ...renamed, sync: sync === 'on' }, say)
   if (json === true) printJson(result)
@@ -110,7 +110,7 @@ export function addReplicaCommands(program: Command): void {
     .option('--meters <n>', 'meters that submit at the same time', number(1, 1_000), 100)
     .addOption(new Option('--format <name>', 'format of the records').choices(['etalon-1', 'ocmf']).default('etalon-1'))
     .action(async (flags: DiskOptions) => {
-      const { benchDisk } = await import('../disk.js')
+      const { benchDisk } = await import('../disk.ts')
       printJson(await benchDisk(flags))
     })
 
@@ -127,7 +127,7 @@ export function addReplicaCommands(program: Command): void {
     )
     .option('--json', 'the result as one line of JSON')
     .action(async ({ replicas, delay, transactions, every, json }: DelaysFlags) => {
-      const { benchDelays } = await import('../delays.js')
+      const { benchDelays } = await import('../delays.ts')
       const result = await benchDelays({ replicas, delayMs: delay, transactions, everyMs: every })
       if (json === true) printJson(result)
       else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
@@ -159,7 +159,7 @@ export function addReplicaCommands(program: Command): void {
     .option('--logs <folder>', "save the replicas' logs, and their status and metrics halfway through")
     .option('--json', 'the result as one line of JSON')
     .action(async ({ json, ...options }: LinksOptions & { readonly json?: boolean }) => {
-      const { benchLinks } = await import('../links/links.js')
+      const { benchLinks } = await import('../links/links.ts')
       const result = await benchLinks(options, say)
       if (json === true) printJson(result)
       if ('failures' in result && result.failures.length > 0) process.exitCode = 1
@@ -173,7 +173,7 @@ export function addReplicaCommands(program: Command): void {
     .option('--keys <n>', 'new state keys in a block', number(0, 100_000), 0)
     .option('--retain <n>', 'prune all blocks but the newest ones', number(1, 1e9))
     .action(async (flags: LedgerBenchOptions) => {
-      const { benchLedger } = await import('../ledger.js')
+      const { benchLedger } = await import('../ledger.ts')
       printJson(await benchLedger(flags))
     })
 
@@ -182,7 +182,7 @@ export function addReplicaCommands(program: Command): void {
     .description('lag of an observer, and what honest and greedy observers cost the voters')
     .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
     .action(async ({ seconds }: { readonly seconds: number }) => {
-      printJson(await (await import('../observers/main.js')).benchObservers(seconds, say))
+      printJson(await (await import('../observers/main.ts')).benchObservers(seconds, say))
     })
 
   program
@@ -191,7 +191,7 @@ export function addReplicaCommands(program: Command): void {
     .option('--seconds <s>', 'time for which the history is written', number(15, 3_600), 20)
     .option('--pairs <n>', 'runs with and without a backfill', number(1, 20), 3)
     .action(async ({ seconds, pairs }: Readonly<Record<'seconds' | 'pairs', number>>) => {
-      printJson(await (await import('../backfill.js')).benchBackfill(seconds, pairs, say))
+      printJson(await (await import('../backfill.ts')).benchBackfill(seconds, pairs, say))
     })
 
   program
@@ -208,8 +208,8 @@ export function addReplicaCommands(program: Command): void {
     .option('--json', 'the result as one line of JSON')
     .action(
       async ({ only, json, ...options }: ContestOptions & { readonly only?: string; readonly json?: boolean }) => {
-        const { measurePeers } = await import('../peers/measure.js')
-        const { contestSmartBft } = await import('../peers/contest.js')
+        const { measurePeers } = await import('../peers/measure.ts')
+        const { contestSmartBft } = await import('../peers/contest.ts')
         const peers = only === 'smartbft' ? [] : await measurePeers(options.seconds, say)
         const smartbft = only === 'installed' ? undefined : await contestSmartBft(options, say)
         if (json === true) printJson({ peers, smartbft })
@@ -223,7 +223,7 @@ export function addReplicaCommands(program: Command): void {
     .option('--quick', 'one short round: shows that everything runs, not how fast')
     .option('--json', 'the result as one line of JSON')
     .action(async (flags: { readonly quick?: boolean; readonly json?: boolean }) => {
-      const { benchMicro } = await import('../micro.js')
+      const { benchMicro } = await import('../micro.ts')
       const micros = await benchMicro(flags.quick === true, say)
       if (flags.json === true) printJson({ micros, quick: flags.quick === true, node: process.versions.node })
     })

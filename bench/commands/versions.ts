@@ -1,12 +1,12 @@
 import { type Command, Option } from 'commander'
-import { printJson, say } from '../../src/cli/output.js'
-import type { BurstOptions } from '../report/bursts.js'
-import type { Scenario } from '../report/scenarios.js'
-import { LOADS, PAIRS, ROUNDS, readingsOf } from '../steady/loads.js'
-import type { SteadyOptions } from '../steady/steady.js'
+import { printJson, say } from '../../src/cli/output.ts'
+import type { BurstOptions } from '../report/bursts.ts'
+import type { Scenario } from '../report/scenarios.ts'
+import { LOADS, PAIRS, ROUNDS, readingsOf } from '../steady/loads.ts'
+import type { SteadyOptions } from '../steady/steady.ts'
 
-import { integer, number } from './arguments.js'
-import type { ClusterFlags } from './replicas.js'
+import { integer, number } from './arguments.ts'
+import type { ClusterFlags } from './replicas.ts'
 
 /** A run of `compare` or `report`. */
 interface SeriesFlags {
@@ -60,8 +60,8 @@ export function addVersionCommands(program: Command): void {
           WorkloadFlags &
           Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'delay'>,
       ) => {
-        const { compareWith } = await import('../report/compare.js')
-        const { comparedFigures, comparison } = await import('../report/table.js')
+        const { compareWith } = await import('../report/compare.ts')
+        const { comparedFigures, comparison } = await import('../report/table.ts')
         const { auth, clients, replicas, delay, seconds } = flags
         const scenario = { name: `${clients} clients`, auth, clients, replicas, delayMs: delay, ...workloadOf(flags) }
         const options = {
@@ -92,7 +92,7 @@ export function addVersionCommands(program: Command): void {
     .option('--warm-up <s>', 'longest warm-up of each network', number(0, 600), 120)
     .option('--json', 'the result as one line of JSON')
     .action(async (version: string, { json, ...options }: BurstOptions & { readonly json?: boolean }) => {
-      const { compareInBursts } = await import('../report/bursts.js')
+      const { compareInBursts } = await import('../report/bursts.ts')
       const result = await compareInBursts(version, options, say)
       if (json === true) printJson(result)
     })
@@ -115,7 +115,7 @@ export function addVersionCommands(program: Command): void {
     .option('--profile <folder>', 'write a CPU profile of each version there; this distorts the figures')
     .option('--json', 'the result as one line of JSON')
     .action(async (version: string | undefined, flags: SteadyFlags) => {
-      const { steadyAgainst, steadyText } = await import('../steady/steady.js')
+      const { steadyAgainst, steadyText } = await import('../steady/steady.ts')
       const load = flags.meters === undefined ? LOADS[flags.load] : readingsOf(flags.meters)
       const result = await steadyAgainst(version, load, flags, say)
       if (flags.json === true) printJson(result)
@@ -128,7 +128,7 @@ export function addVersionCommands(program: Command): void {
       'fails if a replica of this version needs over 1.5 % more CPU time than another; by default, that of the newest report, and the last release',
     )
     .action(async (version: string | undefined) => {
-      const { checkAgainst } = await import('../report/check.js')
+      const { checkAgainst } = await import('../report/check.ts')
       await checkAgainst(version, say)
     })
 
@@ -149,7 +149,7 @@ export function addVersionCommands(program: Command): void {
       120,
     )
     .action(async (flags: SeriesFlags & { out: string; against?: string; only?: string; readonly peers: boolean }) => {
-      const { writeReport } = await import('../report/report.js')
+      const { writeReport } = await import('../report/report.ts')
       const page = await writeReport({ ...flags, warmUpSeconds: flags.warmUp }, say)
       process.stdout.write(`${page}\n`)
     })
@@ -168,7 +168,7 @@ export function addVersionCommands(program: Command): void {
         version: string | undefined,
         flags: WorkloadFlags & Pick<ClusterFlags, 'auth' | 'clients' | 'seconds' | 'warmUp'>,
       ) => {
-        const { benchProfile } = await import('../profile/profile.js')
+        const { benchProfile } = await import('../profile/profile.ts')
         const { auth, clients, seconds } = flags
         const scenario = {
           name: `${auth} clients: ${clients}`,

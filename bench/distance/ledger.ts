@@ -1,4 +1,4 @@
-import { command, type Operation, shared, times, type World } from './world.js'
+import { command, type Operation, shared, times, type World } from './world.ts'
 
 /** Operations on the logbook, on measurements, and on the ledger as a whole. */
 

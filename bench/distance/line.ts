@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
-import { startLinkRelay } from '../../src/node/cluster/link-relay.js'
+import { startLinkRelay } from '../../src/node/cluster/link-relay.ts'
 
 export interface Traffic {
   /**

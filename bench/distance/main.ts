@@ -1,23 +1,24 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { processUsage } from '../../src/apps/benchmark/process-usage.js'
-import { columns } from '../../src/cli/table.js'
-import { hasPostgres } from '../feed/postgres.js'
-import { rounded, verifyMicros } from '../figures.js'
-import { type Say, Site } from '../gateway/site.js'
-import { endedChildrenMicros } from '../process-family.js'
-import { BenchError } from '../report/bench-error.js'
-import { FOLDER_OPERATIONS, LEDGER_OPERATIONS } from './ledger.js'
-import { Line } from './line.js'
-import { METER_OPERATIONS } from './meters.js'
-import { REGISTER_OPERATIONS } from './register.js'
-import { PYTHON, PYTHON_SCRIPT, SDK_OPERATIONS } from './sdks.js'
-import { type Operation, World } from './world.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.ts'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { columns } from '../../src/cli/table.ts'
+import { hasPostgres } from '../feed/postgres.ts'
+import { rounded, verifyMicros } from '../figures.ts'
+import { type Say, Site } from '../gateway/site.ts'
+import { endedChildrenMicros } from '../process-family.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { FOLDER_OPERATIONS, LEDGER_OPERATIONS } from './ledger.ts'
+import { Line } from './line.ts'
+import { METER_OPERATIONS } from './meters.ts'
+import { REGISTER_OPERATIONS } from './register.ts'
+import { PYTHON, PYTHON_SCRIPT, SDK_OPERATIONS } from './sdks.ts'
+import { type Operation, World } from './world.ts'
 
 /** What reads and bulk commands cost a distant user. bench/README.md describes the method. */
 
 const OPERATIONS = [METER_OPERATIONS, REGISTER_OPERATIONS, LEDGER_OPERATIONS, SDK_OPERATIONS, FOLDER_OPERATIONS].flat()
-const LOG_MODULE = fileURLToPath(new URL('../peers/log-contract.js', import.meta.url))
+const LOG_MODULE = fileURLToPath(compiledFile('bench/peers/log-contract.js'))
 /** A smaller size has too few contributions for a cohort. */
 const SIZE_MIN = 50
 

@@ -1,10 +1,10 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { join } from 'node:path'
-import { readSecret } from '../../src/apps/privacy/index.js'
-import { anchoredRecords, contributionStatement, encryptReading } from '../../src/entries/client.js'
-import { prepareBills } from '../gateway/bills.js'
-import { Households } from '../gateway/meters.js'
-import { command, type Operation, shared, times, type World } from './world.js'
+import { readSecret } from '../../src/apps/privacy/index.ts'
+import { anchoredRecords, contributionStatement, encryptReading } from '../../src/entries/client.ts'
+import { prepareBills } from '../gateway/bills.ts'
+import { Households } from '../gateway/meters.ts'
+import { command, type Operation, shared, times, type World } from './world.ts'
 
 /** Operations on instruments with keys: their lists, records, bills and encrypted sums. */
 

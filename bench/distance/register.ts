@@ -1,7 +1,7 @@
-import { inventStations, registerText, statementLines } from '../../src/apps/fuel/invented/statements.js'
-import { Random } from '../../src/base/random.js'
-import { DAY_MS } from '../../src/base/units.js'
-import { command, type Operation, shared, times, type World } from './world.js'
+import { inventStations, registerText, statementLines } from '../../src/apps/fuel/invented/statements.ts'
+import { Random } from '../../src/base/random.ts'
+import { DAY_MS } from '../../src/base/units.ts'
+import { command, type Operation, shared, times, type World } from './world.ts'
 
 /** Operations of an authority on its stations and its register, and of a fleet that surveys these stations. */
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 
 /** Resolves to the bundled library, as it does for users. A variable keeps the compiler from looking into dist/. */
 const entry = 'etalon/client'
-const sdk: typeof import('../../src/entries/client.js') = await import(entry)
+const sdk: typeof import('../../src/entries/client.ts') = await import(entry)
 
 const [task = '', keyFile = '', countText, argument = ''] = process.argv.slice(2)
 const count = Number(countText)

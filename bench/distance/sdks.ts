@@ -1,14 +1,15 @@
 import { fileURLToPath } from 'node:url'
-import { BLOCKS, ENTRIES, entries, SUBJECT, smallBlocks } from './ledger.js'
-import { ANCHORING_METER, RECORDS } from './meters.js'
-import { INSTRUMENTS } from './register.js'
-import type { Operation, World } from './world.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { BLOCKS, ENTRIES, entries, SUBJECT, smallBlocks } from './ledger.ts'
+import { ANCHORING_METER, RECORDS } from './meters.ts'
+import { INSTRUMENTS } from './register.ts'
+import type { Operation, World } from './world.ts'
 
 /** The commands' counterparts in the SDKs. `sdk.ts` and `sdk.py` carry them out. */
 
 export const PYTHON = process.env.PYTHON ?? 'python3'
-export const PYTHON_SCRIPT = fileURLToPath(new URL('../../../bench/distance/sdk.py', import.meta.url))
-const NODE_SCRIPT = fileURLToPath(new URL('sdk.js', import.meta.url))
+export const PYTHON_SCRIPT = fileURLToPath(compiledFile('../bench/distance/sdk.py'))
+const NODE_SCRIPT = fileURLToPath(compiledFile('bench/distance/sdk.js'))
 const CALLS = [0.25, 'calls at once'] as const
 
 interface Task extends Omit<Operation, 'program'> {

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { processUsage } from '../../src/apps/benchmark/process-usage.js'
-import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
-import { end } from '../gateway/processes.js'
-import { BenchError } from '../report/bench-error.js'
-import { hasPostgres, Postgres } from './postgres.js'
-import { startFeed } from './process.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.ts'
+import { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
+import { end } from '../gateway/processes.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { hasPostgres, Postgres } from './postgres.ts'
+import { startFeed } from './process.ts'
 
 const SAMPLE_MS = 250
 /** Readings between two notes of the memory. */

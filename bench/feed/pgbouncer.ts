@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { end, until } from '../gateway/processes.js'
-import { AS_USER, type Postgres } from './postgres.js'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { end, until } from '../gateway/processes.ts'
+import { AS_USER, type Postgres } from './postgres.ts'
 
 const BIN = process.env.PGBOUNCER_BIN ?? '/usr/sbin/pgbouncer'
 

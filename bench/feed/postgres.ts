@@ -4,9 +4,9 @@ import { chownSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
-import type { Row } from '../../src/apps/export/tables/rows.js'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { until } from '../gateway/processes.js'
+import type { Row } from '../../src/apps/export/tables/rows.ts'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { until } from '../gateway/processes.ts'
 
 const DEBIAN = '/usr/lib/postgresql'
 const BIN = process.env.POSTGRES_BIN ?? join(DEBIAN, (existsSync(DEBIAN) && readdirSync(DEBIAN).at(-1)) || '', 'bin')

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { ETALON } from '../gateway/processes.js'
+import { ETALON } from '../gateway/processes.ts'
 
 /** `etalon feed` as a process. */
 export interface FeedProcess {

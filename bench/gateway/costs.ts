@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
-import { closeNow, rounded } from './archive.js'
-import type { GatewayProcess } from './processes.js'
-import type { Site } from './site.js'
+import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.ts'
+import { closeNow, rounded } from './archive.ts'
+import type { GatewayProcess } from './processes.ts'
+import type { Site } from './site.ts'
 
 /** Times so far, µs. All but `wall` and `lock` are CPU times. */
 type Usage = Readonly<Record<'wall' | 'gateways' | 'main' | 'postgres' | 'lock', number>>

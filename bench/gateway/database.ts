@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process'
 import { appendFileSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { hasPostgres, Postgres } from '../feed/postgres.js'
-import { familyMicros } from '../process-family.js'
-import { BenchError } from '../report/bench-error.js'
-import { until } from './processes.js'
+import { hasPostgres, Postgres } from '../feed/postgres.ts'
+import { familyMicros } from '../process-family.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { until } from './processes.ts'
 
 interface Server {
   readonly postgres: Postgres

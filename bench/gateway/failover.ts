@@ -1,14 +1,14 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { verifyEvidence } from '../../src/entries/verify.js'
-import { BenchError } from '../report/bench-error.js'
-import { enrol, rounded } from './archive.js'
-import { Anchorings, audit, followPlaces } from './audit.js'
-import type { Database } from './database.js'
-import { Households, type Reading } from './meters.js'
-import { type GatewayProcess, until } from './processes.js'
-import { Senders } from './senders.js'
-import { type Say, Site, type SiteOptions } from './site.js'
+import { verifyEvidence } from '../../src/entries/verify.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { enrol, rounded } from './archive.ts'
+import { Anchorings, audit, followPlaces } from './audit.ts'
+import type { Database } from './database.ts'
+import { Households, type Reading } from './meters.ts'
+import { type GatewayProcess, until } from './processes.ts'
+import { Senders } from './senders.ts'
+import { type Say, Site, type SiteOptions } from './site.ts'
 
 const GATEWAYS = 3
 const FAULTS = [

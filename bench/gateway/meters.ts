@@ -1,4 +1,4 @@
-import { Fleet } from '../../src/apps/benchmark/fleet.js'
+import { Fleet } from '../../src/apps/benchmark/fleet.ts'
 
 export interface Reading {
   readonly instrument: string

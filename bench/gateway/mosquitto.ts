@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, openSync, statSync, writeFileSync } from 'node:f
 import { connect } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { end, until } from './processes.js'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { end, until } from './processes.ts'
 
 const PROGRAM = process.env.MOSQUITTO_BIN ?? '/usr/sbin/mosquitto'
 

@@ -8,15 +8,12 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { processUsage } from '../../src/apps/benchmark/process-usage.js'
-import { isDatabase } from '../../src/apps/gateway/store/open-store.js'
-import type { LocalCluster } from '../../src/node/cluster/local-cluster.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.ts'
+import { isDatabase } from '../../src/apps/gateway/store/open-store.ts'
+import { PROGRAM } from '../../src/base/compiled-file.ts'
+import type { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
 
-/** The bundled command line, from the compiled benchmark and from its source. */
-export const ETALON = fileURLToPath(import.meta.url).replace(
-  /(?:dist\/)?bench\/gateway\/[^/]+$/,
-  'dist/bundle/cli/main.js',
-)
+export const ETALON = fileURLToPath(PROGRAM)
 const POLL_MS = 100
 /** Time without progress after which a wait fails, ms. */
 const STALLED_MS = 200_000

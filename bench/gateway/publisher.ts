@@ -1,6 +1,6 @@
 import { connectAsync, type MqttClient } from 'mqtt'
-import type { Reading } from './meters.js'
-import type { Mosquitto } from './mosquitto.js'
+import type { Reading } from './meters.ts'
+import type { Mosquitto } from './mosquitto.ts'
 
 /** Messages that await the acknowledgement of the broker together. */
 const WINDOW = 500

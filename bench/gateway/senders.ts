@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connectAsync } from 'mqtt'
-import { BenchError } from '../report/bench-error.js'
-import type { Households, Reading } from './meters.js'
-import { type GatewayProcess, until } from './processes.js'
+import { BenchError } from '../report/bench-error.ts'
+import type { Households, Reading } from './meters.ts'
+import { type GatewayProcess, until } from './processes.ts'
 
 const TICK_MS = 200
 /** The readings of every so many ticks are sent twice. */

@@ -1,14 +1,14 @@
 import { cpSync, existsSync, mkdtempSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { defined } from '../../src/base/defined.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
-import { BenchError } from '../report/bench-error.js'
-import { Database } from './database.js'
-import { hasMosquitto, Mosquitto } from './mosquitto.js'
-import { argumentsAs, GatewayProcess } from './processes.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { defined } from '../../src/base/defined.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { Database } from './database.ts'
+import { hasMosquitto, Mosquitto } from './mosquitto.ts'
+import { argumentsAs, GatewayProcess } from './processes.ts'
 
 export const REPLICAS = 4
 

@@ -1,14 +1,14 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
-import { Agent } from '../../src/apps/benchmark/agent.js'
-import { serveAgent } from '../../src/apps/benchmark/host.js'
-import type { Workload } from '../../src/apps/benchmark/load.js'
-import { randomText, type Senders, textWorkload } from '../../src/apps/benchmark/workloads.js'
-import { PROGRAM } from '../../src/base/compiled-file.js'
-import type { NodeConfigFile } from '../../src/node/config/config.js'
-import { verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
-import type { LinkLoad, LinkOrder } from './figures.js'
-import { inNamespaceOf } from './namespaces.js'
+import { Agent } from '../../src/apps/benchmark/agent.ts'
+import { serveAgent } from '../../src/apps/benchmark/host.ts'
+import type { Workload } from '../../src/apps/benchmark/load.ts'
+import { randomText, type Senders, textWorkload } from '../../src/apps/benchmark/workloads.ts'
+import { PROGRAM } from '../../src/base/compiled-file.ts'
+import type { NodeConfigFile } from '../../src/node/config/config.ts'
+import { verifyWorkersDefault } from '../../src/node/config/config-defaults.ts'
+import type { LinkLoad, LinkOrder } from './figures.ts'
+import { inNamespaceOf } from './namespaces.ts'
 
 const { replicas, other, content, payload } = JSON.parse(process.argv[2] as string) as LinkOrder
 

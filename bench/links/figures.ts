@@ -1,6 +1,6 @@
-import type { LoadResult } from '../../src/apps/benchmark/measurement.js'
-import { type Figures, round } from '../../src/apps/benchmark/results.js'
-import type { Content } from '../../src/base/payloads.js'
+import type { LoadResult } from '../../src/apps/benchmark/measurement.ts'
+import { type Figures, round } from '../../src/apps/benchmark/results.ts'
+import type { Content } from '../../src/base/payloads.ts'
 
 export interface LinkSettings {
   readonly replicas: number

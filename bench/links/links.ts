@@ -3,11 +3,12 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.js'
-import { BenchError } from '../report/bench-error.js'
-import { otherCheckout, ownCheckout } from '../report/checkout.js'
-import { failuresOf, type LinkFigures, type LinkOrder, type LinkSettings } from './figures.js'
-import { UNSHARE, whyUnsupported } from './namespaces.js'
+import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.ts'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { otherCheckout, ownCheckout } from '../report/checkout.ts'
+import { failuresOf, type LinkFigures, type LinkOrder, type LinkSettings } from './figures.ts'
+import { UNSHARE, whyUnsupported } from './namespaces.ts'
 
 export interface LinksOptions extends LinkSettings {
   readonly repeat: number
@@ -85,7 +86,7 @@ export async function benchLinks(
     for (let run = 1; run <= repeat; run++) {
       say(`run ${run} of ${repeat}`)
       const order: LinkOrder = { ...settings, other, logs: logs && resolve(logs, `run-${run}`) }
-      const figures = await runInNamespaces<LinkFigures>(new URL('./run.js', import.meta.url), order, folder)
+      const figures = await runInNamespaces<LinkFigures>(compiledFile('bench/links/run.js'), order, folder)
       for (const line of summaryOf(figures)) say(line)
       const runs = [...result.runs, figures]
       result = { ...result, runs, failures: [...new Set(runs.flatMap(failuresOf))] }

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { networkInterfaces } from 'node:os'
-import { BenchError } from '../report/bench-error.js'
-import type { LinkSettings } from './figures.js'
+import { BenchError } from '../report/bench-error.ts'
+import type { LinkSettings } from './figures.ts'
 
 /**
  * Each replica has a network namespace with two interfaces. Its shaped uplink leads to a bridge, which connects the

@@ -4,13 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { RunningReplica } from '../../src/apps/benchmark/network.js'
-import { runOf, type Settings, sumOf } from '../../src/apps/benchmark/results.js'
-import { observe } from '../../src/apps/benchmark/run.js'
-import { type Variation, wait } from '../../src/apps/benchmark/running.js'
-import { foundWith } from '../cluster.js'
-import { type LinkLoad, type LinkOrder, linkFiguresOf, sendersOf, type Traffic } from './figures.js'
-import { addressOf, BRIDGE_ADDRESS, buildNetwork, inNamespaceOf, wireBytesOf } from './namespaces.js'
+import type { RunningReplica } from '../../src/apps/benchmark/network.ts'
+import { runOf, type Settings, sumOf } from '../../src/apps/benchmark/results.ts'
+import { observe } from '../../src/apps/benchmark/run.ts'
+import { type Variation, wait } from '../../src/apps/benchmark/running.ts'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { foundWith } from '../cluster.ts'
+import { type LinkLoad, type LinkOrder, linkFiguresOf, sendersOf, type Traffic } from './figures.ts'
+import { addressOf, BRIDGE_ADDRESS, buildNetwork, inNamespaceOf, wireBytesOf } from './namespaces.ts'
 
 /** One run on shaped links. This is the first process of its namespaces, and sends its figures to its parent. */
 
@@ -30,7 +31,7 @@ async function startGreedyFlows(): Promise<void> {
   const target = JSON.stringify({ host: BRIDGE_ADDRESS, port: (sink.address() as AddressInfo).port })
   for (const id of ids) {
     // Without its competitor, a replica would look too good.
-    fork(new URL('./greedy.js', import.meta.url), [target], inNamespaceOf(id)).on('exit', () => process.exit(1))
+    fork(compiledFile('bench/links/greedy.js'), [target], inNamespaceOf(id)).on('exit', () => process.exit(1))
     await once(sink, 'connection')
   }
 }
@@ -81,7 +82,7 @@ const settings: Settings = {
 
 process.on('disconnect', () => process.exit(1))
 buildNetwork(order)
-const agent = [fileURLToPath(new URL('./agent.js', import.meta.url)), JSON.stringify(order)]
+const agent = [fileURLToPath(compiledFile('bench/links/agent.js')), JSON.stringify(order)]
 const replicas = ids.map((id) => ({ agent, address: addressOf(id) }))
 const placement = { replicas, load: [{ agent }], ssh: [], remoteEtalon: '' }
 const observed = await observe(settings, placement, new AbortController().signal, variation)

@@ -1,11 +1,11 @@
 // A replica process for the benchmark of observers. As `timed`, it reports its lag. As `withholding`, it misleads observers.
 import { appendFileSync } from 'node:fs'
-import { readConfig } from '../../src/node/config/config.js'
-import { startNode } from '../../src/node/create-node.js'
-import { createLogger } from '../../src/node/monitoring/logger.js'
-import { decodeFrame, encodeFrame } from '../../src/protocol/codec/frame.js'
-import type { Transport } from '../../src/protocol/ports.js'
-import type { ReplicaContext } from '../../src/replica/index.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { startNode } from '../../src/node/create-node.ts'
+import { createLogger } from '../../src/node/monitoring/logger.ts'
+import { decodeFrame, encodeFrame } from '../../src/protocol/codec/frame.ts'
+import type { Transport } from '../../src/protocol/ports.ts'
+import type { ReplicaContext } from '../../src/replica/index.ts'
 
 /** Blocks that a withholding voter claims beyond its own, so that it always seems to be the first to have one. */
 const INVENTED_BLOCKS = 1_000

@@ -1,15 +1,15 @@
 // Connects with the keys of admitted observers, and requests as much as the voters read, or imitates an honest observer.
 import { setTimeout } from 'node:timers/promises'
-import { RELEASE } from '../../src/base/release.js'
-import { readConfig } from '../../src/node/config/config.js'
-import { networkOf } from '../../src/node/config/network-id.js'
-import { readReplicaKeys } from '../../src/node/keys/keystore.js'
-import { createLogger } from '../../src/node/monitoring/logger.js'
-import { decodeTransportKey } from '../../src/p2p/keys.js'
-import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
-import { encodeFrame, type Frame } from '../../src/protocol/codec/frame.js'
-import type { TrafficClass, Transport } from '../../src/protocol/ports.js'
-import { LIMITS } from '../../src/protocol/types/index.js'
+import { RELEASE } from '../../src/base/release.ts'
+import { readConfig } from '../../src/node/config/config.ts'
+import { networkOf } from '../../src/node/config/network-id.ts'
+import { readReplicaKeys } from '../../src/node/keys/keystore.ts'
+import { createLogger } from '../../src/node/monitoring/logger.ts'
+import { decodeTransportKey } from '../../src/p2p/keys.ts'
+import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.ts'
+import { encodeFrame, type Frame } from '../../src/protocol/codec/frame.ts'
+import type { TrafficClass, Transport } from '../../src/protocol/ports.ts'
+import { LIMITS } from '../../src/protocol/types/index.ts'
 
 const RETRY_MS = 20
 /** Frames that are queued at once. The process would otherwise not read its answers. */

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Peer } from './peer.js'
-import { firstLine, freePorts, postJson, startNode, stopNodes, untilReady } from './processes.js'
+import type { Peer } from './peer.ts'
+import { firstLine, freePorts, postJson, startNode, stopNodes, untilReady } from './processes.ts'
 
 const NODES = 4
 

@@ -1,5 +1,5 @@
-import { Payloads, READING_BYTES } from '../../src/base/payloads.js'
-import type { Load } from './rows.js'
+import { Payloads, READING_BYTES } from '../../src/base/payloads.ts'
+import type { Load } from './rows.ts'
 
 /** Commands repeat after this many bytes, which is far more than a compressor remembers. */
 const POOL_BYTES = 8 * 1024 * 1024

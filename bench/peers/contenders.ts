@@ -1,10 +1,11 @@
 import { join } from 'node:path'
-import { benchCluster } from '../cluster.js'
-import { benchLinks, runInNamespaces } from '../links/links.js'
-import { BenchError } from '../report/bench-error.js'
-import { type LogRun, runLog } from './log.js'
-import { LOOPBACK, type Load, NODES, type Row, type RunFigures, UPLINKS } from './rows.js'
-import { runSmartBft, type SmartBftRun } from './smartbft.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { benchCluster } from '../cluster.ts'
+import { benchLinks, runInNamespaces } from '../links/links.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { type LogRun, runLog } from './log.ts'
+import { LOOPBACK, type Load, NODES, type Row, type RunFigures, UPLINKS } from './rows.ts'
+import { runSmartBft, type SmartBftRun } from './smartbft.ts'
 
 /** Measures one run of a system. @param folder an empty folder for its data */
 export type Contender = (folder: string) => Promise<RunFigures>
@@ -39,7 +40,7 @@ export function contendersOf(row: Row, load: Load, programs: string): Readonly<R
 }
 
 function onLinks(run: LogRun | SmartBftRun): Contender {
-  return (folder) => runInNamespaces(new URL('./on-links.js', import.meta.url), { run, folder }, folder)
+  return (folder) => runInNamespaces(compiledFile('bench/peers/on-links.js'), { run, folder }, folder)
 }
 
 async function runCalls({ callers, payload, seconds, warmUpSeconds }: Load): Promise<RunFigures> {

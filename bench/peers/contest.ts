@@ -1,14 +1,14 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.js'
-import { whyUnsupported } from '../links/namespaces.js'
-import { ownCheckout } from '../report/checkout.js'
-import { type Contender, contendersOf } from './contenders.js'
-import { firstLine } from './processes.js'
-import { ROWS, type RowName, type RunFigures, UPLINKS } from './rows.js'
-import { buildSmartBft } from './smartbft.js'
-import { drawRatios, lineOf, type RowResult, summarize } from './summary.js'
+import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.ts'
+import { whyUnsupported } from '../links/namespaces.ts'
+import { ownCheckout } from '../report/checkout.ts'
+import { type Contender, contendersOf } from './contenders.ts'
+import { firstLine } from './processes.ts'
+import { ROWS, type RowName, type RunFigures, UPLINKS } from './rows.ts'
+import { buildSmartBft } from './smartbft.ts'
+import { drawRatios, lineOf, type RowResult, summarize } from './summary.ts'
 
 export interface ContestOptions {
   readonly rows: readonly RowName[]

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import type { Peer } from './peer.js'
-import { firstLine, freePorts, postJson, startNode, stopNodes, untilReady } from './processes.js'
+import type { Peer } from './peer.ts'
+import { firstLine, freePorts, postJson, startNode, stopNodes, untilReady } from './processes.ts'
 
 const NODES = 3
 const base64 = (text: string): string => Buffer.from(text).toString('base64')

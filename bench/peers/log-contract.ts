@@ -1,5 +1,5 @@
 /** Resolves to the bundled library, as it does for users. A variable keeps the compiler from looking into dist/. */
 const entry = 'etalon/contracts'
-const { defineLog }: typeof import('../../src/contracts/index.js') = await import(entry)
+const { defineLog }: typeof import('../../src/contracts/index.ts') = await import(entry)
 
 export default defineLog({ name: 'commands' })

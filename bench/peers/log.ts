@@ -3,14 +3,15 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { Latencies } from '../../src/apps/benchmark/latencies.js'
-import { sumOf } from '../../src/apps/benchmark/results.js'
-import { V8_FLAGS } from '../../src/cli/v8-flags.js'
-import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
-import type { NodeConfigFile } from '../../src/node/config/config.js'
-import { BenchError } from '../report/bench-error.js'
-import { cpuMicrosOf, stopNodes } from './processes.js'
-import { type Load, NODES, type Row, type RunFigures, type Sites } from './rows.js'
+import { Latencies } from '../../src/apps/benchmark/latencies.ts'
+import { sumOf } from '../../src/apps/benchmark/results.ts'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { V8_FLAGS } from '../../src/cli/v8-flags.ts'
+import { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
+import type { NodeConfigFile } from '../../src/node/config/config.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { cpuMicrosOf, stopNodes } from './processes.ts'
+import { type Load, NODES, type Row, type RunFigures, type Sites } from './rows.ts'
 
 export interface LogRun extends Load, Pick<Row, 'isTuned'> {}
 
@@ -27,7 +28,7 @@ export interface HostTotals {
   readonly latencies: string
 }
 
-const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
+const beside = (name: string): string => fileURLToPath(compiledFile(`bench/peers/${name}`))
 
 /** Founds a network with a log, and returns the paths of its replicas' configs. */
 async function found(sites: Sites, folder: string): Promise<readonly string[]> {

@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { processUsage } from '../../src/apps/benchmark/process-usage.js'
-import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
-import { randomText } from '../../src/apps/benchmark/workloads.js'
-import { PAYLOAD_BYTES } from '../report/scenarios.js'
-import { cometbft } from './cometbft.js'
-import { etcd } from './etcd.js'
-import type { Peer, RunningPeer } from './peer.js'
-import { cpuMicrosOf } from './processes.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.ts'
+import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.ts'
+import { randomText } from '../../src/apps/benchmark/workloads.ts'
+import { PAYLOAD_BYTES } from '../report/scenarios.ts'
+import { cometbft } from './cometbft.ts'
+import { etcd } from './etcd.ts'
+import type { Peer, RunningPeer } from './peer.ts'
+import { cpuMicrosOf } from './processes.ts'
 
 export const PEERS: readonly Peer[] = [cometbft, etcd]
 

@@ -1,8 +1,8 @@
-import { limitOf } from '../links/figures.js'
-import { addressOf, buildNetwork, commandIn } from '../links/namespaces.js'
-import { type LogRun, runLog } from './log.js'
-import { type Sites, UPLINKS } from './rows.js'
-import { runSmartBft, type SmartBftRun } from './smartbft.js'
+import { limitOf } from '../links/figures.ts'
+import { addressOf, buildNetwork, commandIn } from '../links/namespaces.ts'
+import { type LogRun, runLog } from './log.ts'
+import { type Sites, UPLINKS } from './rows.ts'
+import { runSmartBft, type SmartBftRun } from './smartbft.ts'
 
 /** One run on shaped links. This is the first process of its namespaces, and sends its figures to its parent. */
 

@@ -3,7 +3,7 @@ import { openSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { processUsage } from '../../src/apps/benchmark/process-usage.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.ts'
 
 const READY_MS_MAX = 30_000
 const READY_PAUSE_MS = 100

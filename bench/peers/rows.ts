@@ -1,4 +1,4 @@
-import { type Content, READING_BYTES } from '../../src/base/payloads.js'
+import { type Content, READING_BYTES } from '../../src/base/payloads.ts'
 
 /** A closed-loop load on four nodes. */
 export interface Load {

@@ -4,12 +4,13 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import { BenchError } from '../report/bench-error.js'
-import { drawCommands, framesOf } from './commands.js'
-import { cpuMicrosOf, freePorts, stopNodes } from './processes.js'
-import { type Load, NODES, type RunFigures, type Sites } from './rows.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { drawCommands, framesOf } from './commands.ts'
+import { cpuMicrosOf, freePorts, stopNodes } from './processes.ts'
+import { type Load, NODES, type RunFigures, type Sites } from './rows.ts'
 
-const SOURCES = fileURLToPath(new URL('../../../bench/peers/smartbft', import.meta.url))
+const SOURCES = fileURLToPath(compiledFile('../bench/peers/smartbft'))
 /** Go compiles nothing at run time, so a short warm-up is enough. */
 const WARM_UP_SECONDS_MAX = 3
 

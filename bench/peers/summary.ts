@@ -1,7 +1,7 @@
-import { CHARACTER_WIDTH, COLOURS, svgOf, text } from '../../src/apps/benchmark/plot.js'
-import { rounded } from '../figures.js'
-import { type Spread, spreadOf } from '../report/figures.js'
-import type { RunFigures } from './rows.js'
+import { CHARACTER_WIDTH, COLOURS, svgOf, text } from '../../src/apps/benchmark/plot.ts'
+import { rounded } from '../figures.ts'
+import { type Spread, spreadOf } from '../report/figures.ts'
+import type { RunFigures } from './rows.ts'
 
 export interface SystemResult {
   readonly name: string

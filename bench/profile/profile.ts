@@ -1,11 +1,12 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { BenchError } from '../report/bench-error.js'
-import { otherCheckout, ownCheckout } from '../report/checkout.js'
-import { type RunOptions, runScenario } from '../report/run.js'
-import type { Scenario } from '../report/scenarios.js'
-import { summarize } from './summary.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { otherCheckout, ownCheckout } from '../report/checkout.ts'
+import { type RunOptions, runScenario } from '../report/run.ts'
+import type { Scenario } from '../report/scenarios.ts'
+import { summarize } from './summary.ts'
 
 const FUNCTIONS_SHOWN = 25
 /** The load continues for this time after the profiles end, because the processes do not start together. */
@@ -26,7 +27,7 @@ export async function benchProfile(
   try {
     const checkout = version === undefined ? ownCheckout() : otherCheckout(version, folder, say)
     const after = warmUpSeconds + MARGIN_SECONDS
-    const preload = new URL('./recorder.js', import.meta.url)
+    const preload = compiledFile('bench/profile/recorder.js')
     preload.search = `${new URLSearchParams({ folder, after: `${after}`, seconds: `${seconds}` })}`
     say(`profiling ${checkout.name} for ${seconds} s, after ${after} s of load`)
     // The warm-up may end early, so the measured time alone must cover the profiles.

@@ -4,7 +4,7 @@ import { Session } from 'node:inspector/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { isMainThread } from 'node:worker_threads'
-import { threadTicks } from './threads.js'
+import { threadTicks } from './threads.ts'
 
 const options = new URL(import.meta.url).searchParams
 const [, , command, config = ''] = process.argv

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { ticksOf } from '../../src/apps/benchmark/process-usage.js'
+import { ticksOf } from '../../src/apps/benchmark/process-usage.ts'
 
 function nameOf(thread: number): string {
   if (thread === process.pid) return 'main thread'

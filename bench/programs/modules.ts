@@ -2,10 +2,11 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { compiledFile } from '../../src/base/compiled-file.ts'
 
 /** The WebAssembly modules that the benchmark runs. */
 
-const BUILD_SCRIPT = fileURLToPath(new URL('../../../examples/heat-meter/build.sh', import.meta.url))
+const BUILD_SCRIPT = fileURLToPath(compiledFile('../examples/heat-meter/build.sh'))
 
 export function buildHeatMeter(folder: string): Uint8Array {
   execFileSync('sh', [BUILD_SCRIPT], { cwd: folder })

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
-import { sha256Of } from '../../src/apps/measuring/programs.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.js'
-import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/entries/client.js'
-import type { LocalCluster } from '../../src/node/cluster/local-cluster.js'
-import { BenchError } from '../report/bench-error.js'
+import { sha256Of } from '../../src/apps/measuring/programs.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.ts'
+import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/entries/client.ts'
+import type { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
+import { BenchError } from '../report/bench-error.ts'
 
 export const VERSION = '1.0.0'
 

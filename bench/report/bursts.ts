@@ -2,18 +2,19 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.js'
-import { type CostSample, isCold } from '../../src/apps/benchmark/cost.js'
-import { Host } from '../../src/apps/benchmark/host.js'
-import { startNetwork } from '../../src/apps/benchmark/network.js'
-import { round, type Settings } from '../../src/apps/benchmark/results.js'
-import { prepareLoad } from '../../src/apps/benchmark/run.js'
-import { type Running, sampleCost, wait } from '../../src/apps/benchmark/running.js'
-import { median } from '../../src/base/median.js'
-import { foundWith } from '../cluster.js'
-import { BenchError } from './bench-error.js'
-import { type Checkout, otherCheckout, ownCheckout } from './checkout.js'
-import { PAYLOAD_BYTES } from './scenarios.js'
+import { describeMachine, type Machine } from '../../src/apps/benchmark/agent.ts'
+import { type CostSample, isCold } from '../../src/apps/benchmark/cost.ts'
+import { Host } from '../../src/apps/benchmark/host.ts'
+import { startNetwork } from '../../src/apps/benchmark/network.ts'
+import { round, type Settings } from '../../src/apps/benchmark/results.ts'
+import { prepareLoad } from '../../src/apps/benchmark/run.ts'
+import { type Running, sampleCost, wait } from '../../src/apps/benchmark/running.ts'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { median } from '../../src/base/median.ts'
+import { foundWith } from '../cluster.ts'
+import { BenchError } from './bench-error.ts'
+import { type Checkout, otherCheckout, ownCheckout } from './checkout.ts'
+import { PAYLOAD_BYTES } from './scenarios.ts'
 
 /** Two versions each keep a warm network on loopback, and take turns in bursts so short that both see the same machine. */
 
@@ -48,7 +49,7 @@ interface BurstResult {
   readonly loads: readonly LoadComparison[]
 }
 
-const AGENT = fileURLToPath(new URL('../agent.js', import.meta.url))
+const AGENT = fileURLToPath(compiledFile('bench/agent.js'))
 /** A burst's clients all start at once, so its beginning is not measured. */
 const RAMP_MS = 500
 const WARM_UP_BURST_SECONDS = 4

@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LOADS, ROUNDS } from '../steady/loads.js'
-import { measureSteady, steadyText } from '../steady/steady.js'
-import { BenchError } from './bench-error.js'
-import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
-import { spreadOf } from './figures.js'
-import { runSideBySide } from './run.js'
-import { scenario } from './scenarios.js'
+import { LOADS, ROUNDS } from '../steady/loads.ts'
+import { measureSteady, steadyText } from '../steady/steady.ts'
+import { BenchError } from './bench-error.ts'
+import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.ts'
+import { spreadOf } from './figures.ts'
+import { runSideBySide } from './run.ts'
+import { scenario } from './scenarios.ts'
 
 /** Halfway to 3 %, the smallest regression that the check must detect. */
 const REPLICA_RATIO_MAX = 1.015

@@ -2,7 +2,8 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { BenchError } from './bench-error.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { BenchError } from './bench-error.ts'
 
 /** A built checkout whose benchmarks can be run. */
 export interface Checkout {
@@ -13,8 +14,8 @@ export interface Checkout {
   readonly node?: string | undefined
 }
 
-/** The checkout of this program, two levels above `dist/bench/report`. */
-const HERE = fileURLToPath(new URL('../../..', import.meta.url))
+/** The checkout of this program. */
+const HERE = fileURLToPath(compiledFile('..'))
 
 const git = (...args: readonly string[]): string =>
   execFileSync('git', args, { cwd: HERE, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim()
@@ -42,7 +43,9 @@ export function reportedCommit(): string | undefined {
 
 /** Returns the commit of the last release. */
 export async function lastRelease(): Promise<string> {
-  const { RELEASES } = (await import(pathToFileURL(join(HERE, 'scripts/releases.mjs')).href)) as { RELEASES: string[] }
+  const { RELEASES } = (await import(pathToFileURL(join(HERE, 'scripts/release/releases.mjs')).href)) as {
+    RELEASES: string[]
+  }
   return RELEASES.at(-1) as string
 }
 

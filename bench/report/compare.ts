@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { otherCheckout, ownCheckout } from './checkout.js'
-import type { Scenario } from './scenarios.js'
-import { runSeries, type Series, type SeriesOptions } from './series.js'
+import { otherCheckout, ownCheckout } from './checkout.ts'
+import type { Scenario } from './scenarios.ts'
+import { runSeries, type Series, type SeriesOptions } from './series.ts'
 
 /**
  * Builds another commit beside this one, and runs the same benchmark with both in turn.

@@ -1,4 +1,4 @@
-import type { ClusterBenchResult } from '../cluster.js'
+import type { ClusterBenchResult } from '../cluster.ts'
 
 /**
  * Figures that can be compared between runs on a shared machine. CPU time is given in `v`, the CPU time of one Ed25519

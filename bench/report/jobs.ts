@@ -1,7 +1,7 @@
-import { hasPostgres } from '../feed/postgres.js'
-import { hasMosquitto } from '../gateway/mosquitto.js'
-import { BenchError } from './bench-error.js'
-import { runCommand } from './run.js'
+import { hasPostgres } from '../feed/postgres.ts'
+import { hasMosquitto } from '../gateway/mosquitto.ts'
+import { BenchError } from './bench-error.ts'
+import { runCommand } from './run.ts'
 
 /** The benchmarks of a report besides its scenarios. `FLEET` stands for a temporary folder. */
 const JOBS = [

@@ -1,7 +1,7 @@
-import type { Plot } from '../../src/apps/benchmark/plot.js'
-import { type FigureName, spread } from './figures.js'
-import type { Scenario } from './scenarios.js'
-import type { Series } from './series.js'
+import type { Plot } from '../../src/apps/benchmark/plot.ts'
+import { type FigureName, spread } from './figures.ts'
+import type { Scenario } from './scenarios.ts'
+import type { Series } from './series.ts'
 
 /** The plots of a report. */
 

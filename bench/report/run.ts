@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import type { ClusterBenchResult } from '../cluster.js'
-import { BenchError } from './bench-error.js'
-import { type Checkout, ownCheckout } from './checkout.js'
-import { PAYLOAD_BYTES, type Scenario } from './scenarios.js'
+import type { ClusterBenchResult } from '../cluster.ts'
+import { BenchError } from './bench-error.ts'
+import { type Checkout, ownCheckout } from './checkout.ts'
+import { PAYLOAD_BYTES, type Scenario } from './scenarios.ts'
 
 export interface RunOptions {
   /** Measured time. */

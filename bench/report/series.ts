@@ -1,8 +1,8 @@
-import type { ClusterBenchResult } from '../cluster.js'
-import type { Checkout } from './checkout.js'
-import { type Figures, figuresOf } from './figures.js'
-import { canRun, type RunOptions, runScenario } from './run.js'
-import type { Scenario } from './scenarios.js'
+import type { ClusterBenchResult } from '../cluster.ts'
+import type { Checkout } from './checkout.ts'
+import { type Figures, figuresOf } from './figures.ts'
+import { canRun, type RunOptions, runScenario } from './run.ts'
+import type { Scenario } from './scenarios.ts'
 
 /** All runs of a scenario with one checkout, in the order of the rounds. */
 export interface Series {

@@ -1,5 +1,5 @@
-import { change, type FigureName, type Spread, spread } from './figures.js'
-import type { Series } from './series.js'
+import { change, type FigureName, type Spread, spread } from './figures.ts'
+import type { Series } from './series.ts'
 
 /** The figures of a table, with their titles. */
 export const COLUMNS: readonly (readonly [FigureName, string])[] = [

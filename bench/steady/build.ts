@@ -4,20 +4,20 @@ import { pathToFileURL } from 'node:url'
 
 /** The modules that the measure takes from a build, by their path. */
 interface Modules {
-  'apps/benchmark/ordering-contract': typeof import('../../src/apps/benchmark/ordering-contract.js')
-  'base/crypto/native': typeof import('../../src/base/crypto/native.js')
-  'cli/v8-flags': Partial<typeof import('../../src/cli/v8-flags.js')>
-  'consensus/index': typeof import('../../src/consensus/index.js')
-  'contracts/index': typeof import('../../src/contracts/index.js')
-  'ledger/index': typeof import('../../src/ledger/index.js')
-  'node/keys/signer': typeof import('../../src/node/keys/signer.js')
-  'node/monitoring/counters': typeof import('../../src/node/monitoring/counters.js')
-  'node/storage/configured-ledger': typeof import('../../src/node/storage/configured-ledger.js')
-  'node/workers/inline-verifier': typeof import('../../src/node/workers/inline-verifier.js')
-  'protocol/codec/consensus': typeof import('../../src/protocol/codec/consensus.js')
-  'protocol/codec/frame': typeof import('../../src/protocol/codec/frame.js')
-  'replica/index': typeof import('../../src/replica/index.js')
-  'replica/ordering/flow/uplink': typeof import('../../src/replica/ordering/flow/uplink.js')
+  'apps/benchmark/ordering-contract': typeof import('../../src/apps/benchmark/ordering-contract.ts')
+  'base/crypto/native': typeof import('../../src/base/crypto/native.ts')
+  'cli/v8-flags': Partial<typeof import('../../src/cli/v8-flags.ts')>
+  'consensus/index': typeof import('../../src/consensus/index.ts')
+  'contracts/index': typeof import('../../src/contracts/index.ts')
+  'ledger/index': typeof import('../../src/ledger/index.ts')
+  'node/keys/signer': typeof import('../../src/node/keys/signer.ts')
+  'node/monitoring/counters': typeof import('../../src/node/monitoring/counters.ts')
+  'node/storage/configured-ledger': typeof import('../../src/node/storage/configured-ledger.ts')
+  'node/workers/inline-verifier': typeof import('../../src/node/workers/inline-verifier.ts')
+  'protocol/codec/consensus': typeof import('../../src/protocol/codec/consensus.ts')
+  'protocol/codec/frame': typeof import('../../src/protocol/codec/frame.ts')
+  'replica/index': typeof import('../../src/replica/index.ts')
+  'replica/ordering/flow/uplink': typeof import('../../src/replica/ordering/flow/uplink.ts')
 }
 
 /** Where these modules are in the oldest commit that `check` compares with. */

@@ -1,7 +1,7 @@
 import { ok } from 'node:assert/strict'
 import { cpSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Next, Workload } from '../../src/apps/benchmark/load.js'
+import type { Next, Workload } from '../../src/apps/benchmark/load.ts'
 import {
   clientPublicKey,
   clientSeed,
@@ -9,29 +9,29 @@ import {
   membersOf,
   type Senders,
   textWorkload,
-} from '../../src/apps/benchmark/workloads.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { Payloads } from '../../src/base/payloads.js'
-import { DEVELOPMENT_ORGANIZATIONS } from '../../src/metrology/rules/development-organizations.js'
-import { createSigner } from '../../src/node/keys/signer.js'
-import { batchStatement } from '../../src/protocol/chain/index.js'
-import { decodeReceipt, makeValue } from '../../src/protocol/codec/block.js'
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame } from '../../src/protocol/codec/frame.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/protocol/codec/genesis.js'
-import { batchDigest } from '../../src/protocol/codec/statements.js'
+} from '../../src/apps/benchmark/workloads.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { Payloads } from '../../src/base/payloads.ts'
+import { DEVELOPMENT_ORGANIZATIONS } from '../../src/metrology/rules/development-organizations.ts'
+import { createSigner } from '../../src/node/keys/signer.ts'
+import { batchStatement } from '../../src/protocol/chain/index.ts'
+import { decodeReceipt, makeValue } from '../../src/protocol/codec/block.ts'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/protocol/codec/consensus.ts'
+import { decodeFrame, encodeFrame } from '../../src/protocol/codec/frame.ts'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/protocol/codec/genesis.ts'
+import { batchDigest } from '../../src/protocol/codec/statements.ts'
 import {
   type CodecContext,
   decodeBatch,
   encodeBatch,
   encodeBatchBody,
   isRefused,
-} from '../../src/protocol/codec/transaction.js'
-import type { Digest, Genesis, Message, ReplicaId, TimeMs } from '../../src/protocol/types/index.js'
-import { refuelWorkload } from '../refuels.js'
-import { PAYLOAD_BYTES } from '../report/scenarios.js'
-import type { Load } from './loads.js'
-import { type Member, startMember } from './member.js'
+} from '../../src/protocol/codec/transaction.ts'
+import type { Digest, Genesis, Message, ReplicaId, TimeMs } from '../../src/protocol/types/index.ts'
+import { refuelWorkload } from '../refuels.ts'
+import { PAYLOAD_BYTES } from '../report/scenarios.ts'
+import type { Load } from './loads.ts'
+import { type Member, startMember } from './member.ts'
 import {
   dataOf,
   LEADER,
@@ -42,7 +42,7 @@ import {
   SELF,
   type StreamBlock,
   writePart,
-} from './stream.js'
+} from './stream.ts'
 
 /** All that decides the content of a stream. */
 export interface StreamOrder extends Load {

@@ -1,9 +1,9 @@
 import { ok } from 'node:assert/strict'
 import { cpSync, writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector/promises'
-import type { Digest, Height } from '../../src/protocol/types/index.js'
-import { startMember } from './member.js'
-import { dataOf, readPart } from './stream.js'
+import type { Digest, Height } from '../../src/protocol/types/index.ts'
+import { startMember } from './member.ts'
+import { dataOf, readPart } from './stream.ts'
 
 export interface ReplayOrder {
   /** A new folder for the ledger and the log. */

@@ -5,16 +5,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
-import { usesShaInstructions } from '../../src/base/crypto/native-sha256.js'
-import { lastCore } from '../process-family.js'
-import { BenchError } from '../report/bench-error.js'
-import { type Checkout, otherCheckout, ownCheckout } from '../report/checkout.js'
-import { type Spread, spreadOf } from '../report/figures.js'
-import { moduleOf } from './build.js'
-import { type Load, ROUNDS } from './loads.js'
-import type { Job } from './process.js'
-import type { Cost } from './replay.js'
+import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.ts'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { usesShaInstructions } from '../../src/base/crypto/native-sha256.ts'
+import { lastCore } from '../process-family.ts'
+import { BenchError } from '../report/bench-error.ts'
+import { type Checkout, otherCheckout, ownCheckout } from '../report/checkout.ts'
+import { type Spread, spreadOf } from '../report/figures.ts'
+import { moduleOf } from './build.ts'
+import { type Load, ROUNDS } from './loads.ts'
+import type { Job } from './process.ts'
+import type { Cost } from './replay.ts'
 
 export interface SteadyOptions {
   /** Measured rounds. */
@@ -51,7 +52,7 @@ export interface SteadyResult {
 
 type Say = (text: string) => void
 
-const PROCESS = fileURLToPath(new URL('../../../dist/bench/steady/process.js', import.meta.url))
+const PROCESS = fileURLToPath(compiledFile('bench/steady/process.js'))
 const CALLED_CONTRACTS = ['fuel', 'logbook', 'pki']
 
 /** Runs processes at once on one core, each with its own build's settings. Each continues when all are ready. Returns their output. */

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
-import type { TrafficClass } from '../../src/protocol/ports.js'
-import type { Digest, Genesis, Height, ReplicaId, TimeMs } from '../../src/protocol/types/index.js'
+import type { TrafficClass } from '../../src/protocol/ports.ts'
+import type { Digest, Genesis, Height, ReplicaId, TimeMs } from '../../src/protocol/types/index.ts'
 
 /** The first regency of a network, and its leader. */
 export const REGENCY = 1

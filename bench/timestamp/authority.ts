@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { DAY_MS } from '../../src/base/units.js'
+import { DAY_MS } from '../../src/base/units.ts'
 
 /** A time stamping authority on loopback that answers by `openssl ts`, with its own root and intermediate CA. */
 

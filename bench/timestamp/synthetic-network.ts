@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
-import type { Network } from '../../src/apps/timestamp/collect.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { EtalonError } from '../../src/base/errors.js'
-import { sealHeader } from '../../src/protocol/codec/block.js'
-import { type ProvenBlockDocument, provenBlockDocument } from '../../src/protocol/codec/proven-block.js'
-import { certificateOf, type ViewLinkDocument } from '../../src/protocol/codec/view-links.js'
-import type { Digest, Height, ViewId } from '../../src/protocol/types/index.js'
+import type { Network } from '../../src/apps/timestamp/collect.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import type { EtalonError } from '../../src/base/errors.ts'
+import { sealHeader } from '../../src/protocol/codec/block.ts'
+import { type ProvenBlockDocument, provenBlockDocument } from '../../src/protocol/codec/proven-block.ts'
+import { certificateOf, type ViewLinkDocument } from '../../src/protocol/codec/view-links.ts'
+import type { Digest, Height, ViewId } from '../../src/protocol/types/index.ts'
 
 const CONSTANT = createHash('sha256').digest()
 const DIGEST = CONSTANT.toString('hex') as Digest

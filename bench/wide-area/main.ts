@@ -1,3 +1,3 @@
-import { run } from './program.js'
+import { run } from './program.ts'
 
 process.exitCode = await run(process.argv.slice(2), console)

@@ -1,7 +1,7 @@
 import { totalmem } from 'node:os'
-import { READING_BYTES } from '../../src/base/payloads.js'
-import { limitOf } from '../../src/sim/wide-area/figures.js'
-import type { Settings } from '../../src/sim/wide-area/settings.js'
+import { READING_BYTES } from '../../src/base/payloads.ts'
+import { limitOf } from '../../src/sim/wide-area/figures.ts'
+import type { Settings } from '../../src/sim/wide-area/settings.ts'
 
 /** Rough size of a transaction without its payload, and of the record of a call, bytes. */
 const OVERHEAD_BYTES = 300

@@ -1,9 +1,9 @@
-import { CONTENTS } from '../../src/base/payloads.js'
-import { PAYLOAD_LENGTH_MAX } from '../../src/contracts/logbook/methods/entries.js'
-import { LIMITS, type ReplicaId } from '../../src/protocol/types/index.js'
-import { STRATEGIES } from '../../src/sim/adversary/strategies.js'
-import type { Settings } from '../../src/sim/wide-area/settings.js'
-import { REGION_SIDES_MS, type Region } from '../../src/sim/wide-area/sites.js'
+import { CONTENTS } from '../../src/base/payloads.ts'
+import { PAYLOAD_LENGTH_MAX } from '../../src/contracts/logbook/methods/entries.ts'
+import { LIMITS, type ReplicaId } from '../../src/protocol/types/index.ts'
+import { STRATEGIES } from '../../src/sim/adversary/strategies.ts'
+import type { Settings } from '../../src/sim/wide-area/settings.ts'
+import { REGION_SIDES_MS, type Region } from '../../src/sim/wide-area/sites.ts'
 
 export class WrongUsage extends Error {}
 

@@ -1,11 +1,11 @@
-import { type AttackOutcome, attackChart } from '../../src/apps/benchmark/attack-chart.js'
-import { drawBars } from '../../src/apps/benchmark/bars.js'
-import { drawPlot, type Line, type Plot } from '../../src/apps/benchmark/plot.js'
-import { median } from '../../src/base/median.js'
-import type { Figures } from '../../src/sim/wide-area/figures.js'
-import { DEFAULT_SETTINGS, type Settings } from '../../src/sim/wide-area/settings.js'
-import { SETTING_NAMES, settingText } from './options.js'
-import { LABEL, labelOf, type Run, varyingIn } from './results.js'
+import { type AttackOutcome, attackChart } from '../../src/apps/benchmark/attack-chart.ts'
+import { drawBars } from '../../src/apps/benchmark/bars.ts'
+import { drawPlot, type Line, type Plot } from '../../src/apps/benchmark/plot.ts'
+import { median } from '../../src/base/median.ts'
+import type { Figures } from '../../src/sim/wide-area/figures.ts'
+import { DEFAULT_SETTINGS, type Settings } from '../../src/sim/wide-area/settings.ts'
+import { SETTING_NAMES, settingText } from './options.ts'
+import { LABEL, labelOf, type Run, varyingIn } from './results.ts'
 
 type Name = keyof Settings
 type Figure = Exclude<keyof Figures, 'violation'>

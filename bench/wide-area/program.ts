@@ -2,10 +2,11 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { runExperiment } from '../../src/sim/wide-area/experiment.js'
-import { missesOf, SCENARIO_NAMES } from '../../src/sim/wide-area/scenarios.js'
-import { DEFAULT_SETTINGS, settingsProblem } from '../../src/sim/wide-area/settings.js'
-import { memoryProblem } from './memory.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { runExperiment } from '../../src/sim/wide-area/experiment.ts'
+import { missesOf, SCENARIO_NAMES } from '../../src/sim/wide-area/scenarios.ts'
+import { DEFAULT_SETTINGS, settingsProblem } from '../../src/sim/wide-area/settings.ts'
+import { memoryProblem } from './memory.ts'
 import {
   OPTIONS,
   oneOf,
@@ -15,9 +16,9 @@ import {
   sweepOf,
   unusedFlagProblem,
   WrongUsage,
-} from './options.js'
-import { csvOf, LABEL, labelOf, type Run, rowOf, summaryOf, varyingIn } from './results.js'
-import { PUBLISHED_STUDIES, type Study, scenarioStudy, sweepStudy } from './studies.js'
+} from './options.ts'
+import { csvOf, LABEL, labelOf, type Run, rowOf, summaryOf, varyingIn } from './results.ts'
+import { PUBLISHED_STUDIES, type Study, scenarioStudy, sweepStudy } from './studies.ts'
 
 export interface Terminal {
   log(line: string): void
@@ -30,7 +31,7 @@ interface Invocation {
   readonly json: boolean
 }
 
-const PUBLISHED_FOLDER = fileURLToPath(new URL('../../../bench/results/wide-area', import.meta.url))
+const PUBLISHED_FOLDER = fileURLToPath(compiledFile('../bench/results/wide-area'))
 
 const STUDY_NAMES = Object.keys(PUBLISHED_STUDIES) as readonly (keyof typeof PUBLISHED_STUDIES)[]
 

@@ -1,7 +1,7 @@
-import { round } from '../../src/apps/benchmark/results.js'
-import type { Figures } from '../../src/sim/wide-area/figures.js'
-import type { Settings } from '../../src/sim/wide-area/settings.js'
-import { OPTIONS, SETTING_NAMES, settingText } from './options.js'
+import { round } from '../../src/apps/benchmark/results.ts'
+import type { Figures } from '../../src/sim/wide-area/figures.ts'
+import type { Settings } from '../../src/sim/wide-area/settings.ts'
+import { OPTIONS, SETTING_NAMES, settingText } from './options.ts'
 
 /** Every table, row and plot carries this label. */
 export const LABEL = 'simulated, without CPU time'

@@ -3,10 +3,10 @@ import {
   type Scenario,
   type ScenarioName,
   WIDE_AREA_SCENARIOS,
-} from '../../src/sim/wide-area/scenarios.js'
-import { type Settings, settingsOf } from '../../src/sim/wide-area/settings.js'
-import { drawAttacks, drawLatency, drawOneSender, drawScenarios, drawThroughput } from './plots.js'
-import type { Run } from './results.js'
+} from '../../src/sim/wide-area/scenarios.ts'
+import { type Settings, settingsOf } from '../../src/sim/wide-area/settings.ts'
+import { drawAttacks, drawLatency, drawOneSender, drawScenarios, drawThroughput } from './plots.ts'
+import type { Run } from './results.ts'
 
 export interface Job extends Pick<Run, 'name' | 'settings'> {
   readonly scenario?: Scenario

@@ -1,11 +1,11 @@
-import { inventStations } from '../../src/apps/fuel/invented/statements.js'
-import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
-import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.js'
-import { Random } from '../../src/base/random.js'
-import { say } from '../../src/cli/output.js'
-import type { SurveyMethod } from '../../src/contracts/index.js'
-import { HABIT_STATIONS, HABITS, type Habit, habitStatement } from './habits.js'
-import { cityLedger, readTexts, report, reportedOf, verdictOn, YEAR } from './survey-run.js'
+import { inventStations } from '../../src/apps/fuel/invented/statements.ts'
+import type { Refuel } from '../../src/apps/fuel/readers/refuel.ts'
+import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.ts'
+import { Random } from '../../src/base/random.ts'
+import { say } from '../../src/cli/output.ts'
+import type { SurveyMethod } from '../../src/contracts/index.ts'
+import { HABIT_STATIONS, HABITS, type Habit, habitStatement } from './habits.ts'
+import { cityLedger, readTexts, report, reportedOf, verdictOn, YEAR } from './survey-run.ts'
 
 /** Compares the current calculation with the one before in towns where refuelling habits mimic a shortage. */
 

@@ -1,6 +1,6 @@
-import { type InventedStation, inventStations, normal, uniform } from '../../src/apps/fuel/invented/statements.js'
-import type { Random } from '../../src/base/random.js'
-import { DAY_MS } from '../../src/base/units.js'
+import { type InventedStation, inventStations, normal, uniform } from '../../src/apps/fuel/invented/statements.ts'
+import type { Random } from '../../src/base/random.ts'
+import { DAY_MS } from '../../src/base/units.ts'
 
 /** Private cars whose tanks conserve fuel, and whose gauges stop below full. Volumes are shares of a tank. */
 

@@ -1,6 +1,6 @@
-import { utf8 } from '../../src/base/bytes.js'
-import { Random } from '../../src/base/random.js'
-import { ENROLLERS, STATION_DISPENSERS, type World } from './worlds.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { Random } from '../../src/base/random.ts'
+import { ENROLLERS, STATION_DISPENSERS, type World } from './worlds.ts'
 
 /** One refuel, with the volume that the dispenser declared and the one that the vehicle measured. */
 export interface Refuel {

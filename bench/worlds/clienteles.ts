@@ -5,9 +5,9 @@ import {
   normal,
   popularStation,
   uniform,
-} from '../../src/apps/fuel/invented/statements.js'
-import type { Random } from '../../src/base/random.js'
-import { DAY_MS } from '../../src/base/units.js'
+} from '../../src/apps/fuel/invented/statements.ts'
+import type { Random } from '../../src/base/random.ts'
+import { DAY_MS } from '../../src/base/units.ts'
 
 /** A town whose stations differ in who refuels there, how much, when and from which level. Levels are shares of a tank. */
 

@@ -3,9 +3,9 @@ import {
   type InventedStation,
   statementLines,
   uniform,
-} from '../../src/apps/fuel/invented/statements.js'
-import type { Random } from '../../src/base/random.js'
-import { HOUR_MS } from '../../src/base/units.js'
+} from '../../src/apps/fuel/invented/statements.ts'
+import type { Random } from '../../src/base/random.ts'
+import { HOUR_MS } from '../../src/base/units.ts'
 
 /** Share of the road refuels that follow one at the depot, unless the station lies far out. */
 const DEPOT_SHARE = 0.7

@@ -1,7 +1,7 @@
-import { type InventedStation, normal, uniform } from '../../src/apps/fuel/invented/statements.js'
-import type { Random } from '../../src/base/random.js'
-import { DAY_MS, HOUR_MS } from '../../src/base/units.js'
-import type { SurveyMethod } from '../../src/contracts/index.js'
+import { type InventedStation, normal, uniform } from '../../src/apps/fuel/invented/statements.ts'
+import type { Random } from '../../src/base/random.ts'
+import { DAY_MS, HOUR_MS } from '../../src/base/units.ts'
+import type { SurveyMethod } from '../../src/contracts/index.ts'
 
 /** Fleets whose tanks conserve fuel, with habits that make honest stations look short. Volumes are shares of a tank. */
 

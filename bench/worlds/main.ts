@@ -1,15 +1,16 @@
 import { spawnSync } from 'node:child_process'
 import { Command, InvalidArgumentError } from 'commander'
-import { printJson, say, sayError } from '../../src/cli/output.js'
-import { columns } from '../../src/cli/table.js'
-import { usableCores } from '../../src/node/machine/cgroup.js'
-import { WorkerPool } from '../../src/sim/search/worker-pool.js'
-import { runBalances } from './balances.js'
-import { runClubs } from './clubs.js'
-import { runPumps } from './pumps.js'
-import { reportOf, type WorldReport } from './report.js'
-import type { Outcome } from './run-world.js'
-import { runOwnSurveys } from './survey-run.js'
+import { compiledFile } from '../../src/base/compiled-file.ts'
+import { printJson, say, sayError } from '../../src/cli/output.ts'
+import { columns } from '../../src/cli/table.ts'
+import { usableCores } from '../../src/node/machine/cgroup.ts'
+import { WorkerPool } from '../../src/sim/search/worker-pool.ts'
+import { runBalances } from './balances.ts'
+import { runClubs } from './clubs.ts'
+import { runPumps } from './pumps.ts'
+import { reportOf, type WorldReport } from './report.ts'
+import type { Outcome } from './run-world.ts'
+import { runOwnSurveys } from './survey-run.ts'
 import {
   SURVEY_WORLDS,
   type SurveyOutcome,
@@ -17,11 +18,11 @@ import {
   type SurveyWorld,
   surveyReport,
   surveyTable,
-} from './survey-worlds.js'
-import { runTowns } from './towns.js'
-import type { Job } from './worker.js'
-import { DELAYS, WORLD_BY_NAME, WORLDS } from './worlds.js'
-import { runYears } from './years.js'
+} from './survey-worlds.ts'
+import { runTowns } from './towns.ts'
+import type { Job } from './worker.ts'
+import { DELAYS, WORLD_BY_NAME, WORLDS } from './worlds.ts'
+import { runYears } from './years.ts'
 
 const WORKERS_MAX = 2
 
@@ -54,7 +55,7 @@ interface Flags {
 
 async function run({ world: names, seeds, firstSeed, workers, json }: Flags): Promise<void> {
   const worlds: Record<string, WorldReport> = {}
-  const pool = new WorkerPool<Job, Outcome>(new URL('./worker.js', import.meta.url), workers)
+  const pool = new WorkerPool<Job, Outcome>(compiledFile('bench/worlds/worker.js'), workers)
   try {
     for (const world of names) {
       const jobs = Array.from({ length: seeds }, (_, i) => ({ world, seed: firstSeed + i }))
@@ -82,7 +83,7 @@ function surveyWorldsNamed(name: string): string[] {
 async function runSurveys(flags: Flags & { readonly monthly?: boolean }): Promise<void> {
   const { world: names, seeds, firstSeed, workers, json, monthly = false } = flags
   const worlds: Record<string, SurveyReport> = {}
-  const pool = new WorkerPool<Job, SurveyOutcome>(new URL('./worker.js', import.meta.url), workers)
+  const pool = new WorkerPool<Job, SurveyOutcome>(compiledFile('bench/worlds/worker.js'), workers)
   try {
     for (const world of names) {
       const jobs = Array.from({ length: seeds }, (_, i) => ({ world, seed: firstSeed + i, surveys: { monthly } }))

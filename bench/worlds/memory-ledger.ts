@@ -1,10 +1,10 @@
-import { toHex, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { CryptoSuite } from '../../src/base/crypto/suite.js'
-import { type Contract, createRuntime, type QueryReader, type Runtime } from '../../src/contracts/index.js'
-import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.js'
-import type { StateChange } from '../../src/protocol/ports.js'
-import type { Genesis, Receipt, Role, Transaction } from '../../src/protocol/types/index.js'
+import { toHex, utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import type { CryptoSuite } from '../../src/base/crypto/suite.ts'
+import { type Contract, createRuntime, type QueryReader, type Runtime } from '../../src/contracts/index.ts'
+import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.ts'
+import type { StateChange } from '../../src/protocol/ports.ts'
+import type { Genesis, Receipt, Role, Transaction } from '../../src/protocol/types/index.ts'
 
 const BLOCK_MS = 1_000
 

@@ -1,9 +1,9 @@
-import { isAccused, type StationResult } from '../../src/apps/fuel/surveys/station-result.js'
-import { surveyRefuels } from '../../src/apps/fuel/surveys/survey.js'
-import { Random } from '../../src/base/random.js'
-import { say } from '../../src/cli/output.js'
-import { type Club, clubPool, type Forecourt, inventForecourts, type Quirks } from './cars.js'
-import { cityLedger, isSuspect, readTexts, report, reportedOf, YEAR } from './survey-run.js'
+import { isAccused, type StationResult } from '../../src/apps/fuel/surveys/station-result.ts'
+import { surveyRefuels } from '../../src/apps/fuel/surveys/survey.ts'
+import { Random } from '../../src/base/random.ts'
+import { say } from '../../src/cli/output.ts'
+import { type Club, clubPool, type Forecourt, inventForecourts, type Quirks } from './cars.ts'
+import { cityLedger, isSuspect, readTexts, report, reportedOf, YEAR } from './survey-run.ts'
 
 /** How well private cars find short stations and short pumps, and how often they accuse honest ones. */
 

@@ -1,5 +1,5 @@
-import type { Outcome } from './run-world.js'
-import { FALSE_DISCOVERY_RATE_MAX, WORLD_BY_NAME, type World } from './worlds.js'
+import type { Outcome } from './run-world.ts'
+import { FALSE_DISCOVERY_RATE_MAX, WORLD_BY_NAME, type World } from './worlds.ts'
 
 export interface WorldReport {
   readonly sensitivity: number

@@ -1,8 +1,8 @@
-import { DAY_MS } from '../../src/base/units.js'
-import type { DispenserFinding } from '../../src/contracts/fuel/records.js'
-import { type City, makeCity } from './city.js'
-import { Field } from './field.js'
-import { looksOf, WORLD_BY_NAME, type World } from './worlds.js'
+import { DAY_MS } from '../../src/base/units.ts'
+import type { DispenserFinding } from '../../src/contracts/fuel/records.ts'
+import { type City, makeCity } from './city.ts'
+import { Field } from './field.ts'
+import { looksOf, WORLD_BY_NAME, type World } from './worlds.ts'
 
 /** Result of one seed of one world. Most fields are counts, so that the results of several seeds can be added. */
 export interface Outcome {

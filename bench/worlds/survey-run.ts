@@ -6,28 +6,28 @@ import {
   type InventedStation,
   inventStations,
   statementLines,
-} from '../../src/apps/fuel/invented/statements.js'
-import { placeKey } from '../../src/apps/fuel/readers/places.js'
-import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
-import { readStatement } from '../../src/apps/fuel/readers/statement.js'
-import { chunks } from '../../src/apps/fuel/surveys/listings.js'
-import type { Period } from '../../src/apps/fuel/surveys/period.js'
-import { type ResultOptions, resultsOf } from '../../src/apps/fuel/surveys/results.js'
-import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.js'
-import { Random } from '../../src/base/random.js'
-import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
-import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'
+} from '../../src/apps/fuel/invented/statements.ts'
+import { placeKey } from '../../src/apps/fuel/readers/places.ts'
+import type { Refuel } from '../../src/apps/fuel/readers/refuel.ts'
+import { readStatement } from '../../src/apps/fuel/readers/statement.ts'
+import { chunks } from '../../src/apps/fuel/surveys/listings.ts'
+import type { Period } from '../../src/apps/fuel/surveys/period.ts'
+import { type ResultOptions, resultsOf } from '../../src/apps/fuel/surveys/results.ts'
+import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.ts'
+import { Random } from '../../src/base/random.ts'
+import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.ts'
+import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.ts'
 import {
   BUILT_IN_CONTRACTS,
   judgePumps,
   judgeStation,
   type ReportedResult,
   type StationEvidence,
-} from '../../src/contracts/index.js'
-import { inventTown, type Town, townStatement } from './clienteles.js'
-import { depotFiles } from './depots.js'
-import { MemoryLedger, resultOf } from './memory-ledger.js'
-import type { SurveyOutcome, SurveyWorld } from './survey-worlds.js'
+} from '../../src/contracts/index.ts'
+import { inventTown, type Town, townStatement } from './clienteles.ts'
+import { depotFiles } from './depots.ts'
+import { MemoryLedger, resultOf } from './memory-ledger.ts'
+import type { SurveyOutcome, SurveyWorld } from './survey-worlds.ts'
 
 /** One year in one city: the statements of its fleets, their surveys, and the verdicts of the contract. */
 

@@ -1,5 +1,5 @@
-import type { SurveyMethod } from '../../src/contracts/index.js'
-import { intervalOf, rounded } from './report.js'
+import type { SurveyMethod } from '../../src/contracts/index.ts'
+import { intervalOf, rounded } from './report.ts'
 
 /** Simulated cities for surveys, and their targets. Relative errors are fractions, so 0.04 is 4 %. */
 

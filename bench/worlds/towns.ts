@@ -1,7 +1,7 @@
-import { sumOf } from '../../src/apps/fuel/surveys/statistics.js'
-import { say } from '../../src/cli/output.js'
-import { runSurveyWorld } from './survey-run.js'
-import { type SurveyOutcome, TOWN_WORLDS } from './survey-worlds.js'
+import { sumOf } from '../../src/apps/fuel/surveys/statistics.ts'
+import { say } from '../../src/cli/output.ts'
+import { runSurveyWorld } from './survey-run.ts'
+import { type SurveyOutcome, TOWN_WORLDS } from './survey-worlds.ts'
 
 /** Towns whose stations have their own clienteles, where few honest stations may be accused. */
 

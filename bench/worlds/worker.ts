@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads'
-import { runSeed } from './run-world.js'
-import { runSurveyWorld } from './survey-run.js'
-import { SURVEY_WORLDS, type SurveyWorld } from './survey-worlds.js'
+import { runSeed } from './run-world.ts'
+import { runSurveyWorld } from './survey-run.ts'
+import { SURVEY_WORLDS, type SurveyWorld } from './survey-worlds.ts'
 
 /** Runs one seed of one world. */
 export interface Job {

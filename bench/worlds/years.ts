@@ -1,11 +1,11 @@
-import { type InventedStation, inventStations } from '../../src/apps/fuel/invented/statements.js'
-import type { Refuel } from '../../src/apps/fuel/readers/refuel.js'
-import { monthOf } from '../../src/apps/fuel/surveys/period.js'
-import { sumOf } from '../../src/apps/fuel/surveys/statistics.js'
-import { median } from '../../src/base/median.js'
-import { Random } from '../../src/base/random.js'
-import { rounded } from './report.js'
-import { cityLedger, REGION, report, reportedOf, statementOf, verdictOn, YEAR } from './survey-run.js'
+import { type InventedStation, inventStations } from '../../src/apps/fuel/invented/statements.ts'
+import type { Refuel } from '../../src/apps/fuel/readers/refuel.ts'
+import { monthOf } from '../../src/apps/fuel/surveys/period.ts'
+import { sumOf } from '../../src/apps/fuel/surveys/statistics.ts'
+import { median } from '../../src/base/median.ts'
+import { Random } from '../../src/base/random.ts'
+import { rounded } from './report.ts'
+import { cityLedger, REGION, report, reportedOf, statementOf, verdictOn, YEAR } from './survey-run.ts'
 
 /** Three years in one town, with monthly reports, inspections and sales. Both versions of the contract get the same refuels. */
 

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../src/node/api/responses.js'
+import type { NodeStatus } from '../../src/node/api/responses.ts'
 
 type Facts = Pick<NodeStatus, 'quorum' | 'silentMembers' | 'replica' | 'observer'>
 

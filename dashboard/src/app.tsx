@@ -1,19 +1,19 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks'
-import type { OrganizationRecord } from '../../src/contracts/identity/records.js'
-import type { NodeStatus } from '../../src/node/api/responses.js'
-import type { Genesis } from '../../src/protocol/types/index.js'
-import { useAddress } from './address.js'
-import { formatTime } from './format.js'
-import type { PAGES } from './later-pages.js'
-import { type Live, needsSignIn, useCurrent, useData, useLive } from './live.js'
-import { nameOf, setNames } from './names.js'
-import { type LaterPage, pageNamed } from './page-names.js'
-import { HomePage } from './pages/home.js'
-import { SignInPage } from './pages/sign-in.js'
-import { Header } from './parts/header.js'
-import { Verdict } from './parts/verdict.js'
-import { entries, get } from './replica.js'
-import { t } from './texts.js'
+import type { OrganizationRecord } from '../../src/contracts/identity/records.ts'
+import type { NodeStatus } from '../../src/node/api/responses.ts'
+import type { Genesis } from '../../src/protocol/types/index.ts'
+import { useAddress } from './address.ts'
+import { formatTime } from './format.ts'
+import type { PAGES } from './later-pages.tsx'
+import { type Live, needsSignIn, useCurrent, useData, useLive } from './live.ts'
+import { nameOf, setNames } from './names.ts'
+import { type LaterPage, pageNamed } from './page-names.ts'
+import { HomePage } from './pages/home.tsx'
+import { SignInPage } from './pages/sign-in.tsx'
+import { Header } from './parts/header.tsx'
+import { Verdict } from './parts/verdict.tsx'
+import { entries, get } from './replica.ts'
+import { t } from './texts.ts'
 
 export function App() {
   const live = useLive()
@@ -60,7 +60,7 @@ let laterPages: typeof PAGES | undefined
 /** Loads the other pages once one is needed, and again when the replica returns. */
 function useLaterPages(isNeeded: boolean, isReachable: boolean) {
   const load = async (): Promise<void> => {
-    if (isNeeded) laterPages ??= (await import('./later-pages.js')).PAGES
+    if (isNeeded) laterPages ??= (await import('./later-pages.tsx')).PAGES
   }
   const { error } = useData(load, isNeeded, isReachable)
   return { pages: laterPages, hasFailed: error !== undefined }

@@ -1,12 +1,12 @@
-import type { ResultVerdicts } from '../../src/apps/measuring/browser.js'
-import type { VerifiedReceipt } from '../../src/client/calls/verified-receipt.js'
-import type { Finding } from '../../src/contracts/measuring/evaluation.js'
-import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
-import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'
-import type { Calibration } from '../../src/contracts/measuring/v1-3/records.js'
-import { nameWithId } from './names.js'
-import { findingSentence } from './parts/findings.js'
-import { t } from './texts.js'
+import type { ResultVerdicts } from '../../src/apps/measuring/browser.ts'
+import type { VerifiedReceipt } from '../../src/client/calls/verified-receipt.ts'
+import type { Finding } from '../../src/contracts/measuring/evaluation.ts'
+import type { Origin } from '../../src/contracts/measuring/v1-1/origin.ts'
+import type { Attestation } from '../../src/contracts/measuring/v1-2/records.ts'
+import type { Calibration } from '../../src/contracts/measuring/v1-3/records.ts'
+import { nameWithId } from './names.ts'
+import { findingSentence } from './parts/findings.tsx'
+import { t } from './texts.ts'
 
 /** Describes who computed a measurement and who supplied its raw data, in the same words as the CLI. */
 

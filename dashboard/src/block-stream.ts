@@ -1,5 +1,5 @@
-import type { BlockEvent } from '../../src/node/api/responses.js'
-import { request } from './request.js'
+import type { BlockEvent } from '../../src/node/api/responses.ts'
+import { request } from './request.ts'
 
 /**
  * Iterates over final blocks starting at a height, until the connection ends. It cannot use `EventSource`, which does

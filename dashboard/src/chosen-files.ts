@@ -5,15 +5,15 @@ import {
   ROOT_BYTES_MAX,
   SERIES_LENGTH_MAX,
   SMART_METER_BYTES_MAX,
-} from '../../src/apps/bills/index.js'
-import { checkAll, instrumentStateKey } from '../../src/apps/records/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import { fileText } from '../../src/base/file-text.js'
-import { MIB } from '../../src/base/units.js'
-import { recordFileText } from '../../src/metrology/formats/containers/file-text.js'
-import { isCutOff } from './file-cause.js'
-import { type Scanned, scanPicture } from './scan.js'
-import type { VERIFICATION } from './texts/verification.js'
+} from '../../src/apps/bills/index.ts'
+import { checkAll, instrumentStateKey } from '../../src/apps/records/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import { fileText } from '../../src/base/file-text.ts'
+import { MIB } from '../../src/base/units.ts'
+import { recordFileText } from '../../src/metrology/formats/containers/file-text.ts'
+import { isCutOff } from './file-cause.ts'
+import { type Scanned, scanPicture } from './scan.ts'
+import type { VERIFICATION } from './texts/verification.ts'
 
 /** Reads the files that a user chooses on the verification page, and tells their kinds apart. Nothing is verified here. */
 

@@ -1,4 +1,4 @@
-import { BASE } from './session.js'
+import { BASE } from './session.ts'
 
 /**
  * Returns an address of this replica as one argument for any shell. A proxy's prefix is part of it, and may contain

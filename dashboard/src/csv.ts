@@ -1,4 +1,4 @@
-import type { CsvCell } from '../../src/metrology/formats/spreadsheet.js'
+import type { CsvCell } from '../../src/metrology/formats/spreadsheet.ts'
 
 /** Limits on the rows and characters in one download, because the browser holds it in memory. */
 export const CSV_ROWS_MAX = 100_000

@@ -1,5 +1,5 @@
-import { formatDecimal } from './format.js'
-import { t } from './texts.js'
+import { formatDecimal } from './format.ts'
+import { t } from './texts.ts'
 
 /** The rules' demands as the built-in algorithms word them. A released algorithm never changes. */
 const DEMANDS = [

@@ -1,4 +1,4 @@
-import { formatDecimal, formatDuration, formatPpm, formatTime, formatValue } from './format.js'
+import { formatDecimal, formatDuration, formatPpm, formatTime, formatValue } from './format.ts'
 
 /** Formats the values of contracts, whose meaning only their field names tell. */
 

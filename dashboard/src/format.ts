@@ -1,5 +1,5 @@
-import { store, stored } from './stored.js'
-import { currentLanguage } from './texts.js'
+import { store, stored } from './stored.ts'
+import { currentLanguage } from './texts.ts'
 
 export const CLOCKS = ['utc', 'local'] as const
 export type Clock = (typeof CLOCKS)[number]

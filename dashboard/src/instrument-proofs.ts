@@ -1,12 +1,12 @@
-import { type DatedState, readDatedState } from '../../src/apps/records/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { LightClient } from '../../src/client/light-client.js'
-import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
-import { type ChosenFile, instrumentOfProof } from './chosen-files.js'
-import { failure } from './file-cause.js'
-import { nameOfFile } from './parts/file-list.js'
-import type { Sentence } from './parts/verdict.js'
-import { t } from './verify-texts.js'
+import { type DatedState, readDatedState } from '../../src/apps/records/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import type { LightClient } from '../../src/client/light-client.ts'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
+import { type ChosenFile, instrumentOfProof } from './chosen-files.ts'
+import { failure } from './file-cause.ts'
+import { nameOfFile } from './parts/file-list.tsx'
+import type { Sentence } from './parts/verdict.tsx'
+import { t } from './verify-texts.ts'
 
 export interface Network {
   readonly light: LightClient

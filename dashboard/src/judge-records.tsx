@@ -14,20 +14,20 @@ import {
   total,
   Wording,
   withoutMatch,
-} from '../../src/apps/bills/index.js'
-import { type Checked, checkAll, fileKeysOf } from '../../src/apps/records/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { ChargeDetail } from '../../src/metrology/formats/containers/charge-detail.js'
-import { isProblem } from '../../src/metrology/formats/frozen/problem.js'
-import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'
-import { type BillQuestion, choicesOf } from './parts/bill-form.js'
-import { Card } from './parts/card.js'
-import { Fields } from './parts/fields.js'
-import { Sentences } from './parts/series.js'
-import type { Sentence } from './parts/verdict.js'
-import { currentLanguage } from './texts.js'
-import { typedKeys } from './typed-keys.js'
-import { t } from './verify-texts.js'
+} from '../../src/apps/bills/index.ts'
+import { type Checked, checkAll, fileKeysOf } from '../../src/apps/records/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import type { ChargeDetail } from '../../src/metrology/formats/containers/charge-detail.ts'
+import { isProblem } from '../../src/metrology/formats/frozen/problem.ts'
+import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.tsx'
+import { type BillQuestion, choicesOf } from './parts/bill-form.tsx'
+import { Card } from './parts/card.tsx'
+import { Fields } from './parts/fields.tsx'
+import { Sentences } from './parts/series.tsx'
+import type { Sentence } from './parts/verdict.tsx'
+import { currentLanguage } from './texts.ts'
+import { typedKeys } from './typed-keys.ts'
+import { t } from './verify-texts.ts'
 
 /** Gives the verdict on a plain file of signed records, as `etalon verify --billed` does. It needs no network. */
 

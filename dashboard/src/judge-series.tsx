@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import type { SeriesFile } from '../../src/apps/bills/index.js'
+import type { SeriesFile } from '../../src/apps/bills/index.ts'
 import {
   type BillReport,
   ownZone,
@@ -9,22 +9,22 @@ import {
   sumReport,
   sumSeries,
   Wording,
-} from '../../src/apps/bills/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { EtalonError } from '../../src/base/errors.js'
-import { withoutMark } from '../../src/base/file-text.js'
-import type { LightClient } from '../../src/client/light-client.js'
-import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.js'
-import { failure } from './file-cause.js'
-import { nameWithId } from './names.js'
-import { type Origin, originOf } from './origin.js'
-import { type BillQuestion, choicesOf, type SessionChoice } from './parts/bill-form.js'
-import { originText } from './parts/origin.js'
-import { Series } from './parts/series.js'
-import type { Sentence } from './parts/verdict.js'
-import { currentLanguage } from './texts.js'
-import { t } from './verify-texts.js'
-import { checkSignatures } from './web-signatures.js'
+} from '../../src/apps/bills/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import type { EtalonError } from '../../src/base/errors.ts'
+import { withoutMark } from '../../src/base/file-text.ts'
+import type { LightClient } from '../../src/client/light-client.ts'
+import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.ts'
+import { failure } from './file-cause.ts'
+import { nameWithId } from './names.ts'
+import { type Origin, originOf } from './origin.ts'
+import { type BillQuestion, choicesOf, type SessionChoice } from './parts/bill-form.tsx'
+import { originText } from './parts/origin.tsx'
+import { Series } from './parts/series.tsx'
+import type { Sentence } from './parts/verdict.tsx'
+import { currentLanguage } from './texts.ts'
+import { t } from './verify-texts.ts'
+import { checkSignatures } from './web-signatures.ts'
 
 export interface JudgedSeries {
   readonly sentence: Sentence

@@ -1,4 +1,4 @@
-import type { Proofs } from '../../src/apps/bills/index.js'
+import type { Proofs } from '../../src/apps/bills/index.ts'
 import {
   beginSmartMeter,
   type Column,
@@ -7,21 +7,21 @@ import {
   type SmartMeterVerdict,
   smartMeterReport,
   Wording,
-} from '../../src/apps/bills/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { EtalonError } from '../../src/base/errors.js'
-import { failure } from './file-cause.js'
-import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'
-import { nameWithId } from './names.js'
-import { originOf } from './origin.js'
-import { Card } from './parts/card.js'
-import { Fields } from './parts/fields.js'
-import { originText } from './parts/origin.js'
-import { Sentences } from './parts/series.js'
-import { workerChecker } from './seal-workers.js'
-import { currentLanguage } from './texts.js'
-import { typedKeys } from './typed-keys.js'
-import { t } from './verify-texts.js'
+} from '../../src/apps/bills/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import type { EtalonError } from '../../src/base/errors.ts'
+import { failure } from './file-cause.ts'
+import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.tsx'
+import { nameWithId } from './names.ts'
+import { originOf } from './origin.ts'
+import { Card } from './parts/card.tsx'
+import { Fields } from './parts/fields.tsx'
+import { originText } from './parts/origin.tsx'
+import { Sentences } from './parts/series.tsx'
+import { workerChecker } from './seal-workers.ts'
+import { currentLanguage } from './texts.ts'
+import { typedKeys } from './typed-keys.ts'
+import { t } from './verify-texts.ts'
 
 interface Decided {
   readonly verdict: SmartMeterVerdict

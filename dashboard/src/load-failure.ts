@@ -1,6 +1,6 @@
-import { EtalonError } from '../../src/base/errors.js'
-import type { Sentence } from './parts/verdict.js'
-import { t } from './texts.js'
+import { EtalonError } from '../../src/base/errors.ts'
+import type { Sentence } from './parts/verdict.tsx'
+import { t } from './texts.ts'
 
 /**
  * Explains why a page could not load something with its proof. Only an answer that fails its proof is shown as bad,

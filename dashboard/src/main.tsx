@@ -1,10 +1,10 @@
 import { render } from 'preact'
-import { LOCALES } from '../../src/apps/bills/index.js'
-import { App } from './app.js'
-import { followSignOut } from './sign-out.js'
-import './plain-text.js'
+import { LOCALES } from '../../src/apps/bills/index.ts'
+import { App } from './app.tsx'
+import { followSignOut } from './sign-out.ts'
+import './plain-text.ts'
 import './style.css'
-import { currentLanguage } from './texts.js'
+import { currentLanguage } from './texts.ts'
 
 document.documentElement.lang = LOCALES[currentLanguage()]
 followSignOut()

@@ -1,7 +1,7 @@
-import { toHex } from '../../src/base/bytes.js'
-import { withoutMark } from '../../src/base/file-text.js'
-import type { LightClient } from '../../src/client/light-client.js'
-import type { CertificateDocument, ViewLinkDocument } from '../../src/protocol/codec/view-links.js'
+import { toHex } from '../../src/base/bytes.ts'
+import { withoutMark } from '../../src/base/file-text.ts'
+import type { LightClient } from '../../src/client/light-client.ts'
+import type { CertificateDocument, ViewLinkDocument } from '../../src/protocol/codec/view-links.ts'
 
 /** Who vouches for a file. Anyone can found a network, so a verdict means nothing without this. */
 export interface Origin {

@@ -1,7 +1,7 @@
-import { findNaN, loadProgram, type ProgramInput } from '../../src/apps/measuring/browser.js'
-import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.js'
-import type { Profile } from '../../src/contracts/measuring/v1-3/records.js'
-import { provideEngine } from '../../src/contracts/sandbox/engine.js'
+import { findNaN, loadProgram, type ProgramInput } from '../../src/apps/measuring/browser.ts'
+import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.ts'
+import type { Profile } from '../../src/contracts/measuring/v1-3/records.ts'
+import { provideEngine } from '../../src/contracts/sandbox/engine.ts'
 
 /** The web worker that compiles and runs a measuring program. It posts back a `ProgramOutcome`. */
 

@@ -1,7 +1,7 @@
-import { CoreClient } from '../../src/client/client.js'
-import { parseGenesis } from '../../src/protocol/codec/genesis.js'
-import { get } from './replica.js'
-import { BASE, READER } from './session.js'
+import { CoreClient } from '../../src/client/client.ts'
+import { parseGenesis } from '../../src/protocol/codec/genesis.ts'
+import { get } from './replica.ts'
+import { BASE, READER } from './session.ts'
 
 /** Returns the text of the genesis document of this replica. */
 export const genesisText = async (): Promise<string> => `${JSON.stringify(await get('genesis'), null, 2)}\n`

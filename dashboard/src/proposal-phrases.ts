@@ -1,4 +1,4 @@
-import type { PhraseKey } from '../../src/apps/proposals/index.js'
+import type { PhraseKey } from '../../src/apps/proposals/index.ts'
 
 /** The sentences of a proposal's description in German and Portuguese. The command line shares the English ones. */
 export const TRANSLATED_PHRASES: Readonly<Record<PhraseKey, readonly [string, string]>> = {

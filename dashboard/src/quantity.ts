@@ -1,9 +1,9 @@
-import { defined } from '../../src/base/defined.js'
-import type { QuantityText } from '../../src/metrology/formats/frozen/quantity.js'
-import { quantityText } from '../../src/metrology/formats/quantity-text.js'
-import { formatDecimal } from './format.js'
-import { t } from './texts.js'
-import { typesetUnit } from './units.js'
+import { defined } from '../../src/base/defined.ts'
+import type { QuantityText } from '../../src/metrology/formats/frozen/quantity.ts'
+import { quantityText } from '../../src/metrology/formats/quantity-text.ts'
+import { formatDecimal } from './format.ts'
+import { t } from './texts.ts'
+import { typesetUnit } from './units.ts'
 
 const inLanguage = (decimal: string | undefined): string | undefined =>
   typeof decimal === 'string' ? formatDecimal(decimal) : undefined

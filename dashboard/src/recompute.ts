@@ -1,30 +1,30 @@
-import { judgeResult, type ResultVerdicts } from '../../src/apps/measuring/browser.js'
-import { type ApprovalStatus, readApproval } from '../../src/apps/meters/browser.js'
-import { instrumentStateKey } from '../../src/apps/records/index.js'
-import { fromHex } from '../../src/base/bytes.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import { fileText } from '../../src/base/file-text.js'
-import { KIB, MIB } from '../../src/base/units.js'
-import type { Json } from '../../src/contracts/engine/contract.js'
-import { parametersHash } from '../../src/contracts/engine/settings.js'
+import { judgeResult, type ResultVerdicts } from '../../src/apps/measuring/browser.ts'
+import { type ApprovalStatus, readApproval } from '../../src/apps/meters/browser.ts'
+import { instrumentStateKey } from '../../src/apps/records/index.ts'
+import { fromHex } from '../../src/base/bytes.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import { fileText } from '../../src/base/file-text.ts'
+import { KIB, MIB } from '../../src/base/units.ts'
+import type { Json } from '../../src/contracts/engine/contract.ts'
+import { parametersHash } from '../../src/contracts/engine/settings.ts'
 import {
   type Evaluated,
   evaluateMeasurement,
   type Finding,
   inputHash,
   isShipped,
-} from '../../src/contracts/measuring/evaluation.js'
-import { isCode, measuringKeys, type SoftwareRecord } from '../../src/contracts/measuring/records.js'
-import type { InputsOf } from '../../src/contracts/measuring/schemas.js'
-import { type ProgramKind, programKind } from '../../src/contracts/measuring/v1-2/records.js'
-import { mergedParameters } from '../../src/contracts/measuring/v1-3/device-values.js'
-import { profileOf } from '../../src/contracts/measuring/v1-3/records.js'
-import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.js'
-import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
-import { type Attestable, measurementOf } from './attestation.js'
-import { loadFailure } from './load-failure.js'
-import { verifyingClient } from './proofs.js'
-import { t } from './texts.js'
+} from '../../src/contracts/measuring/evaluation.ts'
+import { isCode, measuringKeys, type SoftwareRecord } from '../../src/contracts/measuring/records.ts'
+import type { InputsOf } from '../../src/contracts/measuring/schemas.ts'
+import { type ProgramKind, programKind } from '../../src/contracts/measuring/v1-2/records.ts'
+import { mergedParameters } from '../../src/contracts/measuring/v1-3/device-values.ts'
+import { profileOf } from '../../src/contracts/measuring/v1-3/records.ts'
+import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.ts'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
+import { type Attestable, measurementOf } from './attestation.ts'
+import { loadFailure } from './load-failure.ts'
+import { verifyingClient } from './proofs.ts'
+import { t } from './texts.ts'
 
 /** Recomputes a result in the browser. The receipt and the version are proven, and the raw data is sent nowhere. */
 
@@ -96,7 +96,7 @@ async function recomputeAlgorithm(recorded: Recorded, given: File | string): Pro
   const record = await versionOf(recorded)
   if (isShipped(record)) return evaluateMeasurement({ inputs }, record, nobleSuite)
   if (!isCode(record)) throw new Error(t('otherCode', { algorithm: record.algorithm }))
-  const { evaluateInSandbox } = await import('./sandbox.js')
+  const { evaluateInSandbox } = await import('./sandbox.ts')
   return evaluateInSandbox(await verifyingClient(), record, inputs)
 }
 
@@ -136,7 +136,7 @@ async function recomputeProgram(
   // The receipt has the device values that were in force, whatever they are today.
   const parameters = mergedParameters(approved.parameters, recorded.calibration?.values) as Json
   const record = { ...approved, parameters, parametersHash: parametersHash(nobleSuite, parameters) } as SoftwareRecord
-  const { evaluateProgram } = await import('./program.js')
+  const { evaluateProgram } = await import('./program.ts')
   const client = await verifyingClient()
   const run = { kind, rawData, inputHash: hash, signal }
   const again = await evaluateProgram(client, record, run)

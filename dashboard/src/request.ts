@@ -1,9 +1,9 @@
-import { LightClient } from '../../src/client/light-client.js'
-import type { NodeStatus } from '../../src/node/api/responses.js'
-import { parseGenesis } from '../../src/protocol/codec/genesis.js'
-import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
-import { allowingStale } from '../../src/protocol/codec/stale-header.js'
-import { BASE, dropSecret, READER, type Reader } from './session.js'
+import { LightClient } from '../../src/client/light-client.ts'
+import type { NodeStatus } from '../../src/node/api/responses.ts'
+import { parseGenesis } from '../../src/protocol/codec/genesis.ts'
+import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.ts'
+import { allowingStale } from '../../src/protocol/codec/stale-header.ts'
+import { BASE, dropSecret, READER, type Reader } from './session.ts'
 
 /** How long a read's signature and the measured clock offset stay valid, in ms. */
 const VALIDITY_MS = 45_000

@@ -1,11 +1,11 @@
-import { provenCode } from '../../src/apps/code/browser.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { CoreClient } from '../../src/client/client.js'
-import type { Evaluated } from '../../src/contracts/measuring/evaluation.js'
-import type { SoftwareRecord } from '../../src/contracts/measuring/records.js'
-import { evaluateCode } from '../../src/contracts/measuring/v1-1/run.js'
-import { ENGINE, provideEngine } from '../../src/contracts/sandbox/engine.js'
-import { t } from './texts.js'
+import { provenCode } from '../../src/apps/code/browser.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import type { CoreClient } from '../../src/client/client.ts'
+import type { Evaluated } from '../../src/contracts/measuring/evaluation.ts'
+import type { SoftwareRecord } from '../../src/contracts/measuring/records.ts'
+import { evaluateCode } from '../../src/contracts/measuring/v1-1/run.ts'
+import { ENGINE, provideEngine } from '../../src/contracts/sandbox/engine.ts'
+import { t } from './texts.ts'
 
 export async function fetchEngine(): Promise<Uint8Array> {
   const response = await fetch(`engine-${ENGINE}.wasm`)

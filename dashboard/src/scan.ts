@@ -1,6 +1,6 @@
 import { type DecodeOpts, decodeQRBatch, type Size } from 'qr/decode.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import { parseReceiptCode } from '../../src/protocol/codec/receipt-code.js'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import { parseReceiptCode } from '../../src/protocol/codec/receipt-code.ts'
 
 /** The contents of the QR codes in a picture. Empty if there are none. */
 export interface Scanned {

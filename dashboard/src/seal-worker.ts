@@ -1,5 +1,5 @@
-import { checkSeal, type Sealed } from '../../src/apps/bills/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
+import { checkSeal, type Sealed } from '../../src/apps/bills/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
 
 /** The web worker that checks the signatures of a smart meter gateway's readings. It posts back their verdicts. */
 

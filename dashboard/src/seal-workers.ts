@@ -1,6 +1,6 @@
-import { checkingWith, type SealChecker, type Sealed } from '../../src/apps/bills/index.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.js'
+import { checkingWith, type SealChecker, type Sealed } from '../../src/apps/bills/index.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.ts'
 // The page is one file, so it carries the worker's code.
 import SealWorker from './seal-worker.ts?worker&inline'
 

@@ -1,5 +1,5 @@
-import { type MemberKey, readMemberKey } from '../../src/client/keys.js'
-import { BASE, currentSession, joinSession, restart, SECRET } from './sign-out.js'
+import { type MemberKey, readMemberKey } from '../../src/client/keys.ts'
+import { BASE, currentSession, joinSession, restart, SECRET } from './sign-out.ts'
 
 export { BASE }
 

@@ -3,7 +3,7 @@
  * message, that also reaches a page in the back/forward cache, and a closed tab that is opened again.
  */
 
-import { stored } from './stored.js'
+import { stored } from './stored.ts'
 
 /**
  * Address of the replica without a final slash. It includes the prefix under which a proxy serves the page. Empty

@@ -1,4 +1,4 @@
-import { GivenKeys, parseKeyList } from '../../src/apps/records/index.js'
+import { GivenKeys, parseKeyList } from '../../src/apps/records/index.ts'
 
 /** Returns the keys that a user typed or pasted. Reading them throws a `RangeError` if the text has none. */
 export function typedKeys(text: string | undefined): GivenKeys | undefined {

@@ -1,4 +1,4 @@
-import { unitSymbol } from '../../src/metrology/formats/quantity-text.js'
+import { unitSymbol } from '../../src/metrology/formats/quantity-text.ts'
 
 /**
  * Returns a unit as it is printed on a meter. A program may state its unit in plain text instead of D-SI notation, so

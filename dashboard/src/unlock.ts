@@ -2,9 +2,9 @@
 
 import { gcm } from '@noble/ciphers/aes.js'
 import { scryptAsync } from '@noble/hashes/scrypt.js'
-import { fromHex, fromUtf8 } from '../../src/base/bytes.js'
-import { KEY_FILE_SCRYPT } from '../../src/base/crypto/key-file-encryption.js'
-import { t } from './texts.js'
+import { fromHex, fromUtf8 } from '../../src/base/bytes.ts'
+import { KEY_FILE_SCRYPT } from '../../src/base/crypto/key-file-encryption.ts'
+import { t } from './texts.ts'
 
 /** Returns the text of the unencrypted key file. @throws Error that names the cause */
 export async function unlock(file: Readonly<Record<string, unknown>>, passphrase: string): Promise<string> {

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks'
-import { useCurrent } from './live.js'
-import { loadFailure } from './load-failure.js'
-import type { Sentence } from './parts/verdict.js'
+import { useCurrent } from './live.ts'
+import { loadFailure } from './load-failure.ts'
+import type { Sentence } from './parts/verdict.tsx'
 
 type Proven<T> = { readonly data: T; readonly failure?: never } | { readonly data?: never; readonly failure?: Sentence }
 

@@ -1,8 +1,8 @@
-import type { SignatureCheck } from '../../src/apps/bills/index.js'
-import { fromHex } from '../../src/base/bytes.js'
-import { compactSignature, curvePoint } from '../../src/base/crypto/ecdsa.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import { type CryptographicVerdict, checkRecord } from '../../src/metrology/rules/pki/signed-record.js'
+import type { SignatureCheck } from '../../src/apps/bills/index.ts'
+import { fromHex } from '../../src/base/bytes.ts'
+import { compactSignature, curvePoint } from '../../src/base/crypto/ecdsa.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import { type CryptographicVerdict, checkRecord } from '../../src/metrology/rules/pki/signed-record.ts'
 
 /** Checks the signatures of a series. WebCrypto does that for P-256 many times faster than JavaScript. */
 

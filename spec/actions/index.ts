@@ -1,8 +1,8 @@
-import type { Action } from '../tools/action.js'
-import { adopt, finalize, followLink, found, prune, writeRun } from './ledger.js'
-import { catchUp, install, logRegency, logStop, sendStop, sendStopData, stopData } from './regency.js'
-import { answer, conclude, crash, loseDisk, mark, resume, sync, voidMark } from './restarts.js'
-import { certify, logAccept, prepare, sendAccept, sendWrite, write } from './voting.js'
+import type { Action } from '../tools/action.ts'
+import { adopt, finalize, followLink, found, prune, writeRun } from './ledger.ts'
+import { catchUp, install, logRegency, logStop, sendStop, sendStopData, stopData } from './regency.ts'
+import { answer, conclude, crash, loseDisk, mark, resume, sync, voidMark } from './restarts.ts'
+import { certify, logAccept, prepare, sendAccept, sendWrite, write } from './voting.ts'
 
 /** Everything that can happen. */
 export const ACTIONS: readonly Action[] = [

@@ -1,6 +1,6 @@
-import * as s from '../state.js'
-import { correct, firstHeight, genesisView, Header, Node, type NodeTerm, View, viewAt, viewOf, W } from '../system.js'
-import { action } from '../tools/action.js'
+import * as s from '../state.ts'
+import { correct, firstHeight, genesisView, Header, Node, type NodeTerm, View, viewAt, viewOf, W } from '../system.ts'
+import { action } from '../tools/action.ts'
 import {
   type Assignment,
   and,
@@ -19,7 +19,7 @@ import {
   set,
   setRow,
   within,
-} from '../tools/logic.js'
+} from '../tools/logic.ts'
 
 /** Final blocks, snapshots and views. */
 

@@ -1,4 +1,4 @@
-import * as s from '../state.js'
+import * as s from '../state.ts'
 import {
   allOf,
   correct,
@@ -14,10 +14,10 @@ import {
   stopRegency,
   viewOf,
   W,
-} from '../system.js'
-import { action, spare } from '../tools/action.js'
-import { and, eq, forall, Int, implies, ite, le, lt, max, not, or, plus, set, within } from '../tools/logic.js'
-import { isSyncFor } from './voting.js'
+} from '../system.ts'
+import { action, spare } from '../tools/action.ts'
+import { and, eq, forall, Int, implies, ite, le, lt, max, not, or, plus, set, within } from '../tools/logic.ts'
+import { isSyncFor } from './voting.ts'
 
 /** Leader changes. There are no clocks, so a node may request one at any time. */
 

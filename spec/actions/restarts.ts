@@ -1,7 +1,7 @@
-import * as s from '../state.js'
-import { allOf, Node, type NodeTerm, Quorum, quorumView, sender, viewOf } from '../system.js'
-import { action, spare } from '../tools/action.js'
-import { type Assignment, and, assign, Bool, eq, Int, ite, le, lt, max, not, or, set, setRow } from '../tools/logic.js'
+import * as s from '../state.ts'
+import { allOf, Node, type NodeTerm, Quorum, quorumView, sender, viewOf } from '../system.ts'
+import { action, spare } from '../tools/action.ts'
+import { type Assignment, and, assign, Bool, eq, Int, ite, le, lt, max, not, or, set, setRow } from '../tools/logic.ts'
 
 /** The disk, crashes, orderly stops and lost disks. A node that is down is one that takes no step. */
 

@@ -1,4 +1,4 @@
-import * as s from '../state.js'
+import * as s from '../state.ts'
 import {
   allOf,
   Header,
@@ -19,8 +19,8 @@ import {
   viewAt,
   viewOf,
   W,
-} from '../system.js'
-import { action, spare } from '../tools/action.js'
+} from '../system.ts'
+import { action, spare } from '../tools/action.ts'
 import {
   and,
   assign,
@@ -41,7 +41,7 @@ import {
   setRow,
   type Term,
   within,
-} from '../tools/logic.js'
+} from '../tools/logic.ts'
 
 /**
  * WRITE and ACCEPT. There is no PROPOSE and no leader: a node may vote for any value that the rules allow, which covers

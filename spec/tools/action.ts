@@ -1,4 +1,4 @@
-import { type Assignment, declare, type Formula, type FunctionSymbol, type Sort, type Term } from './logic.js'
+import { type Assignment, declare, type Formula, type FunctionSymbol, type Sort, type Term } from './logic.ts'
 
 /** A condition that the code enforces, although the proof does not need it. */
 export interface SpareGuard {

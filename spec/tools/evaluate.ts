@@ -1,5 +1,5 @@
-import type { Action } from './action.js'
-import type { Assignment, Expression, FunctionSymbol, Operator, Quantifier, Variable } from './logic.js'
+import type { Action } from './action.ts'
+import type { Assignment, Expression, FunctionSymbol, Operator, Quantifier, Variable } from './logic.ts'
 
 /** Runs the specification on concrete values. Quantifiers range over finite lists. */
 

@@ -1,4 +1,4 @@
-import type { Expression, FunctionSymbol } from './logic.js'
+import type { Expression, FunctionSymbol } from './logic.ts'
 
 export type SortSizes = (sort: string) => number
 

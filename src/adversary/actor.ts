@@ -1,9 +1,9 @@
-import type { Random } from '../base/random.js'
-import type { Frame } from '../protocol/codec/frame.js'
-import type { CodecContext } from '../protocol/codec/transaction.js'
-import type { TrafficClass } from '../protocol/ports.js'
-import type { Certificate, Message, ReplicaId, Signed, TimeMs, ViewId } from '../protocol/types/index.js'
-import type { ViewSchedule } from '../replica/index.js'
+import type { Random } from '../base/random.ts'
+import type { Frame } from '../protocol/codec/frame.ts'
+import type { CodecContext } from '../protocol/codec/transaction.ts'
+import type { TrafficClass } from '../protocol/ports.ts'
+import type { Certificate, Message, ReplicaId, Signed, TimeMs, ViewId } from '../protocol/types/index.ts'
+import type { ViewSchedule } from '../replica/index.ts'
 
 /** The data and operations available to a Byzantine strategy. */
 export interface Tools {

@@ -1,12 +1,12 @@
-import { Random } from '../base/random.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.js'
-import { encodeFrame, type Frame } from '../protocol/codec/frame.js'
-import type { CodecContext } from '../protocol/codec/transaction.js'
-import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../protocol/ports.js'
-import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../protocol/types/index.js'
-import { unpackFrame } from '../replica/common/deflation.js'
-import type { ViewSchedule } from '../replica/index.js'
-import type { Actor, MakeActor, Tools } from './actor.js'
+import { Random } from '../base/random.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.ts'
+import { encodeFrame, type Frame } from '../protocol/codec/frame.ts'
+import type { CodecContext } from '../protocol/codec/transaction.ts'
+import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../protocol/ports.ts'
+import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../protocol/types/index.ts'
+import { unpackFrame } from '../replica/common/deflation.ts'
+import type { ViewSchedule } from '../replica/index.ts'
+import type { Actor, MakeActor, Tools } from './actor.ts'
 
 export interface AdversaryOptions {
   /** The strategy's name. Its actions are counted as `adversary.STRATEGY`. */

@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { p256 } from '@noble/curves/nist.js'
-import { toHex } from '../base/bytes.js'
-import { batchStatement } from '../protocol/chain/index.js'
-import { makeValue } from '../protocol/codec/block.js'
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.js'
-import { encodeFrame } from '../protocol/codec/frame.js'
-import { batchDigest, transactionId, transactionStatement } from '../protocol/codec/statements.js'
+import { toHex } from '../base/bytes.ts'
+import { batchStatement } from '../protocol/chain/index.ts'
+import { makeValue } from '../protocol/codec/block.ts'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.ts'
+import { encodeFrame } from '../protocol/codec/frame.ts'
+import { batchDigest, transactionId, transactionStatement } from '../protocol/codec/statements.ts'
 import {
   encodeBatch,
   encodeBatchBody,
   encodeTransaction,
   encodeTransactionBody,
-} from '../protocol/codec/transaction.js'
-import type { Signer, TrafficClass, Transport } from '../protocol/ports.js'
-import { type Digest, LIMITS, type Message, type ReplicaId } from '../protocol/types/index.js'
-import type { ReplicaContext } from '../replica/context.js'
+} from '../protocol/codec/transaction.ts'
+import type { Signer, TrafficClass, Transport } from '../protocol/ports.ts'
+import { type Digest, LIMITS, type Message, type ReplicaId } from '../protocol/types/index.ts'
+import type { ReplicaContext } from '../replica/context.ts'
 
 /** Delay before retrying when an outbox is full, or while waiting for connections. */
 const RETRY_MS = 50

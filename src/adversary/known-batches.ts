@@ -1,13 +1,13 @@
-import { toHex } from '../base/bytes.js'
-import { evictOldest } from '../base/evict-oldest.js'
-import type { Frame } from '../protocol/codec/frame.js'
-import type { Piece } from '../protocol/codec/packed-frames.js'
-import { decodeBatch, isRefused } from '../protocol/codec/transaction.js'
-import type { Digest, ReplicaId } from '../protocol/types/index.js'
-import { unpackFrame } from '../replica/common/deflation.js'
-import { restoreData } from '../replica/ordering/flow/spreading/erasure-code.js'
-import { codeOf, forwardersOf, isPieceAt } from '../replica/ordering/flow/spreading/pieces.js'
-import type { Tools } from './actor.js'
+import { toHex } from '../base/bytes.ts'
+import { evictOldest } from '../base/evict-oldest.ts'
+import type { Frame } from '../protocol/codec/frame.ts'
+import type { Piece } from '../protocol/codec/packed-frames.ts'
+import { decodeBatch, isRefused } from '../protocol/codec/transaction.ts'
+import type { Digest, ReplicaId } from '../protocol/types/index.ts'
+import { unpackFrame } from '../replica/common/deflation.ts'
+import { restoreData } from '../replica/ordering/flow/spreading/erasure-code.ts'
+import { codeOf, forwardersOf, isPieceAt } from '../replica/ordering/flow/spreading/pieces.ts'
+import type { Tools } from './actor.ts'
 
 /** Maximum number of batches to remember. The oldest are forgotten first. */
 const REMEMBERED_MAX = 500

@@ -1,8 +1,8 @@
-import { makeValue } from '../protocol/codec/block.js'
-import { decodeEnvelope } from '../protocol/codec/consensus.js'
-import type { Frame } from '../protocol/codec/frame.js'
-import type { Digest, Propose, Signed, Value } from '../protocol/types/index.js'
-import type { Tools } from './actor.js'
+import { makeValue } from '../protocol/codec/block.ts'
+import { decodeEnvelope } from '../protocol/codec/consensus.ts'
+import type { Frame } from '../protocol/codec/frame.ts'
+import type { Digest, Propose, Signed, Value } from '../protocol/types/index.ts'
+import type { Tools } from './actor.ts'
 
 /**
  * Replaces the replica's proposed values with different ones, and votes for those. The replica never executes the

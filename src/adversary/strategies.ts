@@ -1,8 +1,8 @@
-import { DEFAULT_TIMINGS } from '../consensus/index.js'
-import type { Digest, Propose, ReplicaId } from '../protocol/types/index.js'
-import type { Actor, MakeActor, Tools } from './actor.js'
-import { KnownBatches } from './known-batches.js'
-import { OtherValues } from './other-values.js'
+import { DEFAULT_TIMINGS } from '../consensus/index.ts'
+import type { Digest, Propose, ReplicaId } from '../protocol/types/index.ts'
+import type { Actor, MakeActor, Tools } from './actor.ts'
+import { KnownBatches } from './known-batches.ts'
+import { OtherValues } from './other-values.ts'
 
 /** The strategies that both the benchmark and the simulator use. */
 

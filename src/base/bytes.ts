@@ -1,4 +1,4 @@
-import { NodeBuffer } from './node-buffer.js'
+import { NodeBuffer } from './node-buffer.ts'
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 

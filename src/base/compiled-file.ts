@@ -4,11 +4,11 @@
  */
 const HERE: string = import.meta.url ?? 'file:///'
 
-/**
- * Returns the URL of a path in dist/. This module is two folders below dist/, both as a compiled file and as part of
- * the bundle.
- */
-export const compiledFile = (path: string): URL => new URL(`../../${path}`, HERE)
+/** This module is two folders below dist/, as a compiled file and in a bundle. Its source is as far below the checkout. */
+const DIST = HERE.endsWith('.ts') ? '../../dist/' : '../../'
+
+/** Returns the URL of a path in dist/. */
+export const compiledFile = (path: string): URL => new URL(DIST + path, HERE)
 
 /** The URL of the bundled CLI's entry point. */
 export const PROGRAM = compiledFile('bundle/cli/main.js')

@@ -1,4 +1,4 @@
-import { EtalonError } from './errors.js'
+import { EtalonError } from './errors.ts'
 
 /** Returns whether a read of the ledger failed because stored data is damaged. */
 export const isDamage = (error: unknown): error is EtalonError =>

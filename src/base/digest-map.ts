@@ -1,5 +1,5 @@
-import { hexDigitAt } from './bytes.js'
-import { renewed } from './renewed.js'
+import { hexDigitAt } from './bytes.ts'
+import { renewed } from './renewed.ts'
 
 interface Entry<T> {
   readonly digest: string

@@ -1,4 +1,4 @@
-import { nodeProcess } from './node-process.js'
+import { nodeProcess } from './node-process.ts'
 
 /**
  * Reads the sandbox's WebAssembly file. It is resolved through `imports` in package.json, which works from the sources,

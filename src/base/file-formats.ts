@@ -1,8 +1,8 @@
-import { ERRORS, type ErrorCode } from './error-catalogue.js'
-import { type ErrorOptions, EtalonError } from './errors.js'
-import { FILE_JSON } from './file-json.js'
-import { withoutMark } from './file-text.js'
-import { jsonExcess } from './json-limits.js'
+import { ERRORS, type ErrorCode } from './error-catalogue.ts'
+import { type ErrorOptions, EtalonError } from './errors.ts'
+import { FILE_JSON } from './file-json.ts'
+import { withoutMark } from './file-text.ts'
+import { jsonExcess } from './json-limits.ts'
 
 /**
  * For each kind of file, the newest format number that this release can read. A file names its format as

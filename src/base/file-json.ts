@@ -1,5 +1,5 @@
-import { EtalonError } from './errors.js'
-import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } from './json-limits.js'
+import { EtalonError } from './errors.ts'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } from './json-limits.ts'
 
 /** Limits on the JSON in files that come from another party, such as proofs and exports. */
 

@@ -1,4 +1,4 @@
-import { nodeProcess } from './node-process.js'
+import { nodeProcess } from './node-process.ts'
 
 /**
  * Keeps a custom contract's promises from crashing the process. Node exits on an unhandled rejection, which a contract

@@ -1,4 +1,4 @@
-import { closingQuote } from './json-limits.js'
+import { closingQuote } from './json-limits.ts'
 
 /** Splits a JSON array or object without parsing it, so that a large one can be read one part at a time. */
 

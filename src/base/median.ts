@@ -1,4 +1,4 @@
-import { sortNumbers } from './sort-numbers.js'
+import { sortNumbers } from './sort-numbers.ts'
 
 /** Returns the middle value, or the mean of the two middle values. The median of no values is 0. */
 export function median(values: readonly number[]): number {

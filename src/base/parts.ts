@@ -1,4 +1,4 @@
-import { concatBytes } from './bytes.js'
+import { concatBytes } from './bytes.ts'
 
 /** A byte string, either whole or as consecutive parts that nobody has had to concatenate yet. */
 export type Parts = Uint8Array | readonly Uint8Array[]

@@ -1,5 +1,5 @@
-import { toBase64, toHex, utf8 } from './bytes.js'
-import { Random } from './random.js'
+import { toBase64, toHex, utf8 } from './bytes.ts'
+import { Random } from './random.ts'
 
 export const CONTENTS = ['random', 'readings'] as const
 

@@ -1,4 +1,4 @@
-import { utf8Length, writeUtf8 } from './bytes.js'
+import { utf8Length, writeUtf8 } from './bytes.ts'
 
 /**
  * Returns an allocator of zeroed bytes. Small arrays share a buffer, because any array over 64 bytes otherwise needs an

@@ -1,4 +1,4 @@
-import { nodeProcess } from './node-process.js'
+import { nodeProcess } from './node-process.ts'
 
 /**
  * Returns a function that maps a generated line and column to its source, as `file:line:column`. All numbers count from

@@ -1,7 +1,7 @@
-import { nativeSuite } from '../base/crypto/native.js'
-import { LightClient } from '../client/light-client.js'
-import type { NetworkOptions } from './command.js'
-import { genesisOf } from './network.js'
+import { nativeSuite } from '../base/crypto/native.ts'
+import { LightClient } from '../client/light-client.ts'
+import type { NetworkOptions } from './command.ts'
+import { genesisOf } from './network.ts'
 
 /** The context for verifying a file that a network has signed. */
 export interface Check {

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises'
-import { EtalonError } from '../base/errors.js'
-import { isInBackground } from '../platform/terminal.js'
-import { CheckFailed, say } from './output.js'
+import { EtalonError } from '../base/errors.ts'
+import { isInBackground } from '../platform/terminal.ts'
+import { CheckFailed, say } from './output.ts'
 
 /** The option with which a command skips {@link confirm}. */
 export const YES = ['--yes', 'go on after a warning without asking; required without a terminal'] as const

@@ -1,8 +1,8 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Digest } from '../protocol/types/index.js'
-import { chunksOf, entryOf, linesOf } from './files/log-file.js'
-import { say, sayError } from './output.js'
+import type { Digest } from '../protocol/types/index.ts'
+import { chunksOf, entryOf, linesOf } from './files/log-file.ts'
+import { say, sayError } from './output.ts'
 
 /**
  * Finds the causes of contract faults in a development network's log. A receipt cannot contain the cause, because error

@@ -1,7 +1,7 @@
 // Until the version is checked, this file may load only what every Node has.
 import module from 'node:module'
 import { constants } from 'node:os'
-import { nodeRefusal } from '../platform/node-version.js'
+import { nodeRefusal } from '../platform/node-version.ts'
 
 /** How long open handles may keep the process alive after a command has finished, in milliseconds. */
 const LINGER_MS = 1_000
@@ -36,7 +36,7 @@ export async function launch(load: () => Promise<Program>): Promise<void> {
 
   // The compile cache cuts the program's load time by a third.
   module.enableCompileCache()
-  const { isolateLookups } = await import('./lookups.js')
+  const { isolateLookups } = await import('./lookups.ts')
   isolateLookups()
   const { run } = await load()
   process.exitCode = await run(args)

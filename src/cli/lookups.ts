@@ -1,7 +1,7 @@
 import dns from 'node:dns'
 import { isIP, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
-import { inForeground, names } from '../net/names.js'
-import { LOOKUP_MS_MAX } from '../net/system-lookup.js'
+import { inForeground, names } from '../net/names.ts'
+import { LOOKUP_MS_MAX } from '../net/system-lookup.ts'
 
 /**
  * Makes every TCP socket in this process resolve names as the SDK does, including the sockets that libraries open to

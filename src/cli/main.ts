@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-import { launch } from './launch.js'
+import { launch } from './launch.ts'
 
-await launch(() => import('./program.js'))
+await launch(() => import('./program.ts'))

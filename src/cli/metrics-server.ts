@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Registry } from 'prom-client'
-import { hostAndPort } from '../net/host-and-port.js'
-import { readInteger, usage } from './output.js'
+import { hostAndPort } from '../net/host-and-port.ts'
+import { readInteger, usage } from './output.ts'
 
 /**
  * Serves `GET /metrics`, and `GET /health` if `healthOf` is given, until the process ends.

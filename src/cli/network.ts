@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseJson } from '../metrology/formats/containers/json-span.js'
-import { hostAndPort } from '../net/host-and-port.js'
-import { readGenesisFile, readTextFile } from '../node/files/whole-file.js'
-import type { Genesis } from '../protocol/types/index.js'
-import type { NetworkOptions } from './command.js'
-import { type Context, currentContext } from './connect/contexts.js'
-import { usage } from './output.js'
+import { parseJson } from '../metrology/formats/containers/json-span.ts'
+import { hostAndPort } from '../net/host-and-port.ts'
+import { readGenesisFile, readTextFile } from '../node/files/whole-file.ts'
+import type { Genesis } from '../protocol/types/index.ts'
+import type { NetworkOptions } from './command.ts'
+import { type Context, currentContext } from './connect/contexts.ts'
+import { usage } from './output.ts'
 
 export interface Endpoint {
   /** The base URL of the replica's API, over HTTP or HTTPS, without a trailing slash. */

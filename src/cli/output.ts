@@ -1,8 +1,8 @@
-import { EtalonError, usage } from '../base/errors.js'
-import { refusalText, timeText } from '../base/time-text.js'
-import { DAY_MS } from '../base/units.js'
-import { OutcomeUnknownError } from '../client/calls/outcome-unknown.js'
-import { escaped } from './table.js'
+import { EtalonError, usage } from '../base/errors.ts'
+import { refusalText, timeText } from '../base/time-text.ts'
+import { DAY_MS } from '../base/units.ts'
+import { OutcomeUnknownError } from '../client/calls/outcome-unknown.ts'
+import { escaped } from './table.ts'
 
 /** Exit statuses that scripts rely on. */
 export const EXIT = { ok: 0, failed: 1, usage: 2, unknown: 3, diskFailed: 4 } as const

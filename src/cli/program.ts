@@ -1,7 +1,7 @@
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings'
-import { RELEASE } from '../base/release.js'
-import { runCommand } from './run-command.js'
-import { versionText } from './version.js'
+import { RELEASE } from '../base/release.ts'
+import { runCommand } from './run-command.ts'
+import { versionText } from './version.ts'
 
 const AFTER_HELP = `
 First steps:
@@ -27,159 +27,159 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   'Common commands:': {
     up: {
       description: 'run a local network, with one process per organization',
-      load: async () => (await import('./commands/up.js')).up,
+      load: async () => (await import('./commands/up.ts')).up,
     },
     status: {
       description: 'show the status of replicas and archives',
-      load: async () => (await import('./commands/status.js')).status,
+      load: async () => (await import('./commands/status.ts')).status,
     },
     verify: {
       description: 'verify a receipt, proof, bill, export or certificate offline',
-      load: async () => (await import('./commands/verify/index.js')).verifyWith(() => import('./commands/ledger.js')),
+      load: async () => (await import('./commands/verify/index.ts')).verifyWith(() => import('./commands/ledger.ts')),
     },
     init: {
       description: 'create the keys and files for a network',
-      load: async () => (await import('./commands/init/index.js')).init,
+      load: async () => (await import('./commands/init/index.ts')).init,
     },
     start: {
       description: 'run a replica until it is stopped',
-      load: async () => (await import('./commands/start.js')).start,
+      load: async () => (await import('./commands/start.ts')).start,
     },
   },
   'Metrology:': {
     meter: {
       description: 'manage instrument keys, signed records and bills',
-      load: async () => (await import('./commands/meter/index.js')).meter,
+      load: async () => (await import('./commands/meter/index.ts')).meter,
     },
     gateway: {
       description: 'receive, anchor and archive signed records, and serve proofs',
-      load: async () => (await import('./commands/gateway/index.js')).gateway,
+      load: async () => (await import('./commands/gateway/index.ts')).gateway,
     },
     measure: {
       description: 'approve measuring software, and compute results with it',
-      load: async () => (await import('./commands/measure/index.js')).measure,
+      load: async () => (await import('./commands/measure/index.ts')).measure,
     },
     fuel: {
       description: 'find fuel stations that under-deliver',
-      load: async () => (await import('./commands/fuel/index.js')).fuel,
+      load: async () => (await import('./commands/fuel/index.ts')).fuel,
     },
     log: {
       description: 'use the logbook and the calibration certificate registry',
-      load: async () => (await import('./commands/log/index.js')).log,
+      load: async () => (await import('./commands/log/index.ts')).log,
     },
     privacy: {
       description: 'sum encrypted readings, and share confidential documents',
-      load: async () => (await import('./commands/privacy/index.js')).privacy,
+      load: async () => (await import('./commands/privacy/index.ts')).privacy,
     },
   },
   'Contracts and data:': {
     contracts: {
       description: 'describe contracts: methods, arguments, roles and refusals',
-      load: async () => (await import('./commands/contracts.js')).contracts,
+      load: async () => (await import('./commands/contracts.ts')).contracts,
     },
     code: {
       description: 'build, run and inspect deployed contracts and algorithms',
-      load: async () => (await import('./commands/code.js')).code,
+      load: async () => (await import('./commands/code.ts')).code,
     },
     tx: {
       description: 'submit transactions, and look up their receipts',
-      load: async () => (await import('./commands/tx.js')).tx,
+      load: async () => (await import('./commands/tx.ts')).tx,
     },
     query: {
       description: 'query a contract on one replica, without a proof',
-      load: async () => (await import('./commands/query.js')).query,
+      load: async () => (await import('./commands/query.ts')).query,
     },
     state: {
       description: 'read a state key, with proof of its presence or absence',
-      load: async () => (await import('./commands/state.js')).state,
+      load: async () => (await import('./commands/state.ts')).state,
     },
     events: {
       description: 'print verified events from final blocks',
-      load: async () => (await import('./commands/events.js')).events,
+      load: async () => (await import('./commands/events.ts')).events,
     },
     export: {
       description: 'export final blocks as a file or tables, or verify an export',
-      load: async () => (await import('./commands/export.js')).exportBlocks,
+      load: async () => (await import('./commands/export.ts')).exportBlocks,
     },
     feed: {
       description: 'stream the ledger into PostgreSQL tables',
-      load: async () => (await import('./commands/feed.js')).feed,
+      load: async () => (await import('./commands/feed.ts')).feed,
     },
     timestamp: {
       description: 'time-stamp final blocks, so that evidence outlives the keys',
-      load: async () => (await import('./commands/timestamp/index.js')).timestamp,
+      load: async () => (await import('./commands/timestamp/index.ts')).timestamp,
     },
   },
   'Organizations and keys:': {
     org: {
       description: 'manage organizations, members, proposals and votes',
-      load: async () => (await import('./commands/org/index.js')).org,
+      load: async () => (await import('./commands/org/index.ts')).org,
     },
     keys: {
       description: 'create and show keys and tokens',
-      load: async () => (await import('./commands/keys.js')).keys,
+      load: async () => (await import('./commands/keys.ts')).keys,
     },
     genesis: {
       description: 'show a genesis file and its network id',
-      load: async () => (await import('./commands/genesis.js')).genesis,
+      load: async () => (await import('./commands/genesis.ts')).genesis,
     },
   },
   'Troubleshooting:': {
     why: {
       description: 'explain whether blocks are being finalized, and what to do',
-      load: async () => (await import('./commands/why.js')).why,
+      load: async () => (await import('./commands/why.ts')).why,
     },
     doctor: {
       description: 'check a replica and the machine it runs on',
-      load: async () => (await import('./commands/doctor.js')).doctor,
+      load: async () => (await import('./commands/doctor.ts')).doctor,
     },
     logs: {
       description: "pretty-print a replica's log",
-      load: async () => (await import('./commands/logs.js')).logs,
+      load: async () => (await import('./commands/logs.ts')).logs,
     },
     config: {
       description: "show a replica's configuration",
-      load: async () => (await import('./commands/config.js')).config,
+      load: async () => (await import('./commands/config.ts')).config,
     },
     diff: {
       description: 'find the first block that differs between two replicas',
-      load: async () => (await import('./commands/diff.js')).diff,
+      load: async () => (await import('./commands/diff.ts')).diff,
     },
   },
   'Maintenance:': {
     backup: {
       description: "back up a replica's keys and ledger, even while it runs",
-      load: async () => (await import('./commands/backup.js')).backup,
+      load: async () => (await import('./commands/backup.ts')).backup,
     },
     restore: {
       description: 'restore a replica from a backup',
-      load: async () => (await import('./commands/restore.js')).restore,
+      load: async () => (await import('./commands/restore.ts')).restore,
     },
     snapshot: {
       description: 'list, export and import state snapshots',
-      load: async () => (await import('./commands/snapshot.js')).snapshot,
+      load: async () => (await import('./commands/snapshot.ts')).snapshot,
     },
     ledger: {
       description: "maintain a stopped replica's ledger",
-      load: async () => (await import('./commands/ledger.js')).ledger,
+      load: async () => (await import('./commands/ledger.ts')).ledger,
     },
     recovery: {
       description: 'restart a network that has lost too many disks',
-      load: async () => (await import('./commands/recovery/index.js')).recovery,
+      load: async () => (await import('./commands/recovery/index.ts')).recovery,
     },
   },
   'Other commands:': {
     bench: {
       description: 'benchmark a running network; `bench run` starts its own',
-      load: async () => (await import('./commands/bench/index.js')).bench,
+      load: async () => (await import('./commands/bench/index.ts')).bench,
     },
     context: {
       description: 'name networks, and choose the default one',
-      load: async () => (await import('./commands/context.js')).context,
+      load: async () => (await import('./commands/context.ts')).context,
     },
     completion: {
       description: 'print a completion script for bash, zsh or fish',
-      load: async () => (await import('./commands/completion.js')).completion(createProgram),
+      load: async () => (await import('./commands/completion.ts')).completion(createProgram),
     },
   },
 }

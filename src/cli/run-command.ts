@@ -1,5 +1,5 @@
 import { CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings'
-import { CheckFailed, EXIT, errorDocument, exitOf, printJson, sayError } from './output.js'
+import { CheckFailed, EXIT, errorDocument, exitOf, printJson, sayError } from './output.ts'
 
 /** Runs a program, prints its error if it fails, and returns the exit status. */
 export async function runCommand(program: CommandUnknownOpts, args: readonly string[]): Promise<number> {

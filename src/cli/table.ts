@@ -1,4 +1,4 @@
-import { escaped } from '../base/visible-text.js'
+import { escaped } from '../base/visible-text.ts'
 
 export { escaped }
 

@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-import { launch } from './launch.js'
+import { launch } from './launch.ts'
 
-await launch(() => import('./verifier.js'))
+await launch(() => import('./verifier.ts'))

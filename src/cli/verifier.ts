@@ -1,7 +1,7 @@
-import { verifyWith } from './commands/verify/index.js'
-import { usage } from './output.js'
-import { runCommand } from './run-command.js'
-import { versionText } from './version.js'
+import { verifyWith } from './commands/verify/index.ts'
+import { usage } from './output.ts'
+import { runCommand } from './run-command.ts'
+import { versionText } from './version.ts'
 
 /** The program `etalon-verify`, which has no other command, and reads no data folders. */
 

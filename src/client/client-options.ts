@@ -1,9 +1,9 @@
-import type { CryptoSuite } from '../base/crypto/index.js'
-import type { EtalonError } from '../base/errors.js'
-import type { Digest, Genesis } from '../protocol/types/index.js'
-import type { Identity } from './calls/transaction.js'
-import type { WebSocketLike } from './transport/dial.js'
-import type { Environment } from './transport/environment.js'
+import type { CryptoSuite } from '../base/crypto/index.ts'
+import type { EtalonError } from '../base/errors.ts'
+import type { Digest, Genesis } from '../protocol/types/index.ts'
+import type { Identity } from './calls/transaction.ts'
+import type { WebSocketLike } from './transport/dial.ts'
+import type { Environment } from './transport/environment.ts'
 
 /** Options for `EtalonClient`. */
 export interface ClientOptions extends Environment {

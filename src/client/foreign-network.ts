@@ -1,4 +1,4 @@
-import { toHex } from '../base/bytes.js'
+import { toHex } from '../base/bytes.ts'
 
 /**
  * Returns the id of the network that a file names, also inside an embedded file, unless it is the reader's. It explains

@@ -1,8 +1,8 @@
-import type { CryptoSuite } from '../base/crypto/index.js'
-import { isSignedBy, type Members } from '../protocol/chain/index.js'
-import { type Format2Statement, format2Statement, NO_REGENCY } from '../protocol/codec/format-2.js'
-import type { ReplicaSignature, View } from '../protocol/types/index.js'
-import { quorumOf } from '../protocol/types/quorum.js'
+import type { CryptoSuite } from '../base/crypto/index.ts'
+import { isSignedBy, type Members } from '../protocol/chain/index.ts'
+import { type Format2Statement, format2Statement, NO_REGENCY } from '../protocol/codec/format-2.ts'
+import type { ReplicaSignature, View } from '../protocol/types/index.ts'
+import { quorumOf } from '../protocol/types/quorum.ts'
 
 /**
  * A certificate in the old ledger format 2, in which ACCEPT votes decided a value and PERSIST votes made its block

@@ -1,10 +1,10 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
-import { fromHex, toHex } from '../base/bytes.js'
-import { newerText, refuseNewer } from '../base/file-formats.js'
-import { parseFileJson } from '../base/file-json.js'
-import { withoutMark } from '../base/file-text.js'
-import type { KeyType } from '../protocol/types/index.js'
+import { fromHex, toHex } from '../base/bytes.ts'
+import { newerText, refuseNewer } from '../base/file-formats.ts'
+import { parseFileJson } from '../base/file-json.ts'
+import { withoutMark } from '../base/file-text.ts'
+import type { KeyType } from '../protocol/types/index.ts'
 
 /** Signs on behalf of one member of an organization. An implementation may delegate to a device or a key store. */
 export interface ClientSigner {

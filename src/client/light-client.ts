@@ -1,11 +1,11 @@
-import { fromHex, toHex } from '../base/bytes.js'
-import { type CryptoSuite, defaultSuite, leafHash, verifyInclusion } from '../base/crypto/index.js'
-import { verifyStateProof } from '../base/crypto/sparse-merkle.js'
-import { EtalonError } from '../base/errors.js'
-import { evictOldest } from '../base/evict-oldest.js'
-import { newerText } from '../base/file-formats.js'
-import { PROOF_JSON } from '../base/file-json.js'
-import { jsonExcess } from '../base/json-limits.js'
+import { fromHex, toHex } from '../base/bytes.ts'
+import { type CryptoSuite, defaultSuite, leafHash, verifyInclusion } from '../base/crypto/index.ts'
+import { verifyStateProof } from '../base/crypto/sparse-merkle.ts'
+import { EtalonError } from '../base/errors.ts'
+import { evictOldest } from '../base/evict-oldest.ts'
+import { newerText } from '../base/file-formats.ts'
+import { PROOF_JSON } from '../base/file-json.ts'
+import { jsonExcess } from '../base/json-limits.ts'
 import {
   chainProblem,
   finalityProblem,
@@ -18,13 +18,13 @@ import {
   type RecoveryLink,
   signatureProblem,
   statementProblem,
-} from '../protocol/chain/index.js'
-import { viewHash } from '../protocol/codec/block.js'
-import { isFormat2 } from '../protocol/codec/format-2.js'
-import { genesisView, networkIdOf } from '../protocol/codec/genesis.js'
-import { type ProvenReceipt, parseProvenReceipt, type ReceiptFile } from '../protocol/codec/proven-receipt.js'
-import { viewLinkDocument } from '../protocol/codec/view-links.js'
-import type { StateProof } from '../protocol/ports.js'
+} from '../protocol/chain/index.ts'
+import { viewHash } from '../protocol/codec/block.ts'
+import { isFormat2 } from '../protocol/codec/format-2.ts'
+import { genesisView, networkIdOf } from '../protocol/codec/genesis.ts'
+import { type ProvenReceipt, parseProvenReceipt, type ReceiptFile } from '../protocol/codec/proven-receipt.ts'
+import { viewLinkDocument } from '../protocol/codec/view-links.ts'
+import type { StateProof } from '../protocol/ports.ts'
 import type {
   Digest,
   Finality,
@@ -37,9 +37,9 @@ import type {
   View,
   ViewId,
   ViewLink,
-} from '../protocol/types/index.js'
-import { format2CertificateProblem } from './format-2.js'
-import { linksIn } from './views/file-links.js'
+} from '../protocol/types/index.ts'
+import { format2CertificateProblem } from './format-2.ts'
+import { linksIn } from './views/file-links.ts'
 
 /**
  * Maximum number of verified certificates to cache, keyed by header hash. Clients often ask for the same block many

@@ -1,12 +1,12 @@
-import { type CryptoSuite, defaultSuite } from '../base/crypto/index.js'
-import { OwnReceipts } from './calls/own-receipts.js'
-import { Submissions } from './calls/submissions.js'
-import type { ClientOptions } from './client-options.js'
-import { LightClient } from './light-client.js'
-import { Blocks } from './reads/blocks.js'
-import { Queries } from './reads/queries.js'
-import { QuorumReads } from './reads/quorum-read.js'
-import { Requests } from './transport/requests.js'
+import { type CryptoSuite, defaultSuite } from '../base/crypto/index.ts'
+import { OwnReceipts } from './calls/own-receipts.ts'
+import { Submissions } from './calls/submissions.ts'
+import type { ClientOptions } from './client-options.ts'
+import { LightClient } from './light-client.ts'
+import { Blocks } from './reads/blocks.ts'
+import { Queries } from './reads/queries.ts'
+import { QuorumReads } from './reads/quorum-read.ts'
+import { Requests } from './transport/requests.ts'
 
 /** What a client's methods delegate to. */
 export interface ClientParts {

@@ -1,6 +1,6 @@
 import { p256 } from '@noble/curves/nist.js'
-import { looseSignature } from '../base/crypto/ecdsa.js'
-import type { ClientSigner } from './keys.js'
+import { looseSignature } from '../base/crypto/ecdsa.ts'
+import type { ClientSigner } from './keys.ts'
 
 /**
  * Normalizes a P-256 signature to the form that replicas accept: r || s with low s. A malformed signature is returned

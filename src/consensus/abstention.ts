@@ -1,6 +1,6 @@
-import type { Abstention, Height, LostBounds, Regency } from '../protocol/types/index.js'
-import type { Effect, Input } from './interface.js'
-import { baseOf, type CoreState, leads } from './state/index.js'
+import type { Abstention, Height, LostBounds, Regency } from '../protocol/types/index.ts'
+import type { Effect, Input } from './interface.ts'
+import { baseOf, type CoreState, leads } from './state/index.ts'
 
 /**
  * Decides whether this replica must abstain from voting, and until when.

@@ -1,7 +1,7 @@
-import type { Accept, FinalityCertificate, StopData } from '../protocol/types/index.js'
-import { currentAbstention } from './abstention.js'
-import type { Effect, Input } from './interface.js'
-import { type CoreState, others } from './state/index.js'
+import type { Accept, FinalityCertificate, StopData } from '../protocol/types/index.ts'
+import { currentAbstention } from './abstention.ts'
+import type { Effect, Input } from './interface.ts'
+import { type CoreState, others } from './state/index.ts'
 
 /**
  * Detects votes that this replica signed but that are missing from its log.

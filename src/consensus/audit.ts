@@ -1,10 +1,10 @@
-import { assert } from '../base/assert.js'
-import type { StopData, WalRecord } from '../protocol/types/index.js'
-import { acceptTop, windowTop } from './instances.js'
-import type { Effect } from './interface.js'
-import { stopDataProblem } from './regency-choice.js'
-import { restore } from './restore.js'
-import { type CoreState, type Instance, leads } from './state/index.js'
+import { assert } from '../base/assert.ts'
+import type { StopData, WalRecord } from '../protocol/types/index.ts'
+import { acceptTop, windowTop } from './instances.ts'
+import type { Effect } from './interface.ts'
+import { stopDataProblem } from './regency-choice.ts'
+import { restore } from './restore.ts'
+import { type CoreState, type Instance, leads } from './state/index.ts'
 
 /**
  * Invariant checks that are too expensive for production. The simulator and the tests run them after every step (option

@@ -1,5 +1,5 @@
-import { LIMITS, type Value } from '../protocol/types/index.js'
-import type { CoreState, Instance } from './state/index.js'
+import { LIMITS, type Value } from '../protocol/types/index.ts'
+import type { CoreState, Instance } from './state/index.ts'
 
 /**
  * Returns whether the batches received so far for a value fit the proposal bounds. Once all have arrived, every correct

@@ -1,6 +1,6 @@
-import type { Digest, Height } from '../protocol/types/index.js'
-import type { ChangedExecution, Effect } from './interface.js'
-import type { CoreState, Instance } from './state/index.js'
+import type { Digest, Height } from '../protocol/types/index.ts'
+import type { ChangedExecution, Effect } from './interface.ts'
+import type { CoreState, Instance } from './state/index.ts'
 
 /**
  * Handles execution results that change across a restart, for example after an upgrade (rule D3).

@@ -1,12 +1,12 @@
-import { abstentionOf, needsRegency } from './abstention.js'
-import { codeTimeMs, isFullOfCode } from './code-cost.js'
-import { isDutyNeglected, unconfirmedMs } from './duty.js'
-import { isDisputed } from './header-conflict.js'
-import { eligibleDigest, windowTop } from './instances.js'
-import type { RequestCause } from './interface.js'
-import { isLate, isTooSlow } from './pace.js'
-import { headsAreWaiting } from './propose.js'
-import { baseOf, type CoreState, leader, leads, others } from './state/index.js'
+import { abstentionOf, needsRegency } from './abstention.ts'
+import { codeTimeMs, isFullOfCode } from './code-cost.ts'
+import { isDutyNeglected, unconfirmedMs } from './duty.ts'
+import { isDisputed } from './header-conflict.ts'
+import { eligibleDigest, windowTop } from './instances.ts'
+import type { RequestCause } from './interface.ts'
+import { isLate, isTooSlow } from './pace.ts'
+import { headsAreWaiting } from './propose.ts'
+import { baseOf, type CoreState, leader, leads, others } from './state/index.ts'
 
 /**
  * The timeouts after which a leader is replaced (rule L4). They run on the "patience clock" (see state/time.ts), which

@@ -1,6 +1,6 @@
-import type { Height } from '../protocol/types/index.js'
-import { eligibleDigest } from './instances.js'
-import type { CoreState } from './state/index.js'
+import type { Height } from '../protocol/types/index.ts'
+import { eligibleDigest } from './instances.ts'
+import type { CoreState } from './state/index.ts'
 
 /**
  * Extends the leader's time limits for deployed contract code, which may run for as long as its cost allows (rule L4).

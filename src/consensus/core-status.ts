@@ -1,13 +1,13 @@
-import type { Writable } from '../base/writable.js'
-import type { Abstention, Height, Regency, ReplicaId } from '../protocol/types/index.js'
-import { abstainsUntil, abstentionOf } from './abstention.js'
-import { changedExecution } from './changed-execution.js'
-import { type HeaderConflict, headerConflict } from './header-conflict.js'
-import type { ChangedExecution } from './interface.js'
-import { highestExecuted } from './on-timeout.js'
-import { withoutStanding } from './standing.js'
-import { type CoreState, leader } from './state/index.js'
-import type { Phase } from './state/regency.js'
+import type { Writable } from '../base/writable.ts'
+import type { Abstention, Height, Regency, ReplicaId } from '../protocol/types/index.ts'
+import { abstainsUntil, abstentionOf } from './abstention.ts'
+import { changedExecution } from './changed-execution.ts'
+import { type HeaderConflict, headerConflict } from './header-conflict.ts'
+import type { ChangedExecution } from './interface.ts'
+import { highestExecuted } from './on-timeout.ts'
+import { withoutStanding } from './standing.ts'
+import { type CoreState, leader } from './state/index.ts'
+import type { Phase } from './state/regency.ts'
 
 /** State of the core, for operators and tests. */
 export interface CoreStatus {

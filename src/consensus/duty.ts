@@ -1,9 +1,9 @@
-import { isBehind } from '../protocol/chain/index.js'
-import type { HeldLane } from '../protocol/types/index.js'
-import type { ExecutedHeight } from './interface.js'
-import { headOf } from './lanes.js'
-import { punctualMs } from './punctual.js'
-import { type CoreState, leader, leads } from './state/index.js'
+import { isBehind } from '../protocol/chain/index.ts'
+import type { HeldLane } from '../protocol/types/index.ts'
+import type { ExecutedHeight } from './interface.ts'
+import { headOf } from './lanes.ts'
+import { punctualMs } from './punctual.ts'
+import { type CoreState, leader, leads } from './state/index.ts'
 
 /**
  * Detects a leader that starves a lane (rule L3). The leader has a duty to serve a lane from the moment its status

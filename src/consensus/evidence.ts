@@ -1,6 +1,6 @@
-import type { Message, Regency, ReplicaId, Signed } from '../protocol/types/index.js'
-import type { Effect, Input } from './interface.js'
-import { type CoreState, leader } from './state/index.js'
+import type { Message, Regency, ReplicaId, Signed } from '../protocol/types/index.ts'
+import type { Effect, Input } from './interface.ts'
+import { type CoreState, leader } from './state/index.ts'
 
 /**
  * Returns whether two messages from one replica prove equivocation (rule R10). Two STOPDATA messages never prove it,

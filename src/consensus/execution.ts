@@ -1,11 +1,11 @@
-import type { Accept, Digest, WalRecord } from '../protocol/types/index.js'
-import { mayVote } from './abstention.js'
-import { headerBelow, isHeldBack } from './changed-execution.js'
-import { acceptTop, isHeld } from './instances.js'
-import type { Effect, ExecutedHeight, Input } from './interface.js'
-import type { CoreState, Instance } from './state/index.js'
-import type { OwnAccept } from './state/instance.js'
-import { scheduleFetch } from './write.js'
+import type { Accept, Digest, WalRecord } from '../protocol/types/index.ts'
+import { mayVote } from './abstention.ts'
+import { headerBelow, isHeldBack } from './changed-execution.ts'
+import { acceptTop, isHeld } from './instances.ts'
+import type { Effect, ExecutedHeight, Input } from './interface.ts'
+import type { CoreState, Instance } from './state/index.ts'
+import type { OwnAccept } from './state/instance.ts'
+import { scheduleFetch } from './write.ts'
 
 /**
  * Returns the digest of the value to execute at an instance. In order of preference:

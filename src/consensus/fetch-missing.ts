@@ -1,12 +1,12 @@
-import type { Digest, Lock, ReplicaId } from '../protocol/types/index.js'
-import { LIMITS } from '../protocol/types/index.js'
-import { isRefusedValue } from './bounds.js'
-import { resendAfterMs } from './clocks.js'
-import { eligibleDigest } from './instances.js'
-import type { Effect } from './interface.js'
-import { type CoreState, type Instance, leader, others } from './state/index.js'
-import { wantedLocks } from './stop-data.js'
-import { scheduleFetch } from './write.js'
+import type { Digest, Lock, ReplicaId } from '../protocol/types/index.ts'
+import { LIMITS } from '../protocol/types/index.ts'
+import { isRefusedValue } from './bounds.ts'
+import { resendAfterMs } from './clocks.ts'
+import { eligibleDigest } from './instances.ts'
+import type { Effect } from './interface.ts'
+import { type CoreState, type Instance, leader, others } from './state/index.ts'
+import { wantedLocks } from './stop-data.ts'
+import { scheduleFetch } from './write.ts'
 
 /** Returns missing values and batches of open instances. */
 function missing(state: CoreState): { readonly batches: readonly Digest[]; readonly values: readonly Digest[] } {

@@ -1,9 +1,9 @@
-import type { FinalityCertificate, Height } from '../protocol/types/index.js'
-import { countServed } from './duty.js'
-import { inReach, instanceAt, isNamed } from './instances.js'
-import type { Effect, ExecutedHeight, Input } from './interface.js'
-import { noteTaken } from './standing.js'
-import type { CoreState } from './state/index.js'
+import type { FinalityCertificate, Height } from '../protocol/types/index.ts'
+import { countServed } from './duty.ts'
+import { inReach, instanceAt, isNamed } from './instances.ts'
+import type { Effect, ExecutedHeight, Input } from './interface.ts'
+import { noteTaken } from './standing.ts'
+import type { CoreState } from './state/index.ts'
 
 /**
  * Stores a certificate, which decides its height and every height below (rule N6). Its regency and the peer that sent

@@ -1,7 +1,7 @@
-import type { Digest, Height, ReplicaId } from '../protocol/types/index.js'
-import { changedExecution } from './changed-execution.js'
-import { instanceAt } from './instances.js'
-import type { CoreState } from './state/index.js'
+import type { Digest, Height, ReplicaId } from '../protocol/types/index.ts'
+import { changedExecution } from './changed-execution.ts'
+import { instanceAt } from './instances.ts'
+import type { CoreState } from './state/index.ts'
 
 /** The replicas that accepted one particular header for a value. */
 export interface AcceptedHeader {

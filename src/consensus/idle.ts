@@ -1,5 +1,5 @@
-import { abstentionOf } from './abstention.js'
-import type { CoreState } from './state/index.js'
+import { abstentionOf } from './abstention.ts'
+import type { CoreState } from './state/index.ts'
 
 /** Time without a new final block after which a replica with no pending work counts as idle, in ms. */
 const IDLE_AFTER_MS = 5_000

@@ -1,4 +1,4 @@
-import { unreachable } from '../base/assert.js'
+import { unreachable } from '../base/assert.ts'
 import type {
   Accept,
   Digest,
@@ -12,27 +12,27 @@ import type {
   Sync,
   Value,
   Write,
-} from '../protocol/types/index.js'
-import { mayPromise } from './abstention.js'
-import { noteOwn, noteOwnIn, noteTwin, onTold } from './asking.js'
-import { markOversized } from './bounds.js'
-import { fetchBlocks, onStatus } from './catch-up.js'
-import { onEvidence } from './evidence.js'
-import { noteExecuted } from './execution.js'
-import { noteAdopted, noteWritten } from './finality.js'
-import { eligibleDigest, instanceAt, isNamed } from './instances.js'
-import type { Effect, Input } from './interface.js'
-import { headOf } from './lanes.js'
-import { advance, advanceAt, answer, onAccept, onCertificate, onPropose, onWrite } from './normal-case.js'
-import { onTimeout } from './on-timeout.js'
-import { judgeDelivery } from './pace.js'
-import { propose } from './propose.js'
-import { enterByCertificate, onInstallation, onStop, reviewRequest } from './regency.js'
-import { relay, relayTargets } from './relay.js'
-import { onFetched } from './standing.js'
-import type { CoreState, Instance } from './state/index.js'
-import { onStopData, sendStopData, wantedLocks } from './stop-data.js'
-import { onSync } from './sync.js'
+} from '../protocol/types/index.ts'
+import { mayPromise } from './abstention.ts'
+import { noteOwn, noteOwnIn, noteTwin, onTold } from './asking.ts'
+import { markOversized } from './bounds.ts'
+import { fetchBlocks, onStatus } from './catch-up.ts'
+import { onEvidence } from './evidence.ts'
+import { noteExecuted } from './execution.ts'
+import { noteAdopted, noteWritten } from './finality.ts'
+import { eligibleDigest, instanceAt, isNamed } from './instances.ts'
+import type { Effect, Input } from './interface.ts'
+import { headOf } from './lanes.ts'
+import { advance, advanceAt, answer, onAccept, onCertificate, onPropose, onWrite } from './normal-case.ts'
+import { onTimeout } from './on-timeout.ts'
+import { judgeDelivery } from './pace.ts'
+import { propose } from './propose.ts'
+import { enterByCertificate, onInstallation, onStop, reviewRequest } from './regency.ts'
+import { relay, relayTargets } from './relay.ts'
+import { onFetched } from './standing.ts'
+import type { CoreState, Instance } from './state/index.ts'
+import { onStopData, sendStopData, wantedLocks } from './stop-data.ts'
+import { onSync } from './sync.ts'
 
 /** Dispatches an input to its handler. */
 export function take(state: CoreState, input: Input, out: Effect[]): void {

@@ -1,6 +1,6 @@
-import type { Digest, Height, Value } from '../protocol/types/index.js'
-import { isRefusedValue } from './bounds.js'
-import type { CoreState, Instance } from './state/index.js'
+import type { Digest, Height, Value } from '../protocol/types/index.ts'
+import { isRefusedValue } from './bounds.ts'
+import type { CoreState, Instance } from './state/index.ts'
 
 /**
  * Returns the highest height at which this replica may propose, send WRITE or lock (rule N2). It never exceeds the

@@ -21,9 +21,9 @@ import type {
   Verified,
   View,
   WalRecord,
-} from '../protocol/types/index.js'
+} from '../protocol/types/index.ts'
 
-export type { PeerStatus, WalRecord } from '../protocol/types/index.js'
+export type { PeerStatus, WalRecord } from '../protocol/types/index.ts'
 
 /**
  * `tick` is periodic. `propose` fires when the leader should stop waiting for more batches, and `fetch` when missing

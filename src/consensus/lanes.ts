@@ -1,7 +1,7 @@
-import { NO_PLACE, takeInOrder } from '../protocol/chain/index.js'
-import type { LanePlace, ReplicaId, Value } from '../protocol/types/index.js'
-import { eligibleDigest } from './instances.js'
-import type { CoreState } from './state/index.js'
+import { NO_PLACE, takeInOrder } from '../protocol/chain/index.ts'
+import type { LanePlace, ReplicaId, Value } from '../protocol/types/index.ts'
+import { eligibleDigest } from './instances.ts'
+import type { CoreState } from './state/index.ts'
 
 /** Returns a lane's head as of the newest final block that this replica has executed. */
 export const headOf = (state: CoreState, lane: ReplicaId): LanePlace => state.heights.heads.get(lane) ?? NO_PLACE

@@ -1,9 +1,9 @@
-import type { Batch, Height, ReplicaId } from '../protocol/types/index.js'
-import { codeTimeMs } from './code-cost.js'
-import { isDisputed } from './header-conflict.js'
-import { eligibleDigest, instanceAt } from './instances.js'
-import { punctualMs } from './punctual.js'
-import { type CoreState, leader, leads } from './state/index.js'
+import type { Batch, Height, ReplicaId } from '../protocol/types/index.ts'
+import { codeTimeMs } from './code-cost.ts'
+import { isDisputed } from './header-conflict.ts'
+import { eligibleDigest, instanceAt } from './instances.ts'
+import { punctualMs } from './punctual.ts'
+import { type CoreState, leader, leads } from './state/index.ts'
 
 /**
  * Tracks the leader's pace (rule L4). Lateness accumulates while the leader is slow, and drains while it is on time. A

@@ -1,6 +1,6 @@
-import { continues, isBehind, NO_PLACE } from '../protocol/chain/index.js'
-import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../protocol/types/index.js'
-import type { BatchCosts } from './interface.js'
+import { continues, isBehind, NO_PLACE } from '../protocol/chain/index.ts'
+import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../protocol/types/index.ts'
+import type { BatchCosts } from './interface.ts'
 
 /** The core's metadata for a batch. The runtime holds the bytes. */
 export interface PooledBatch extends LanePlace, Required<BatchCosts> {

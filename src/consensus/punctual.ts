@@ -1,4 +1,4 @@
-import type { CoreState } from './state/index.js'
+import type { CoreState } from './state/index.ts'
 
 /** Returns how long a leader may take to propose without being late, before any backoff is applied, in ms (rule L4). */
 export const punctualMs = ({ options, peers }: CoreState): number =>

@@ -1,6 +1,6 @@
-import type { Height } from '../protocol/types/index.js'
-import { abstentionOf } from './abstention.js'
-import type { CoreState } from './state/index.js'
+import type { Height } from '../protocol/types/index.ts'
+import { abstentionOf } from './abstention.ts'
+import type { CoreState } from './state/index.ts'
 
 /**
  * Returns the read index: the highest height that this replica has either executed as final, or accepted. An accepted

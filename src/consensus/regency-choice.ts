@@ -8,7 +8,7 @@ import type {
   PreparedCertificate,
   Regency,
   StopData,
-} from '../protocol/types/index.js'
+} from '../protocol/types/index.ts'
 
 /**
  * Pure functions that determine which values a new regency must re-propose (rules R4 to R7). Every replica computes the

@@ -1,13 +1,13 @@
-import type { Regency, ReplicaId, Signed, Stop, StopReason } from '../protocol/types/index.js'
-import { abstentionOf, mayPromise } from './abstention.js'
-import { causeToStop, doHeadersDiffer, isLeaderOffline, resendAfterMs } from './clocks.js'
-import type { Effect, Input } from './interface.js'
-import { isTooSlow } from './pace.js'
-import { isCutOff, reportsLinks } from './relay.js'
-import { type CoreState, leader, leads, others } from './state/index.js'
-import type { RegencyRequest } from './state/requests.js'
-import { sendStopData } from './stop-data.js'
-import { logRegency } from './write.js'
+import type { Regency, ReplicaId, Signed, Stop, StopReason } from '../protocol/types/index.ts'
+import { abstentionOf, mayPromise } from './abstention.ts'
+import { causeToStop, doHeadersDiffer, isLeaderOffline, resendAfterMs } from './clocks.ts'
+import type { Effect, Input } from './interface.ts'
+import { isTooSlow } from './pace.ts'
+import { isCutOff, reportsLinks } from './relay.ts'
+import { type CoreState, leader, leads, others } from './state/index.ts'
+import type { RegencyRequest } from './state/requests.ts'
+import { sendStopData } from './stop-data.ts'
+import { logRegency } from './write.ts'
 
 /**
  * A STOP is repeated every `STOP_RESENDS` times `timings.resendMs`, or every two round trips if that is longer. It

@@ -1,6 +1,6 @@
-import type { BrokenLink, Message, PeerStatus, ReplicaId, Signed } from '../protocol/types/index.js'
-import type { Effect } from './interface.js'
-import { type CoreState, others } from './state/index.js'
+import type { BrokenLink, Message, PeerStatus, ReplicaId, Signed } from '../protocol/types/index.ts'
+import type { Effect } from './interface.ts'
+import { type CoreState, others } from './state/index.ts'
 
 /**
  * Routes around broken links (rule L10). A replica that receives nothing from a member asks one peer to relay that

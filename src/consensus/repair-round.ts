@@ -1,6 +1,6 @@
-import type { ReplicaId } from '../protocol/types/index.js'
-import { isCutOff, reportsLinks } from './relay.js'
-import type { CoreState } from './state/index.js'
+import type { ReplicaId } from '../protocol/types/index.ts'
+import { isCutOff, reportsLinks } from './relay.ts'
+import type { CoreState } from './state/index.ts'
 
 /**
  * Staggers retransmissions that many members could make, so that a peer is not flooded with copies (rule L6). Returns

@@ -1,4 +1,4 @@
-import { isBehind } from '../protocol/chain/index.js'
+import { isBehind } from '../protocol/chain/index.ts'
 import type {
   Batch,
   Digest,
@@ -10,24 +10,24 @@ import type {
   ReplicaId,
   Signed,
   Value,
-} from '../protocol/types/index.js'
-import { abstainsUntil, abstentionOf, requestedRegency } from './abstention.js'
-import { askOthers, isUnknownIn } from './asking.js'
-import { audit, auditCompaction } from './audit.js'
-import { type CoreStatus, statusOf } from './core-status.js'
-import { names, take } from './inputs.js'
-import { inReach, isNamed } from './instances.js'
-import type { CoreOptions, Effect, Input, Now, Restored, WalRecord } from './interface.js'
-import { headOf } from './lanes.js'
-import { wantsVote } from './normal-case.js'
-import { leaderOf } from './quorum.js'
-import { readIndexOf } from './read-index.js'
-import { resign } from './regency.js'
-import { durableRecords, markOf, restore } from './restore.js'
-import { type CoreState, leader } from './state/index.js'
-import type { Mark } from './state/regency.js'
-import { wantedLocks } from './stop-data.js'
-import { defers, withholdsFrom } from './withholding.js'
+} from '../protocol/types/index.ts'
+import { abstainsUntil, abstentionOf, requestedRegency } from './abstention.ts'
+import { askOthers, isUnknownIn } from './asking.ts'
+import { audit, auditCompaction } from './audit.ts'
+import { type CoreStatus, statusOf } from './core-status.ts'
+import { names, take } from './inputs.ts'
+import { inReach, isNamed } from './instances.ts'
+import type { CoreOptions, Effect, Input, Now, Restored, WalRecord } from './interface.ts'
+import { headOf } from './lanes.ts'
+import { wantsVote } from './normal-case.ts'
+import { leaderOf } from './quorum.ts'
+import { readIndexOf } from './read-index.ts'
+import { resign } from './regency.ts'
+import { durableRecords, markOf, restore } from './restore.ts'
+import { type CoreState, leader } from './state/index.ts'
+import type { Mark } from './state/regency.ts'
+import { wantedLocks } from './stop-data.ts'
+import { defers, withholdsFrom } from './withholding.ts'
 
 /**
  * One replica's ordering protocol for one view, as a deterministic state machine: `step` takes an input and returns

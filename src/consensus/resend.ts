@@ -1,12 +1,12 @@
-import type { Message, ReplicaId } from '../protocol/types/index.js'
-import { mayVote } from './abstention.js'
-import { resendAfterMs } from './clocks.js'
-import { acceptMessage } from './execution.js'
-import { eligibleDigest, windowTop } from './instances.js'
-import type { Effect } from './interface.js'
-import { repairRound } from './repair-round.js'
-import { type CoreState, type Instance, leads, others } from './state/index.js'
-import { scheduleFetch } from './write.js'
+import type { Message, ReplicaId } from '../protocol/types/index.ts'
+import { mayVote } from './abstention.ts'
+import { resendAfterMs } from './clocks.ts'
+import { acceptMessage } from './execution.ts'
+import { eligibleDigest, windowTop } from './instances.ts'
+import type { Effect } from './interface.ts'
+import { repairRound } from './repair-round.ts'
+import { type CoreState, type Instance, leads, others } from './state/index.ts'
+import { scheduleFetch } from './write.ts'
 
 /** Maximum number of times that the resend interval doubles. */
 const DOUBLINGS_MAX = 4

@@ -1,11 +1,11 @@
-import { isBehind } from '../protocol/chain/index.js'
-import type { Digest, ReplicaId } from '../protocol/types/index.js'
-import type { Effect } from './interface.js'
-import { headOf } from './lanes.js'
-import type { PooledBatch } from './pool.js'
-import { punctualMs } from './punctual.js'
-import { type CoreState, leads, others } from './state/index.js'
-import { withholdsFrom } from './withholding.js'
+import { isBehind } from '../protocol/chain/index.ts'
+import type { Digest, ReplicaId } from '../protocol/types/index.ts'
+import type { Effect } from './interface.ts'
+import { headOf } from './lanes.ts'
+import type { PooledBatch } from './pool.ts'
+import { punctualMs } from './punctual.ts'
+import { type CoreState, leads, others } from './state/index.ts'
+import { withholdsFrom } from './withholding.ts'
 
 /**
  * Defends against an author that sends its batches only to the leader, which would delay every block that includes one

@@ -1,11 +1,11 @@
-import type { Certificate, Lock, PreparedCertificate, Signed, StopData, Sync } from '../protocol/types/index.js'
-import { mayPromise } from './abstention.js'
-import { isHeld } from './instances.js'
-import type { Effect } from './interface.js'
-import { leaderOf } from './quorum.js'
-import { isProven, neededProofs, stopDataProblem } from './regency-choice.js'
-import { type CoreState, type Instance, leader, leads } from './state/index.js'
-import { logRegency, scheduleFetch } from './write.js'
+import type { Certificate, Lock, PreparedCertificate, Signed, StopData, Sync } from '../protocol/types/index.ts'
+import { mayPromise } from './abstention.ts'
+import { isHeld } from './instances.ts'
+import type { Effect } from './interface.ts'
+import { leaderOf } from './quorum.ts'
+import { isProven, neededProofs, stopDataProblem } from './regency-choice.ts'
+import { type CoreState, type Instance, leader, leads } from './state/index.ts'
+import { logRegency, scheduleFetch } from './write.ts'
 
 const NO_DIGEST = '00'.repeat(32)
 

@@ -1,11 +1,11 @@
-import type { Signed, Sync } from '../protocol/types/index.js'
-import { noteCertificate } from './finality.js'
-import type { Effect } from './interface.js'
-import { leaderOf } from './quorum.js'
-import { enterRegency } from './regency.js'
-import { chooseForRegency, type RegencyChoice, stopDataProblem } from './regency-choice.js'
-import type { CoreState } from './state/index.js'
-import { logRegency, prepareEarly } from './write.js'
+import type { Signed, Sync } from '../protocol/types/index.ts'
+import { noteCertificate } from './finality.ts'
+import type { Effect } from './interface.ts'
+import { leaderOf } from './quorum.ts'
+import { enterRegency } from './regency.ts'
+import { chooseForRegency, type RegencyChoice, stopDataProblem } from './regency-choice.ts'
+import type { CoreState } from './state/index.ts'
+import { logRegency, prepareEarly } from './write.ts'
 
 /** Returns the values that a SYNC binds, or the reason why it is invalid. */
 function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync): RegencyChoice | string {

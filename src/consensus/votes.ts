@@ -10,7 +10,7 @@ import type {
   ViewId,
   Vote,
   Write,
-} from '../protocol/types/index.js'
+} from '../protocol/types/index.ts'
 
 /** Maximum number of regencies for which a vote table keeps each replica's votes. The oldest is evicted first. */
 const REGENCIES_KEPT_MAX = 4

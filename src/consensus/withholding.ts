@@ -1,7 +1,7 @@
-import { sortNumbers } from '../base/sort-numbers.js'
-import type { Height, Message, ReplicaId } from '../protocol/types/index.js'
-import { reachTop } from './instances.js'
-import { type CoreState, leader, others } from './state/index.js'
+import { sortNumbers } from '../base/sort-numbers.ts'
+import type { Height, Message, ReplicaId } from '../protocol/types/index.ts'
+import { reachTop } from './instances.ts'
+import { type CoreState, leader, others } from './state/index.ts'
 
 /**
  * Keeps new batches, proposals and votes off the downlink of a voter that is catching up (rule L9). It would discard

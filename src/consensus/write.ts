@@ -1,11 +1,11 @@
-import type { Value } from '../protocol/types/index.js'
-import { mayVote } from './abstention.js'
-import { isRefusedValue, isWithinBounds } from './bounds.js'
-import { eligibleDigest, isBound, isHeld, windowTop } from './instances.js'
-import type { Effect } from './interface.js'
-import { headsBelow, takeBatches } from './lanes.js'
-import { type CoreState, type Instance, leads } from './state/index.js'
-import { type Choice, certificateOf } from './votes.js'
+import type { Value } from '../protocol/types/index.ts'
+import { mayVote } from './abstention.ts'
+import { isRefusedValue, isWithinBounds } from './bounds.ts'
+import { eligibleDigest, isBound, isHeld, windowTop } from './instances.ts'
+import type { Effect } from './interface.ts'
+import { headsBelow, takeBatches } from './lanes.ts'
+import { type CoreState, type Instance, leads } from './state/index.ts'
+import { type Choice, certificateOf } from './votes.ts'
 
 /**
  * Sends WRITE for an instance if all conditions of rule N2a hold. The WRITE itself is not logged, so it normally does

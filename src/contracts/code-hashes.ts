@@ -1,4 +1,4 @@
-import type { ContractVersion } from '../protocol/types/index.js'
+import type { ContractVersion } from '../protocol/types/index.ts'
 
 /**
  * Code hashes of the contract versions in release 0.1.0, keyed by `<name>@<version>`. Receipts and votes refer to them,

@@ -1,12 +1,12 @@
-import { EtalonError } from '../base/errors.js'
-import type { Digest, Genesis } from '../protocol/types/index.js'
-import type { ContractDeclaration } from './code/code-file.js'
-import { deployedContract } from './code/deployed-contract.js'
-import { faultText, NotCanonical } from './engine/canonical.js'
-import { addedState } from './engine/initial-state.js'
-import { AgreedFault, ContractMistake } from './engine/mistakes.js'
-import { runDirectly } from './engine/registry.js'
-import type { Deployment } from './governance/v2-4/records.js'
+import { EtalonError } from '../base/errors.ts'
+import type { Digest, Genesis } from '../protocol/types/index.ts'
+import type { ContractDeclaration } from './code/code-file.ts'
+import { deployedContract } from './code/deployed-contract.ts'
+import { faultText, NotCanonical } from './engine/canonical.ts'
+import { addedState } from './engine/initial-state.ts'
+import { AgreedFault, ContractMistake } from './engine/mistakes.ts'
+import { runDirectly } from './engine/registry.ts'
+import type { Deployment } from './governance/v2-4/records.ts'
 
 /**
  * Predicts the outcome of a built contract's `genesis` on the replicas. If `genesis` fails there, the contract starts

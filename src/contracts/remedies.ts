@@ -1,5 +1,5 @@
-import { RUNTIME_REFUSALS } from './engine/describe.js'
-import { BUILT_IN_CONTRACTS, type Refusals } from './index.js'
+import { RUNTIME_REFUSALS } from './engine/describe.ts'
+import { BUILT_IN_CONTRACTS, type Refusals } from './index.ts'
 
 /** Returns the remedy for a refusal code of the runtime or a built-in contract. */
 export function remedyOf(code: string): string | undefined {

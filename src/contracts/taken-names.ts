@@ -1,6 +1,6 @@
-import { EtalonError } from '../base/errors.js'
-import type { Contract } from './engine/contract.js'
-import type { Warning } from './engine/interface.js'
+import { EtalonError } from '../base/errors.ts'
+import type { Contract } from './engine/contract.ts'
+import type { Warning } from './engine/interface.ts'
 
 /** Detects custom contracts that take the name of a built-in contract, and so would replace it. */
 

@@ -1,7 +1,7 @@
-import type { Contract, Task } from './engine/contract.js'
-import { isCommitSigned, judgeDeclaration } from './fuel/tasks.js'
-import { evaluateMeasurement } from './measuring/evaluation.js'
-import { examineAnyRecord, examineIsoTimedRecord, examineKey, examineRecord } from './pki/tasks.js'
+import type { Contract, Task } from './engine/contract.ts'
+import { isCommitSigned, judgeDeclaration } from './fuel/tasks.ts'
+import { evaluateMeasurement } from './measuring/evaluation.ts'
+import { examineAnyRecord, examineIsoTimedRecord, examineKey, examineRecord } from './pki/tasks.ts'
 
 /**
  * The built-in contracts' tasks. They are listed separately, because loading the whole contracts would take a worker

@@ -1,17 +1,17 @@
-import { assert } from '../base/assert.js'
-import { compareUtf8, fromUtf8, toHex, utf8 } from '../base/bytes.js'
-import { nobleSuite } from '../base/crypto/noble.js'
-import { EtalonError } from '../base/errors.js'
-import { DEVELOPMENT_ORGANIZATIONS } from '../metrology/rules/development-organizations.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../protocol/codec/genesis.js'
-import { argumentsText } from '../protocol/codec/nesting.js'
+import { assert } from '../base/assert.ts'
+import { compareUtf8, fromUtf8, toHex, utf8 } from '../base/bytes.ts'
+import { nobleSuite } from '../base/crypto/noble.ts'
+import { EtalonError } from '../base/errors.ts'
+import { DEVELOPMENT_ORGANIZATIONS } from '../metrology/rules/development-organizations.ts'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../protocol/codec/genesis.ts'
+import { argumentsText } from '../protocol/codec/nesting.ts'
 import {
   decodeTransaction,
   encodeTransaction,
   encodeTransactionBody,
   isRefused,
-} from '../protocol/codec/transaction.js'
-import type { StateChange } from '../protocol/ports.js'
+} from '../protocol/codec/transaction.ts'
+import type { StateChange } from '../protocol/ports.ts'
 import type {
   Authentication,
   Genesis,
@@ -21,22 +21,22 @@ import type {
   Role,
   TimeMs,
   Transaction,
-} from '../protocol/types/index.js'
-import { BUILT_IN_CONTRACTS, runtimeWith } from './built-in.js'
-import { readCodeFile } from './code/code-file.js'
-import { Deployments } from './code/deployments.js'
-import { uploadCalls } from './code/store.js'
-import { ObservedDeployments } from './debug/observed-deployments.js'
-import { type DebugOptions, Observer } from './debug/observer.js'
-import type { RefusalInfo } from './engine/callers.js'
-import { faultAdvice } from './engine/canonical.js'
-import type { Contract, Json } from './engine/contract.js'
-import type { Runtime, RuntimeOptions, Warning } from './engine/interface.js'
-import { newestVersions } from './engine/next-version.js'
-import { assertNotAsync } from './engine/promises.js'
-import type { QueryReader } from './engine/query-context.js'
-import { SandboxFault } from './sandbox/faults.js'
-import { refuseTakenNames, warningText } from './taken-names.js'
+} from '../protocol/types/index.ts'
+import { BUILT_IN_CONTRACTS, runtimeWith } from './built-in.ts'
+import { readCodeFile } from './code/code-file.ts'
+import { Deployments } from './code/deployments.ts'
+import { uploadCalls } from './code/store.ts'
+import { ObservedDeployments } from './debug/observed-deployments.ts'
+import { type DebugOptions, Observer } from './debug/observer.ts'
+import type { RefusalInfo } from './engine/callers.ts'
+import { faultAdvice } from './engine/canonical.ts'
+import type { Contract, Json } from './engine/contract.ts'
+import type { Runtime, RuntimeOptions, Warning } from './engine/interface.ts'
+import { newestVersions } from './engine/next-version.ts'
+import { assertNotAsync } from './engine/promises.ts'
+import type { QueryReader } from './engine/query-context.ts'
+import { SandboxFault } from './sandbox/faults.ts'
+import { refuseTakenNames, warningText } from './taken-names.ts'
 
 /** Options for {@link TestNetwork}. */
 export interface TestNetworkOptions extends DebugOptions {

@@ -3,4 +3,4 @@
  * @module
  */
 
-export * from './client.js'
+export * from './client.ts'

@@ -1,4 +1,4 @@
 /** What `etalon/client` resolves to in Node. Loading the native suite makes it the default. */
-import '../base/crypto/native.js'
+import '../base/crypto/native.ts'
 
-export * from './client.js'
+export * from './client.ts'

@@ -1,14 +1,14 @@
-import { Attesters } from '../apps/measuring/client/attestation.js'
+import { Attesters } from '../apps/measuring/client/attestation.ts'
 import {
   type AttestedMeasurement,
   type MeasureOptions,
   measureProgram,
   type ProgramMeasurement,
-} from '../apps/measuring/client/measure-program.js'
-import type { CallOptions } from '../client/calls/call-options.js'
-import type { ContractCalls } from '../client/calls/contract-handle.js'
-import { CoreClient } from '../client/client.js'
-import { type LogHandle, logHandle } from '../client/log/log-handle.js'
+} from '../apps/measuring/client/measure-program.ts'
+import type { CallOptions } from '../client/calls/call-options.ts'
+import type { ContractCalls } from '../client/calls/contract-handle.ts'
+import { CoreClient } from '../client/client.ts'
+import { type LogHandle, logHandle } from '../client/log/log-handle.ts'
 
 /**
  * A client that submits transactions and reads data through any replica. If a replica times out, the client sends the

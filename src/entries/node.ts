@@ -1,12 +1,12 @@
-import { createAttester } from '../apps/measuring/attestation/service.js'
-import type { Contract } from '../contracts/engine/contract.js'
-import type { NodeConfig } from '../node/config/config.js'
-import { startNode } from '../node/create-node.js'
-import { type Network, type NetworkOptions, startReplicas } from '../node/embedded/start-network.js'
-import type { Node, NodeOptions } from '../node/interface.js'
-import { createLogger } from '../node/monitoring/logger.js'
-import { genesisHashOf as hashOf } from '../node/storage/genesis-block.js'
-import type { Digest, Genesis } from '../protocol/types/index.js'
+import { createAttester } from '../apps/measuring/attestation/service.ts'
+import type { Contract } from '../contracts/engine/contract.ts'
+import type { NodeConfig } from '../node/config/config.ts'
+import { startNode } from '../node/create-node.ts'
+import { type Network, type NetworkOptions, startReplicas } from '../node/embedded/start-network.ts'
+import type { Node, NodeOptions } from '../node/interface.ts'
+import { createLogger } from '../node/monitoring/logger.ts'
+import { genesisHashOf as hashOf } from '../node/storage/genesis-block.ts'
+import type { Digest, Genesis } from '../protocol/types/index.ts'
 
 /**
  * Starts a replica in this process. Resolves once it is listening for peers and serving its API.

@@ -1,4 +1,4 @@
-import { EtalonError } from '../base/errors.js'
+import { EtalonError } from '../base/errors.ts'
 
 /** Returns the error for damaged data that was detected before it was used. */
 export function corrupt(what: string, cause?: unknown): EtalonError {

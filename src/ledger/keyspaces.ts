@@ -1,5 +1,5 @@
-import { toHex } from '../base/bytes.js'
-import type { Digest, Height } from '../protocol/types/index.js'
+import { toHex } from '../base/bytes.ts'
+import type { Digest, Height } from '../protocol/types/index.ts'
 
 /**
  * All key spaces of the ledger: one prefix byte, followed by the key named here. Heights are u64 big-endian, so that

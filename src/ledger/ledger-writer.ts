@@ -1,11 +1,11 @@
-import { EtalonError } from '../base/errors.js'
-import type { Height } from '../protocol/types/index.js'
-import type { BlockStore } from './blocks/block-store.js'
-import type { BlockContent } from './blocks/content-store.js'
-import { isFailedCompaction } from './corrupt.js'
-import { ANY_TABLE, type DamageMarks } from './damage/marks.js'
-import type { AccessQueue } from './level/access-queue.js'
-import type { WriteBatch } from './level/database.js'
+import { EtalonError } from '../base/errors.ts'
+import type { Height } from '../protocol/types/index.ts'
+import type { BlockStore } from './blocks/block-store.ts'
+import type { BlockContent } from './blocks/content-store.ts'
+import { isFailedCompaction } from './corrupt.ts'
+import { ANY_TABLE, type DamageMarks } from './damage/marks.ts'
+import type { AccessQueue } from './level/access-queue.ts'
+import type { WriteBatch } from './level/database.ts'
 
 interface WriterModules {
   readonly access: AccessQueue

@@ -1,8 +1,8 @@
-import { assert } from '../base/assert.js'
-import type { CryptoSuite } from '../base/crypto/suite.js'
-import { unlessDamaged } from '../base/damage.js'
-import { isCertificateOf } from '../protocol/chain/index.js'
-import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
+import { assert } from '../base/assert.ts'
+import type { CryptoSuite } from '../base/crypto/suite.ts'
+import { unlessDamaged } from '../base/damage.ts'
+import { isCertificateOf } from '../protocol/chain/index.ts'
+import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.ts'
 import type {
   Damage,
   Ledger,
@@ -15,7 +15,7 @@ import type {
   StateChange,
   StateEntry,
   TransactionLocation,
-} from '../protocol/ports.js'
+} from '../protocol/ports.ts'
 import {
   type BlockRecord,
   type Digest,
@@ -29,31 +29,31 @@ import {
   intersection,
   type SealedHeader,
   type ViewLink,
-} from '../protocol/types/index.js'
-import { BlockStore, putRow, transactionsOf } from './blocks/block-store.js'
-import type { BlockContent } from './blocks/content-store.js'
-import { Extent } from './blocks/extent.js'
-import { stageFill } from './blocks/fill.js'
-import { pruneBlocks } from './blocks/prune.js'
-import { type Recoveries, readRecoveries, writeRecovery } from './blocks/recoveries.js'
-import { WrittenChain } from './blocks/written-chain.js'
-import { Scrubber } from './damage/scrub.js'
-import { metaKey } from './keyspaces.js'
-import { LedgerWriter } from './ledger-writer.js'
-import { AccessQueue } from './level/access-queue.js'
-import { type Database, freeze, type RowReader, type WriteBatch } from './level/database.js'
-import { readRow } from './level/rows.js'
-import type { Databases } from './level/storage.js'
-import { adoptSnapshot } from './snapshots/adopt-snapshot.js'
-import { FetchedSnapshot } from './snapshots/fetched-snapshot.js'
-import { StateSnapshot } from './snapshots/state-snapshot.js'
-import { LiveJournal } from './state/live-journal.js'
-import type { JournalSizes, PageJournal } from './state/page-journal.js'
-import { PinnedStates } from './state/pinned-states.js'
-import { type StateModules, WrittenState } from './state/written-state.js'
-import { locateFilled, putFilled } from './transactions/fill-index.js'
-import { type IndexSizes, TransactionIndex } from './transactions/transaction-index.js'
-import { checkRun } from './verify/check-run.js'
+} from '../protocol/types/index.ts'
+import { BlockStore, putRow, transactionsOf } from './blocks/block-store.ts'
+import type { BlockContent } from './blocks/content-store.ts'
+import { Extent } from './blocks/extent.ts'
+import { stageFill } from './blocks/fill.ts'
+import { pruneBlocks } from './blocks/prune.ts'
+import { type Recoveries, readRecoveries, writeRecovery } from './blocks/recoveries.ts'
+import { WrittenChain } from './blocks/written-chain.ts'
+import { Scrubber } from './damage/scrub.ts'
+import { metaKey } from './keyspaces.ts'
+import { LedgerWriter } from './ledger-writer.ts'
+import { AccessQueue } from './level/access-queue.ts'
+import { type Database, freeze, type RowReader, type WriteBatch } from './level/database.ts'
+import { readRow } from './level/rows.ts'
+import type { Databases } from './level/storage.ts'
+import { adoptSnapshot } from './snapshots/adopt-snapshot.ts'
+import { FetchedSnapshot } from './snapshots/fetched-snapshot.ts'
+import { StateSnapshot } from './snapshots/state-snapshot.ts'
+import { LiveJournal } from './state/live-journal.ts'
+import type { JournalSizes, PageJournal } from './state/page-journal.ts'
+import { PinnedStates } from './state/pinned-states.ts'
+import { type StateModules, WrittenState } from './state/written-state.ts'
+import { locateFilled, putFilled } from './transactions/fill-index.ts'
+import { type IndexSizes, TransactionIndex } from './transactions/transaction-index.ts'
+import { checkRun } from './verify/check-run.ts'
 
 export interface LedgerModules {
   /** The open databases. The ledger takes ownership, and closes them. */

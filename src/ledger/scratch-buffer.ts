@@ -1,4 +1,4 @@
-import { MIB } from '../base/units.js'
+import { MIB } from '../base/units.ts'
 
 /** Largest buffer that is kept for reuse, in bytes. A longer write gets its own allocation. */
 export const SCRATCH_BYTES_MAX = 4 * MIB

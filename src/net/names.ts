@@ -1,5 +1,5 @@
-import { DAY_MS } from '../base/units.js'
-import { familyOf, inBackground, LOOKUP_MS_MAX, systemLookup } from './system-lookup.js'
+import { DAY_MS } from '../base/units.ts'
+import { familyOf, inBackground, LOOKUP_MS_MAX, systemLookup } from './system-lookup.ts'
 
 /** How long a lookup's result is reused before the name is looked up again, in milliseconds. */
 const FRESH_MS = 1_000

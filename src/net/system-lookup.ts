@@ -1,4 +1,4 @@
-import { type ChildProcess, nodeProcess } from '../base/node-process.js'
+import { type ChildProcess, nodeProcess } from '../base/node-process.ts'
 
 /**
  * Timeout for one DNS lookup with `getent`.

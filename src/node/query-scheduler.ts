@@ -1,5 +1,5 @@
-import type { Answer } from '../contracts/index.js'
-import type { Counters } from '../protocol/ports.js'
+import type { Answer } from '../contracts/index.ts'
+import type { Counters } from '../protocol/ports.ts'
 
 /**
  * Maximum share of a replica's time that is spent on queries to deployed code.

@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises'
-import { isDiskFull } from '../base/disk-full.js'
-import { DAY_MS } from '../base/units.js'
-import { isFailedCompaction } from '../ledger/index.js'
-import { FREE_BYTES_MIN, ROOM_CHECK_MS } from '../replica/index.js'
-import type { NodeConfig } from './config/config.js'
-import { type NodeParts, startNode, type TunedOptions } from './create-node.js'
-import { diskOf } from './machine/disk.js'
+import { isDiskFull } from '../base/disk-full.ts'
+import { DAY_MS } from '../base/units.ts'
+import { isFailedCompaction } from '../ledger/index.ts'
+import { FREE_BYTES_MIN, ROOM_CHECK_MS } from '../replica/index.ts'
+import type { NodeConfig } from './config/config.ts'
+import { type NodeParts, startNode, type TunedOptions } from './create-node.ts'
+import { diskOf } from './machine/disk.ts'
 
 /** The minimum time between two restarts to replace damaged tables, in ms. */
 const REPLACEMENT_INTERVAL_MS = 10_000

@@ -1,5 +1,5 @@
-import type { Clock } from '../protocol/ports.js'
-import type { TransportLimits } from './limits.js'
+import type { Clock } from '../protocol/ports.ts'
+import type { TransportLimits } from './limits.ts'
 
 /**
  * Returns the delay before the next attempt. Its upper bound is `backoffMsMin * 2 ** failures`, capped at

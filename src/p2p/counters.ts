@@ -1,5 +1,5 @@
-import type { TrafficClass } from '../protocol/ports.js'
-import { TRAFFIC_CLASSES } from './limits.js'
+import type { TrafficClass } from '../protocol/ports.ts'
+import { TRAFFIC_CLASSES } from './limits.ts'
 
 /** Counters kept per traffic class, as `<name>.<class>`. Bytes count frames without their length prefix. */
 const CLASS_COUNTERS = [

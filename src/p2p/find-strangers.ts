@@ -1,13 +1,13 @@
 import { multiaddr } from '@multiformats/multiaddr'
-import { inForeground } from '../net/names.js'
-import type { Logger } from '../protocol/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
-import { TransportCounters } from './counters.js'
-import type { TransportKey } from './keys.js'
-import { createHost, resolvable, type Security } from './libp2p-host.js'
-import { DEFAULT_LIMITS } from './limits.js'
-import { PendingGate } from './pending-gate.js'
-import { protocolIds } from './protocol-ids.js'
+import { inForeground } from '../net/names.ts'
+import type { Logger } from '../protocol/ports.ts'
+import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.ts'
+import { TransportCounters } from './counters.ts'
+import type { TransportKey } from './keys.ts'
+import { createHost, resolvable, type Security } from './libp2p-host.ts'
+import { DEFAULT_LIMITS } from './limits.ts'
+import { PendingGate } from './pending-gate.ts'
+import { protocolIds } from './protocol-ids.ts'
 
 /** Timeout for the search, in ms. A running peer responds within a few round trips. */
 const SEARCH_MS_MAX = 3_000

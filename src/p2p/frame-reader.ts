@@ -1,9 +1,9 @@
-import type { FrameHandler, TrafficClass } from '../protocol/ports.js'
-import type { ReplicaId } from '../protocol/types/index.js'
-import type { CounterName, TransportCounters } from './counters.js'
-import { FRAME_HEADER_BYTES, FrameDecoder } from './framing.js'
-import { TURN_FRAMES_MAX } from './limits.js'
-import type { ReceiveEnd } from './stream-ends.js'
+import type { FrameHandler, TrafficClass } from '../protocol/ports.ts'
+import type { ReplicaId } from '../protocol/types/index.ts'
+import type { CounterName, TransportCounters } from './counters.ts'
+import { FRAME_HEADER_BYTES, FrameDecoder } from './framing.ts'
+import { TURN_FRAMES_MAX } from './limits.ts'
+import type { ReceiveEnd } from './stream-ends.ts'
 
 export interface FrameReaderOptions {
   readonly from: ReplicaId

@@ -1,13 +1,13 @@
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
-import type { Clock, FrameHandler, TrafficClass } from '../protocol/ports.js'
-import type { ReplicaId, ViewId } from '../protocol/types/index.js'
-import { FrameReader } from './frame-reader.js'
-import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
-import { CHURN_MS_MAX, PRICES_MS, TRAFFIC_CLASSES, VIEWS_RESERVE_MS } from './limits.js'
-import { oneAtATime } from './one-at-a-time.js'
-import type { BanModules, PeerBans } from './peer-bans.js'
-import type { ProtocolIds } from './protocol-ids.js'
-import { serveViews } from './view-stream.js'
+import type { Clock, FrameHandler, TrafficClass } from '../protocol/ports.ts'
+import type { ReplicaId, ViewId } from '../protocol/types/index.ts'
+import { FrameReader } from './frame-reader.ts'
+import { libp2pReceiveEnd } from './libp2p-stream-ends.ts'
+import { CHURN_MS_MAX, PRICES_MS, TRAFFIC_CLASSES, VIEWS_RESERVE_MS } from './limits.ts'
+import { oneAtATime } from './one-at-a-time.ts'
+import type { BanModules, PeerBans } from './peer-bans.ts'
+import type { ProtocolIds } from './protocol-ids.ts'
+import { serveViews } from './view-stream.ts'
 
 interface InboundModules extends BanModules {
   readonly bans: PeerBans

@@ -1,11 +1,11 @@
 import { CODE_P2P, multiaddr } from '@multiformats/multiaddr'
-import { inForeground } from '../net/names.js'
-import type { Logger } from '../protocol/ports.js'
-import { TransportCounters } from './counters.js'
-import { generateTransportKey, peerIdOf, type TransportKey } from './keys.js'
-import { createHost, type Security } from './libp2p-host.js'
-import { DEFAULT_LIMITS } from './limits.js'
-import { PendingGate } from './pending-gate.js'
+import { inForeground } from '../net/names.ts'
+import type { Logger } from '../protocol/ports.ts'
+import { TransportCounters } from './counters.ts'
+import { generateTransportKey, peerIdOf, type TransportKey } from './keys.ts'
+import { createHost, type Security } from './libp2p-host.ts'
+import { DEFAULT_LIMITS } from './limits.ts'
+import { PendingGate } from './pending-gate.ts'
 
 /** Timeout for the search, in ms. Normally nothing is listening at the address, and the dial fails immediately. */
 const SEARCH_MS_MAX = 2_000

@@ -1,9 +1,9 @@
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyFromRaw } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey, PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
-import { concatBytes } from '../base/bytes.js'
-import { ed25519PublicKey } from '../base/crypto/native-keys.js'
-import { EtalonError } from '../base/errors.js'
+import { concatBytes } from '../base/bytes.ts'
+import { ed25519PublicKey } from '../base/crypto/native-keys.ts'
+import { EtalonError } from '../base/errors.ts'
 
 /** Authenticates a replica to its peers when they connect. It signs handshakes only; votes have their own key. */
 export type TransportKey = Ed25519PrivateKey

@@ -1,7 +1,7 @@
 import type { Stream } from '@libp2p/interface'
-import { joinParts } from '../base/parts.js'
-import { MuxedStream } from './muxer/muxed-stream.js'
-import type { ReceiveEnd, SendEnd } from './stream-ends.js'
+import { joinParts } from '../base/parts.ts'
+import { MuxedStream } from './muxer/muxed-stream.ts'
+import type { ReceiveEnd, SendEnd } from './stream-ends.ts'
 
 /**
  * The writing end of a libp2p stream.

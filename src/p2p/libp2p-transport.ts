@@ -1,13 +1,13 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { CODE_P2P, type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import { assert } from '../base/assert.js'
-import { type Names, names } from '../net/names.js'
-import { webSocketAddress } from '../net/peer-address.js'
-import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../protocol/ports.js'
-import type { ReplicaId, ReplicaInfo, ViewId } from '../protocol/types/index.js'
-import { TransportCounters } from './counters.js'
-import { InboundStreams } from './inbound-streams.js'
-import { peerIdOf, type TransportKey } from './keys.js'
+import { assert } from '../base/assert.ts'
+import { type Names, names } from '../net/names.ts'
+import { webSocketAddress } from '../net/peer-address.ts'
+import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../protocol/ports.ts'
+import type { ReplicaId, ReplicaInfo, ViewId } from '../protocol/types/index.ts'
+import { TransportCounters } from './counters.ts'
+import { InboundStreams } from './inbound-streams.ts'
+import { peerIdOf, type TransportKey } from './keys.ts'
 import {
   createHost,
   cutConnection,
@@ -16,19 +16,19 @@ import {
   listenError,
   resolvable,
   type Security,
-} from './libp2p-host.js'
-import { DEFAULT_LIMITS, PRICES_MS, type TransportLimits } from './limits.js'
-import { NegotiationFlood } from './muxer/negotiation-budget.js'
-import { PeerBans } from './peer-bans.js'
-import { PeerConnections } from './peer-connections.js'
-import { type ConnectorModules, PeerConnector } from './peer-connector.js'
-import { PeerHosts } from './peer-hosts.js'
-import type { HintedPeer, Route } from './peer-routes.js'
-import { PeerSet } from './peer-set.js'
-import { PendingGate } from './pending-gate.js'
-import { protocolIds } from './protocol-ids.js'
-import { sourceOn, type ViewSource } from './view-stream.js'
-import type { Callers } from './websocket/transport.js'
+} from './libp2p-host.ts'
+import { DEFAULT_LIMITS, PRICES_MS, type TransportLimits } from './limits.ts'
+import { NegotiationFlood } from './muxer/negotiation-budget.ts'
+import { PeerBans } from './peer-bans.ts'
+import { PeerConnections } from './peer-connections.ts'
+import { type ConnectorModules, PeerConnector } from './peer-connector.ts'
+import { PeerHosts } from './peer-hosts.ts'
+import type { HintedPeer, Route } from './peer-routes.ts'
+import { PeerSet } from './peer-set.ts'
+import { PendingGate } from './pending-gate.ts'
+import { protocolIds } from './protocol-ids.ts'
+import { sourceOn, type ViewSource } from './view-stream.ts'
+import type { Callers } from './websocket/transport.ts'
 
 export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
   /** The transport key of this replica. */

@@ -1,5 +1,5 @@
-import { KIB, MIB } from '../base/units.js'
-import type { TrafficClass } from '../protocol/ports.js'
+import { KIB, MIB } from '../base/units.ts'
+import type { TrafficClass } from '../protocol/ports.ts'
 
 /** All traffic classes, most urgent first. */
 export const TRAFFIC_CLASSES = ['consensus', 'batch', 'transfer'] as const satisfies readonly TrafficClass[]

@@ -1,6 +1,6 @@
 import type { Connection } from '@libp2p/interface'
-import type { Clock } from '../protocol/ports.js'
-import type { TransportLimits } from './limits.js'
+import type { Clock } from '../protocol/ports.ts'
+import type { TransportLimits } from './limits.ts'
 
 /**
  * Detects a dead connection, which TCP alone would notice only after many minutes. Every `pingIntervalMs`, it pings the

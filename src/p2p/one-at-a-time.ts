@@ -1,6 +1,6 @@
-import type { FrameHandler } from '../protocol/ports.js'
-import type { ReplicaId } from '../protocol/types/index.js'
-import type { PerClass } from './limits.js'
+import type { FrameHandler } from '../protocol/ports.ts'
+import type { ReplicaId } from '../protocol/types/index.ts'
+import type { PerClass } from './limits.ts'
 
 /**
  * Wraps a handler so that each peer has at most one frame in progress per traffic class, and drops any others. A reader

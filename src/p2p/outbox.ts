@@ -1,10 +1,10 @@
-import { lengthOfParts, type Parts } from '../base/parts.js'
-import { KIB } from '../base/units.js'
-import type { TrafficClass } from '../protocol/ports.js'
-import type { CounterName, TransportCounters } from './counters.js'
-import { FRAME_HEADER_BYTES, writeFrameHeader } from './framing.js'
-import { OUTBOX_FRAME_OVERHEAD_BYTES, WRITE_BYTES_MAX } from './limits.js'
-import type { SendEnd } from './stream-ends.js'
+import { lengthOfParts, type Parts } from '../base/parts.ts'
+import { KIB } from '../base/units.ts'
+import type { TrafficClass } from '../protocol/ports.ts'
+import type { CounterName, TransportCounters } from './counters.ts'
+import { FRAME_HEADER_BYTES, writeFrameHeader } from './framing.ts'
+import { OUTBOX_FRAME_OVERHEAD_BYTES, WRITE_BYTES_MAX } from './limits.ts'
+import type { SendEnd } from './stream-ends.ts'
 
 /** Longest frame that is copied, in bytes. For longer ones, passing one more buffer to the socket is cheaper. */
 export const COPIED_FRAME_BYTES_MAX = 4 * KIB

@@ -1,8 +1,8 @@
-import type { TrafficClass } from '../protocol/ports.js'
-import type { TransportCounters } from './counters.js'
-import { type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits, TURN_BYTES_MAX } from './limits.js'
-import { Outbox } from './outbox.js'
-import type { SendEnd } from './stream-ends.js'
+import type { TrafficClass } from '../protocol/ports.ts'
+import type { TransportCounters } from './counters.ts'
+import { type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits, TURN_BYTES_MAX } from './limits.ts'
+import { Outbox } from './outbox.ts'
+import type { SendEnd } from './stream-ends.ts'
 
 /**
  * The sending side of a connection to one peer: an outbox per traffic class, and the streams that they are written to

@@ -1,10 +1,10 @@
-import { memoize } from '../base/memoize.js'
-import { TokenBucket } from '../base/token-bucket.js'
-import type { Logger } from '../protocol/ports.js'
-import type { ReplicaId } from '../protocol/types/index.js'
-import type { TransportCounters } from './counters.js'
-import { CHURN_MS_MAX, CHURN_MS_PER_SECOND, type TransportLimits } from './limits.js'
-import type { PeerConnections } from './peer-connections.js'
+import { memoize } from '../base/memoize.ts'
+import { TokenBucket } from '../base/token-bucket.ts'
+import type { Logger } from '../protocol/ports.ts'
+import type { ReplicaId } from '../protocol/types/index.ts'
+import type { TransportCounters } from './counters.ts'
+import { CHURN_MS_MAX, CHURN_MS_PER_SECOND, type TransportLimits } from './limits.ts'
+import type { PeerConnections } from './peer-connections.ts'
 
 export interface BanModules {
   readonly connections: PeerConnections

@@ -1,7 +1,7 @@
 import type { Connection } from '@libp2p/interface'
-import type { ReplicaId } from '../protocol/types/index.js'
-import type { TransportCounters } from './counters.js'
-import { cutConnection } from './libp2p-host.js'
+import type { ReplicaId } from '../protocol/types/index.ts'
+import type { TransportCounters } from './counters.ts'
+import { cutConnection } from './libp2p-host.ts'
 
 /**
  * The open connections, with the replica that each was admitted as.

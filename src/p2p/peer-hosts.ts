@@ -1,7 +1,7 @@
 import { isIP, isIPv6, SocketAddress } from 'node:net'
-import type { Clock, Logger } from '../protocol/ports.js'
-import type { TransportCounters } from './counters.js'
-import type { TransportLimits } from './limits.js'
+import type { Clock, Logger } from '../protocol/ports.ts'
+import type { TransportCounters } from './counters.ts'
+import type { TransportLimits } from './limits.ts'
 
 /** Returns the IP addresses of a DNS name, or none. */
 export type Resolve = (name: string) => Promise<readonly string[]>

@@ -1,4 +1,4 @@
-import type { ReplicaInfo } from '../protocol/types/index.js'
+import type { ReplicaInfo } from '../protocol/types/index.ts'
 
 /**
  * The ways to reach a peer, best first (rule V5): its own addresses, the connection that it dialled, and an address

@@ -1,5 +1,5 @@
-import type { ReplicaId } from '../protocol/types/index.js'
-import type { HintedPeer } from './peer-routes.js'
+import type { ReplicaId } from '../protocol/types/index.ts'
+import type { HintedPeer } from './peer-routes.ts'
 
 /**
  * Indexes the admitted peers by replica id and by transport key.

@@ -1,6 +1,6 @@
-import { TokenBucket } from '../base/token-bucket.js'
-import type { TransportCounters } from './counters.js'
-import { PEER_HOST_HANDSHAKES_MAX, PEER_HOST_HANDSHAKES_PER_SECOND, type TransportLimits } from './limits.js'
+import { TokenBucket } from '../base/token-bucket.ts'
+import type { TransportCounters } from './counters.ts'
+import { PEER_HOST_HANDSHAKES_MAX, PEER_HOST_HANDSHAKES_PER_SECOND, type TransportLimits } from './limits.ts'
 
 const RATE_WINDOW_MS = 1_000
 

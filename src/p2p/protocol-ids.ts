@@ -1,7 +1,7 @@
-import { toHex, utf8 } from '../base/bytes.js'
-import { nativeSuite } from '../base/crypto/native.js'
-import type { TrafficClass } from '../protocol/ports.js'
-import { perClass } from './limits.js'
+import { toHex, utf8 } from '../base/bytes.ts'
+import { nativeSuite } from '../base/crypto/native.ts'
+import type { TrafficClass } from '../protocol/ports.ts'
+import { perClass } from './limits.ts'
 
 /** Incremented when frames or their framing change in a way that older replicas cannot read. */
 const PROTOCOL_VERSION = 1

@@ -1,4 +1,4 @@
-import type { Parts } from '../base/parts.js'
+import type { Parts } from '../base/parts.ts'
 
 /** The writing end of a stream, as used by an outgoing link. */
 export interface SendEnd {

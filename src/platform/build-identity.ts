@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { compiledFile } from '../base/compiled-file.js'
-import { RELEASE } from '../base/release.js'
+import { compiledFile } from '../base/compiled-file.ts'
+import { RELEASE } from '../base/release.ts'
 
 /** Identifies a build of etalon. The program reports it about itself, so it is a claim and not a proof. */
 export interface BuildIdentity {

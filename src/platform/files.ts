@@ -1,7 +1,7 @@
 import { closeSync, copyFileSync, fsyncSync, linkSync, openSync, symlinkSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { dirname, relative, sep } from 'node:path'
-import { IS_WINDOWS } from './system.js'
+import { IS_WINDOWS } from './system.ts'
 
 /**
  * Syncs a file's folder, so that a new name survives a power loss. Syncing the file covers only its contents. Does

@@ -1,5 +1,5 @@
 // This file must load on any Node, so it imports only types.
-import type { ErrorCode } from '../base/error-catalogue.js'
+import type { ErrorCode } from '../base/error-catalogue.ts'
 
 /**
  * The oldest supported Node. `JSON.parse` can return a wrong key in 24.0.0 to 24.22.0 and 26.0.0 to 26.12.0

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
-import { IS_WINDOWS } from './system.js'
-import { isSharedOnWindows, restrictOnWindows, windowsRemedy } from './windows-acl.js'
+import { IS_WINDOWS } from './system.ts'
+import { isSharedOnWindows, restrictOnWindows, windowsRemedy } from './windows-acl.ts'
 
 /** Protects secrets from a machine's other users, using the file mode or, on Windows, an access control list. */
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { constants, setPriority } from 'node:os'
-import { IS_LINUX, IS_WINDOWS } from './system.js'
+import { IS_LINUX, IS_WINDOWS } from './system.ts'
 
 /**
  * Asks a forked command to shut down gracefully. On Windows, every signal kills immediately, so the IPC channel is

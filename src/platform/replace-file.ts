@@ -1,6 +1,6 @@
 import { renameSync, rmSync } from 'node:fs'
-import { syncFolderOf } from './files.js'
-import { OWNER_ONLY, writeNewSynced } from './private-files.js'
+import { syncFolderOf } from './files.ts'
+import { OWNER_ONLY, writeNewSynced } from './private-files.ts'
 
 /**
  * Creates or replaces a file atomically, and syncs it.

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { TIMER_MS_MAX } from '../base/units.js'
+import { TIMER_MS_MAX } from '../base/units.ts'
 
 /** Waits for a duration of any length, or until the signal aborts. Even a duration of 0 yields to the event loop. */
 export async function sleep(ms: number, signal: AbortSignal): Promise<void> {

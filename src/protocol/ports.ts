@@ -3,8 +3,8 @@
  * do no I/O, except that contracts read state through a `StateReader`. ledger/, p2p/ and node/ contain the real
  * adapters, and sim/ has simulated ones.
  */
-import type { Parts } from '../base/parts.js'
-import type { ChunkRoot, SnapshotManifest, StateChunk, WholeBlock } from './codec/snapshot.js'
+import type { Parts } from '../base/parts.ts'
+import type { ChunkRoot, SnapshotManifest, StateChunk, WholeBlock } from './codec/snapshot.ts'
 import type {
   BlockRecord,
   Digest,
@@ -18,7 +18,7 @@ import type {
   SealedHeader,
   TimeMs,
   ViewLink,
-} from './types/index.js'
+} from './types/index.ts'
 
 /**
  * Time and timers. `nowMs` is the wall clock, for timestamps and for ages that must survive a restart. It may jump, and

@@ -1,10 +1,10 @@
-import type { CarriedMessage } from '../protocol/codec/consensus.js'
-import type { Frame } from '../protocol/codec/frame.js'
-import type { TrafficClass } from '../protocol/ports.js'
-import type { Digest, ReplicaId } from '../protocol/types/index.js'
-import type { Unpacked } from './common/deflation.js'
-import type { FrameClass } from './options.js'
-import type { Restored } from './ordering/index.js'
+import type { CarriedMessage } from '../protocol/codec/consensus.ts'
+import type { Frame } from '../protocol/codec/frame.ts'
+import type { TrafficClass } from '../protocol/ports.ts'
+import type { Digest, ReplicaId } from '../protocol/types/index.ts'
+import type { Unpacked } from './common/deflation.ts'
+import type { FrameClass } from './options.ts'
+import type { Restored } from './ordering/index.ts'
 
 /**
  * Budget class of each kind of frame. An envelope's class depends on the message inside it, and a malformed frame's

@@ -1,7 +1,7 @@
-import type { CryptoSuite } from '../base/crypto/index.js'
-import type { Runtime } from '../contracts/index.js'
-import { networkIdOf } from '../protocol/codec/genesis.js'
-import type { CodecContext } from '../protocol/codec/transaction.js'
+import type { CryptoSuite } from '../base/crypto/index.ts'
+import type { Runtime } from '../contracts/index.ts'
+import { networkIdOf } from '../protocol/codec/genesis.ts'
+import type { CodecContext } from '../protocol/codec/transaction.ts'
 import type {
   Clock,
   Counters,
@@ -13,12 +13,12 @@ import type {
   TaskWorkers,
   Transport,
   WriteAheadLog,
-} from '../protocol/ports.js'
-import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
-import { ViewSchedule } from './common/view-schedule.js'
-import type { Forwarder } from './interface.js'
-import type { CheckpointSource } from './sync/checkpoints/ports.js'
-import type { LogHolds } from './sync/history/log-holds.js'
+} from '../protocol/ports.ts'
+import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.ts'
+import { ViewSchedule } from './common/view-schedule.ts'
+import type { Forwarder } from './interface.ts'
+import type { CheckpointSource } from './sync/checkpoints/ports.ts'
+import type { LogHolds } from './sync/history/log-holds.ts'
 
 /** Adapters that a replica needs. The composition root creates them. */
 export interface ReplicaModules {

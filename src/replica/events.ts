@@ -1,7 +1,7 @@
-import type { Effect, Input, ReplicaCore } from '../consensus/index.js'
-import type { Batch, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.js'
-import type { FinalBlock } from './execution/final-block.js'
-import type { StagedBlock } from './execution/staged-block.js'
+import type { Effect, Input, ReplicaCore } from '../consensus/index.ts'
+import type { Batch, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.ts'
+import type { FinalBlock } from './execution/final-block.ts'
+import type { StagedBlock } from './execution/staged-block.ts'
 
 /** The core's effects that the effect runner passes on to `Replica`, in order, instead of performing them itself. */
 export type ForwardedEffect = Extract<

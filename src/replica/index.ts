@@ -1,20 +1,20 @@
-export { expulsionOf } from './common/expulsion.js'
-export { tipRecord } from './common/tip-record.js'
-export { viewLinks } from './common/view-links.js'
-export { leftBehindError, type ViewInForce, ViewSchedule } from './common/view-schedule.js'
-export { contextOf, type ReplicaContext, type ReplicaModules } from './context.js'
-export type { ReplicaEvent } from './events.js'
-export { DIVERGENCE_FILE, type DivergenceStore } from './execution/audit/divergence-file.js'
-export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.js'
-export { type FinalBlock, loadFinalBlock } from './execution/final-block.js'
-export { FirstStage } from './execution/first-stage.js'
-export { type RecoveredViewRecord, recoveryChanges } from './execution/recovery-changes.js'
-export { FREE_BYTES_MIN } from './host/disk-watch.js'
-export { GuardedClock } from './host/guarded-clock.js'
-export { CLOCK_STEP_MS_MAX, ROOM_CHECK_MS } from './host/timing.js'
-export { DayCount } from './intake/day-count.js'
-export type { CallSlot, OrderedCall } from './intake/ordered-calls.js'
-export { replicaCall } from './intake/replica-call.js'
+export { expulsionOf } from './common/expulsion.ts'
+export { tipRecord } from './common/tip-record.ts'
+export { viewLinks } from './common/view-links.ts'
+export { leftBehindError, type ViewInForce, ViewSchedule } from './common/view-schedule.ts'
+export { contextOf, type ReplicaContext, type ReplicaModules } from './context.ts'
+export type { ReplicaEvent } from './events.ts'
+export { DIVERGENCE_FILE, type DivergenceStore } from './execution/audit/divergence-file.ts'
+export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.ts'
+export { type FinalBlock, loadFinalBlock } from './execution/final-block.ts'
+export { FirstStage } from './execution/first-stage.ts'
+export { type RecoveredViewRecord, recoveryChanges } from './execution/recovery-changes.ts'
+export { FREE_BYTES_MIN } from './host/disk-watch.ts'
+export { GuardedClock } from './host/guarded-clock.ts'
+export { CLOCK_STEP_MS_MAX, ROOM_CHECK_MS } from './host/timing.ts'
+export { DayCount } from './intake/day-count.ts'
+export type { CallSlot, OrderedCall } from './intake/ordered-calls.ts'
+export { replicaCall } from './intake/replica-call.ts'
 export type {
   Forwarder,
   OnOutcome,
@@ -23,7 +23,7 @@ export type {
   ReplicaInterface,
   ReplicaStatus,
   Submitter,
-} from './interface.js'
+} from './interface.ts'
 export {
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,
@@ -33,16 +33,16 @@ export {
   type ReplicaOptions,
   SNAPSHOT_EVERY_BLOCKS,
   type SnapshotOptions,
-} from './options.js'
-export type { ForwardingTarget } from './ordering/observer-status.js'
-export { highestAccept, reachedHeight } from './ordering/rolled-back.js'
-export { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from './peering/peer-time.js'
-export { STATUS_MS_MAX } from './peering/timing.js'
-export { Replica } from './replica.js'
-export type { CheckpointSource, ServedCheckpoint } from './sync/checkpoints/ports.js'
-export type { HistoryStatus } from './sync/history/history-status.js'
-export { importBlocks } from './sync/history/import-blocks.js'
-export type { LogHold, LogHolds } from './sync/history/log-holds.js'
-export { PRUNE_WAIT_MS } from './sync/timing.js'
-export { adoptReplies, snapshotReplies } from './sync/transfer/carried-snapshot.js'
-export { snapshotFirstHeight } from './sync/transfer/snapshot-window.js'
+} from './options.ts'
+export type { ForwardingTarget } from './ordering/observer-status.ts'
+export { highestAccept, reachedHeight } from './ordering/rolled-back.ts'
+export { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from './peering/peer-time.ts'
+export { STATUS_MS_MAX } from './peering/timing.ts'
+export { Replica } from './replica.ts'
+export type { CheckpointSource, ServedCheckpoint } from './sync/checkpoints/ports.ts'
+export type { HistoryStatus } from './sync/history/history-status.ts'
+export { importBlocks } from './sync/history/import-blocks.ts'
+export type { LogHold, LogHolds } from './sync/history/log-holds.ts'
+export { PRUNE_WAIT_MS } from './sync/timing.ts'
+export { adoptReplies, snapshotReplies } from './sync/transfer/carried-snapshot.ts'
+export { snapshotFirstHeight } from './sync/transfer/snapshot-window.ts'

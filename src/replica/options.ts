@@ -1,8 +1,8 @@
-import type { CoreTimings } from '../consensus/index.js'
-import type { Digest } from '../protocol/types/index.js'
-import type { ReplicaEvent } from './events.js'
-import type { DivergenceStore } from './execution/audit/divergence-file.js'
-import type { DayCount } from './intake/day-count.js'
+import type { CoreTimings } from '../consensus/index.ts'
+import type { Digest } from '../protocol/types/index.ts'
+import type { ReplicaEvent } from './events.ts'
+import type { DivergenceStore } from './execution/audit/divergence-file.ts'
+import type { DayCount } from './intake/day-count.ts'
 
 export interface ReplicaOptions {
   readonly timings: CoreTimings

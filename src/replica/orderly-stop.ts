@@ -1,6 +1,6 @@
-import { encodeLogRecord } from '../protocol/codec/wal.js'
-import { attemptAll, type Environment } from './common/subsystem.js'
-import type { Subsystems } from './subsystems.js'
+import { encodeLogRecord } from '../protocol/codec/wal.ts'
+import { attemptAll, type Environment } from './common/subsystem.ts'
+import type { Subsystems } from './subsystems.ts'
 
 /**
  * Stops all subsystems, writes the final blocks, and closes the log and the ledger. It ends the log with the

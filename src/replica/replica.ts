@@ -1,6 +1,6 @@
-import { isDiskFull } from '../base/disk-full.js'
-import { EtalonError } from '../base/errors.js'
-import { shield } from '../base/shield.js'
+import { isDiskFull } from '../base/disk-full.ts'
+import { EtalonError } from '../base/errors.ts'
+import { shield } from '../base/shield.ts'
 import type {
   BlockHeader,
   Evidence,
@@ -10,9 +10,9 @@ import type {
   TimeMs,
   View,
   ViewId,
-} from '../protocol/types/index.js'
-import { problemText } from './common/problem-text.js'
-import { diskFull, halted } from './common/refusals.js'
+} from '../protocol/types/index.ts'
+import { problemText } from './common/problem-text.ts'
+import { diskFull, halted } from './common/refusals.ts'
 import type {
   AwaitedVote,
   BudgetStatus,
@@ -20,21 +20,21 @@ import type {
   PeerSummary,
   Releases,
   SnapshotSummary,
-} from './common/status-types.js'
-import type { Environment } from './common/subsystem.js'
-import { SYNC_TICK_MS, TICK_MS } from './common/timing.js'
-import type { ReplicaContext, ReplicaModules } from './context.js'
-import type { ForwardedEffect, ReplicaEvent } from './events.js'
-import { Diverged, EVIDENCE_SAVED, type FinalBlock, type StagedBlock } from './execution/index.js'
-import type { CallSlot, OnFresh, OrderedCall } from './intake/index.js'
-import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
-import type { ReplicaOptions } from './options.js'
-import { concernsPeers, type NewestVotes, type RestoredLog, readLog, type Staleness } from './ordering/index.js'
-import { stopSubsystems } from './orderly-stop.js'
-import { PeerFrames } from './peer-frames.js'
-import type { PeerTime } from './peering/index.js'
-import { createSubsystems, type Subsystems } from './subsystems.js'
-import type { WantedChunks } from './sync/index.js'
+} from './common/status-types.ts'
+import type { Environment } from './common/subsystem.ts'
+import { SYNC_TICK_MS, TICK_MS } from './common/timing.ts'
+import type { ReplicaContext, ReplicaModules } from './context.ts'
+import type { ForwardedEffect, ReplicaEvent } from './events.ts'
+import { Diverged, EVIDENCE_SAVED, type FinalBlock, type StagedBlock } from './execution/index.ts'
+import type { CallSlot, OnFresh, OrderedCall } from './intake/index.ts'
+import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.ts'
+import type { ReplicaOptions } from './options.ts'
+import { concernsPeers, type NewestVotes, type RestoredLog, readLog, type Staleness } from './ordering/index.ts'
+import { stopSubsystems } from './orderly-stop.ts'
+import { PeerFrames } from './peer-frames.ts'
+import type { PeerTime } from './peering/index.ts'
+import { createSubsystems, type Subsystems } from './subsystems.ts'
+import type { WantedChunks } from './sync/index.ts'
 
 /**
  * One running replica. It connects the deterministic core to the clock, network, disk and clients, and routes the

@@ -1,12 +1,12 @@
-import type { Environment } from './common/subsystem.js'
-import { createExecution, type Execution } from './execution/index.js'
-import { createHost, type Host } from './host/index.js'
-import { createIntake, type Intake } from './intake/index.js'
-import type { ReplicaOptions } from './options.js'
-import { createOrdering, type Ordering, type RestoredLog } from './ordering/index.js'
-import { createPeering, type Peering } from './peering/index.js'
-import { createStatus, type Status } from './status/index.js'
-import { createSync, type Sync } from './sync/index.js'
+import type { Environment } from './common/subsystem.ts'
+import { createExecution, type Execution } from './execution/index.ts'
+import { createHost, type Host } from './host/index.ts'
+import { createIntake, type Intake } from './intake/index.ts'
+import type { ReplicaOptions } from './options.ts'
+import { createOrdering, type Ordering, type RestoredLog } from './ordering/index.ts'
+import { createPeering, type Peering } from './peering/index.ts'
+import { createStatus, type Status } from './status/index.ts'
+import { createSync, type Sync } from './sync/index.ts'
 
 export interface Subsystems {
   readonly host: Host

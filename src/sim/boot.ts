@@ -1,8 +1,8 @@
-import { toHex } from '../base/bytes.js'
-import type { Random } from '../base/random.js'
-import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../contracts/index.js'
-import { openLedger, openWriteAheadLog } from '../ledger/index.js'
+import { toHex } from '../base/bytes.ts'
+import type { Random } from '../base/random.ts'
+import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.ts'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../contracts/index.ts'
+import { openLedger, openWriteAheadLog } from '../ledger/index.ts'
 import type {
   Ledger,
   LogFields,
@@ -11,19 +11,19 @@ import type {
   SignatureVerifier,
   Transport,
   WriteAheadLog,
-} from '../protocol/ports.js'
-import type { Genesis, ReplicaId } from '../protocol/types/index.js'
-import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.js'
-import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
-import { busyRuntime } from './adapters/busy-runtime.js'
-import type { SimCrypto } from './adapters/crypto.js'
-import { unreliableWorkers } from './adapters/workers.js'
-import { ObservedLedger, type OnHeld } from './checks/observed-ledger.js'
-import { DEPLOYED } from './clients/deployed-code.js'
-import type { Monitor } from './conformance/monitor.js'
-import { genesisBlock, organizationName } from './genesis.js'
-import type { Machine, Running } from './machine.js'
-import type { SimProcess } from './process.js'
+} from '../protocol/ports.ts'
+import type { Genesis, ReplicaId } from '../protocol/types/index.ts'
+import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.ts'
+import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.ts'
+import { busyRuntime } from './adapters/busy-runtime.ts'
+import type { SimCrypto } from './adapters/crypto.ts'
+import { unreliableWorkers } from './adapters/workers.ts'
+import { ObservedLedger, type OnHeld } from './checks/observed-ledger.ts'
+import { DEPLOYED } from './clients/deployed-code.ts'
+import type { Monitor } from './conformance/monitor.ts'
+import { genesisBlock, organizationName } from './genesis.ts'
+import type { Machine, Running } from './machine.ts'
+import type { SimProcess } from './process.ts'
 
 /**
  * Minimum interval between runs of pruning, and between runs of the scrub, in ms. It is long because range reads on a

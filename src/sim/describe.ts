@@ -1,10 +1,10 @@
-import { toHex } from '../base/bytes.js'
-import { nativeSuite } from '../base/crypto/native.js'
-import { decodeEnvelope } from '../protocol/codec/consensus.js'
-import type { Frame } from '../protocol/codec/frame.js'
-import { decodeWire, wire } from '../protocol/codec/wire.js'
-import type { Certificate, Message } from '../protocol/types/index.js'
-import { unpackFrame } from '../replica/common/deflation.js'
+import { toHex } from '../base/bytes.ts'
+import { nativeSuite } from '../base/crypto/native.ts'
+import { decodeEnvelope } from '../protocol/codec/consensus.ts'
+import type { Frame } from '../protocol/codec/frame.ts'
+import { decodeWire, wire } from '../protocol/codec/wire.ts'
+import type { Certificate, Message } from '../protocol/types/index.ts'
+import { unpackFrame } from '../replica/common/deflation.ts'
 
 const { sha256 } = nativeSuite
 const CODEC = { networkId: new Uint8Array(32), sha256 }

@@ -1,12 +1,12 @@
-import type { CryptoSuite } from '../base/crypto/index.js'
-import type { Runtime } from '../contracts/index.js'
-import type { LedgerGenesis } from '../ledger/index.js'
-import { stateRootOf } from '../ledger/state/state-tree.js'
-import { sealHeader } from '../protocol/codec/block.js'
-import { DEFAULT_PARAMETERS, genesisHeader } from '../protocol/codec/genesis.js'
-import { type Genesis, type NetworkParameters, ROLES } from '../protocol/types/index.js'
-import type { SimCrypto } from './adapters/crypto.js'
-import { EPOCH_MS } from './process.js'
+import type { CryptoSuite } from '../base/crypto/index.ts'
+import type { Runtime } from '../contracts/index.ts'
+import type { LedgerGenesis } from '../ledger/index.ts'
+import { stateRootOf } from '../ledger/state/state-tree.ts'
+import { sealHeader } from '../protocol/codec/block.ts'
+import { DEFAULT_PARAMETERS, genesisHeader } from '../protocol/codec/genesis.ts'
+import { type Genesis, type NetworkParameters, ROLES } from '../protocol/types/index.ts'
+import type { SimCrypto } from './adapters/crypto.ts'
+import { EPOCH_MS } from './process.ts'
 
 export const organizationName = (index: number): string => `org${index}`
 export const replicaKeyName = (id: number): string => `replica ${id}`

@@ -1,12 +1,12 @@
-import type { Random } from '../base/random.js'
-import { DEFAULT_LIMITS, OUTBOX_FRAME_OVERHEAD_BYTES, type PerClass, TRAFFIC_CLASSES } from '../p2p/limits.js'
-import type { FrameHandler, TrafficClass, Transport } from '../protocol/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
-import { Bandwidth } from './adapters/bandwidth.js'
-import { describeFrame } from './describe.js'
-import type { SimProcess } from './process.js'
-import type { Scheduler } from './scheduler.js'
-import { digestOf, type Trace } from './trace.js'
+import type { Random } from '../base/random.ts'
+import { DEFAULT_LIMITS, OUTBOX_FRAME_OVERHEAD_BYTES, type PerClass, TRAFFIC_CLASSES } from '../p2p/limits.ts'
+import type { FrameHandler, TrafficClass, Transport } from '../protocol/ports.ts'
+import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.ts'
+import { Bandwidth } from './adapters/bandwidth.ts'
+import { describeFrame } from './describe.ts'
+import type { SimProcess } from './process.ts'
+import type { Scheduler } from './scheduler.ts'
+import { digestOf, type Trace } from './trace.ts'
 
 /** Address of a process in the simulation. Two processes with one replica's key have two addresses. */
 export type Address = number

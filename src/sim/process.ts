@@ -1,5 +1,5 @@
-import type { Clock } from '../protocol/ports.js'
-import type { Scheduler, SimMs } from './scheduler.js'
+import type { Clock } from '../protocol/ports.ts'
+import type { Scheduler, SimMs } from './scheduler.ts'
 
 /** The wall-clock time that a correct clock shows at simulated time 0. */
 export const EPOCH_MS = 1_700_000_000_000

@@ -1,4 +1,4 @@
-import type { SimMs } from './scheduler.js'
+import type { SimMs } from './scheduler.ts'
 
 /** Describes an event. It is called only when the transcript is read. */
 export type Describe = () => string

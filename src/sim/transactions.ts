@@ -1,12 +1,12 @@
-import { toBase64, toHex, utf8 } from '../base/bytes.js'
-import type { Random } from '../base/random.js'
-import { possessionStatement, recordStatement } from '../metrology/rules/pki/statements.js'
-import { networkIdOf } from '../protocol/codec/genesis.js'
-import { transactionId, transactionStatement } from '../protocol/codec/statements.js'
-import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
-import type { Authentication, Digest, Genesis, TimeMs } from '../protocol/types/index.js'
-import { keyBytes, type SimCrypto } from './adapters/crypto.js'
-import { memberKeyName, organizationName } from './genesis.js'
+import { toBase64, toHex, utf8 } from '../base/bytes.ts'
+import type { Random } from '../base/random.ts'
+import { possessionStatement, recordStatement } from '../metrology/rules/pki/statements.ts'
+import { networkIdOf } from '../protocol/codec/genesis.ts'
+import { transactionId, transactionStatement } from '../protocol/codec/statements.ts'
+import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.ts'
+import type { Authentication, Digest, Genesis, TimeMs } from '../protocol/types/index.ts'
+import { keyBytes, type SimCrypto } from './adapters/crypto.ts'
+import { memberKeyName, organizationName } from './genesis.ts'
 
 /** An encoded transaction, ready to be submitted repeatedly. */
 export interface MadeTransaction {

@@ -1,9 +1,9 @@
-import { isDiskFull } from '../base/disk-full.js'
-import { EtalonError } from '../base/errors.js'
-import type { Random } from '../base/random.js'
-import type { CoreTimings } from '../consensus/index.js'
-import { networkIdOf } from '../protocol/codec/genesis.js'
-import type { LogFields, NewBlock } from '../protocol/ports.js'
+import { isDiskFull } from '../base/disk-full.ts'
+import { EtalonError } from '../base/errors.ts'
+import type { Random } from '../base/random.ts'
+import type { CoreTimings } from '../consensus/index.ts'
+import { networkIdOf } from '../protocol/codec/genesis.ts'
+import type { LogFields, NewBlock } from '../protocol/ports.ts'
 import {
   type Digest,
   difference,
@@ -14,22 +14,22 @@ import {
   type ReplicaId,
   rangesText,
   type Signed,
-} from '../protocol/types/index.js'
-import { type FinalBlock, type OnOutcome, ROOM_CHECK_MS, type Submitter } from '../replica/index.js'
-import { SimCrypto } from './adapters/crypto.js'
-import { SimKeyRing } from './adapters/key-ring.js'
-import { type BootOptions, boot, SIM_FREE_BYTES_MIN, type SimSnapshots, snapshotsOf } from './boot.js'
-import { MessageTap } from './checks/message-tap.js'
-import { Promises, viewProblem } from './checks/promises.js'
-import type { Violation, ViolationKind } from './checks/violation.js'
-import { Conformance } from './conformance/conformance.js'
-import { isVote, oldDiskOf } from './faults/old-disks.js'
-import { replicaKeyName, simGenesis } from './genesis.js'
-import { type Backup, isByzantine, type Machine, mayHalt, mayVote, missingKey, newMachine } from './machine.js'
-import { type Address, type LinkQuality, SimNetwork } from './network.js'
-import { SimProcess } from './process.js'
-import { Scheduler } from './scheduler.js'
-import { Trace } from './trace.js'
+} from '../protocol/types/index.ts'
+import { type FinalBlock, type OnOutcome, ROOM_CHECK_MS, type Submitter } from '../replica/index.ts'
+import { SimCrypto } from './adapters/crypto.ts'
+import { SimKeyRing } from './adapters/key-ring.ts'
+import { type BootOptions, boot, SIM_FREE_BYTES_MIN, type SimSnapshots, snapshotsOf } from './boot.ts'
+import { MessageTap } from './checks/message-tap.ts'
+import { Promises, viewProblem } from './checks/promises.ts'
+import type { Violation, ViolationKind } from './checks/violation.ts'
+import { Conformance } from './conformance/conformance.ts'
+import { isVote, oldDiskOf } from './faults/old-disks.ts'
+import { replicaKeyName, simGenesis } from './genesis.ts'
+import { type Backup, isByzantine, type Machine, mayHalt, mayVote, missingKey, newMachine } from './machine.ts'
+import { type Address, type LinkQuality, SimNetwork } from './network.ts'
+import { SimProcess } from './process.ts'
+import { Scheduler } from './scheduler.ts'
+import { Trace } from './trace.ts'
 
 const NOTHING_LISTENS: WorldEvents = {
   written: () => undefined,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { readEach } from '../../src/apps/common/read-each.js'
-import { readListings } from '../../src/apps/fuel/surveys/listings.js'
-import { instrumentPages } from '../../src/apps/meters/instrument-pages.js'
-import { Distance } from '../support/distance.js'
+import { readEach } from '../../src/apps/common/read-each.ts'
+import { readListings } from '../../src/apps/fuel/surveys/listings.ts'
+import { instrumentPages } from '../../src/apps/meters/instrument-pages.ts'
+import { Distance } from '../support/distance.ts'
 
 describe('readEach', () => {
   const items = Array.from({ length: 500 }, (_, i) => i)

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { afterEach, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, governanceKeys } from '../../src/contracts/index.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { createApi } from '../../src/node/api/index.js'
-import { readConfig } from '../../src/node/config/config.js'
-import { announcementArguments, Chain, genesisOf, VIEW } from '../contracts/support.js'
-import { InProcessNetwork, silent } from '../support/in-process.js'
-import { soleNode } from '../support/real-network.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, governanceKeys } from '../../src/contracts/index.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { createApi } from '../../src/node/api/index.ts'
+import { readConfig } from '../../src/node/config/config.ts'
+import { announcementArguments, Chain, genesisOf, VIEW } from '../contracts/support.ts'
+import { InProcessNetwork, silent } from '../support/in-process.ts'
+import { soleNode } from '../support/real-network.ts'
 
 /**
  * A client that could announce the next key of a replica could vote in its place or silence it. No client may do so,

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { fromHex, toHex } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
-import { LightClient } from '../../src/entries/client.js'
-import { createSigner } from '../../src/node/keys/signer.js'
-import { administratorsOf } from '../../src/node/storage/administrators.js'
-import type { RecoveryLink } from '../../src/protocol/chain/index.js'
-import { makeValue, sealHeader } from '../../src/protocol/codec/block.js'
-import { decodeViewLinks, encodeViewLinks } from '../../src/protocol/codec/view-links.js'
-import type { FinalityCertificate, RecoverySignature, SealedHeader } from '../../src/protocol/types/index.js'
-import { InProcessNetwork, testSeed, until } from '../support/in-process.js'
-import { signedRecovery, testRecovery } from '../support/recovery.js'
+import { fromHex, toHex } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.ts'
+import { LightClient } from '../../src/entries/client.ts'
+import { createSigner } from '../../src/node/keys/signer.ts'
+import { administratorsOf } from '../../src/node/storage/administrators.ts'
+import type { RecoveryLink } from '../../src/protocol/chain/index.ts'
+import { makeValue, sealHeader } from '../../src/protocol/codec/block.ts'
+import { decodeViewLinks, encodeViewLinks } from '../../src/protocol/codec/view-links.ts'
+import type { FinalityCertificate, RecoverySignature, SealedHeader } from '../../src/protocol/types/index.ts'
+import { InProcessNetwork, testSeed, until } from '../support/in-process.ts'
+import { signedRecovery, testRecovery } from '../support/recovery.ts'
 
 /** Attempts to take over a network with a forged recovery. A client that has only the genesis rejects each of them. */
 
@@ -239,7 +239,7 @@ async function signedBy(organization: number, seed: string): Promise<RecoverySig
   if (any === undefined) throw new Error(`${name} has no admin`)
   const publicKey = publicKeyOf(seed)
   const { value = new Uint8Array(), proof } = ledger().prove(`identity/keys/${publicKey}`)
-  const { recoveryBytes, recoveryDigest } = await import('../../src/protocol/codec/recovery.js')
+  const { recoveryBytes, recoveryDigest } = await import('../../src/protocol/codec/recovery.ts')
   const signature = createSigner(testSeed(seed)).sign(recoveryBytes(recoveryDigest(sha256, networkId, good)))
   expect(fromHex(publicKey, 32)).toBeDefined()
   return {

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type EncodedTransaction, EtalonClient } from '../../src/entries/client.js'
-import type { Outcome } from '../../src/replica/index.js'
-import { ByzantineMember } from '../support/byzantine.js'
-import { InProcessNetwork, until } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { type EncodedTransaction, EtalonClient } from '../../src/entries/client.ts'
+import type { Outcome } from '../../src/replica/index.ts'
+import { ByzantineMember } from '../support/byzantine.ts'
+import { InProcessNetwork, until } from '../support/in-process.ts'
 
 let network: InProcessNetwork
 

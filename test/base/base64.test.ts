@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { fromBase64, toBase64 } from '../../src/base/bytes.js'
+import { fromBase64, toBase64 } from '../../src/base/bytes.ts'
 
 it('base64 round-trips any bytes', async () => {
   await fc.assert(

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { DigestMap } from '../../src/base/digest-map.js'
+import { DigestMap } from '../../src/base/digest-map.ts'
 
 /** Most of these share their first seven digits with another. */
 const digest = fc.tuple(fc.constantFrom('0000000', 'fffffff', 'a1b2c3d'), fc.nat(3)).map((parts) => parts.join(''))

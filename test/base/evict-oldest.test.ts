@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { evictOldest } from '../../src/base/evict-oldest.js'
+import { evictOldest } from '../../src/base/evict-oldest.ts'
 
 it.each([
   [5, [3, 1, 2]],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fromHex, toHex } from '../../src/base/bytes.js'
+import { fromHex, toHex } from '../../src/base/bytes.ts'
 
 it('toHex and fromHex round-trip every byte value', () => {
   const bytes = Uint8Array.from({ length: 256 }, (_, byte) => byte)

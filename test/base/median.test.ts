@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { median, upperMedian } from '../../src/base/median.js'
+import { median, upperMedian } from '../../src/base/median.ts'
 
 it.each([
   [[], 0],

@@ -1,7 +1,7 @@
 import { deflateRawSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { concatBytes, utf8 } from '../../src/base/bytes.js'
-import { Payloads, READING_BYTES } from '../../src/base/payloads.js'
+import { concatBytes, utf8 } from '../../src/base/bytes.ts'
+import { Payloads, READING_BYTES } from '../../src/base/payloads.ts'
 
 const many = <T>(draw: () => T): T[] => Array.from({ length: 300 }, draw)
 const shrinkageOf = (bytes: Uint8Array): number => bytes.length / deflateRawSync(bytes).length

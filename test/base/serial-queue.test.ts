@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { SerialQueue } from '../../src/base/serial-queue.js'
+import { SerialQueue } from '../../src/base/serial-queue.ts'
 
 it('starts each task after the previous one has ended, and returns its result', async () => {
   const queue = new SerialQueue()

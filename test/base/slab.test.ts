@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { slabAllocator } from '../../src/base/slab.js'
+import { slabAllocator } from '../../src/base/slab.ts'
 
 it('the slab allocator returns zeroed, non-overlapping arrays, and takes only small arrays from a shared slab', () => {
   const allocate = slabAllocator(256)

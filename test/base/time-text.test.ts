@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseTime, refusalText, timeText } from '../../src/base/time-text.js'
+import { parseTime, refusalText, timeText } from '../../src/base/time-text.ts'
 
 it.each([
   [0, '1970-01-01T00:00:00.000Z'],

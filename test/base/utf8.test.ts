@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { expect, it } from 'vitest'
-import { fromUtf8 } from '../../src/base/bytes.js'
+import { fromUtf8 } from '../../src/base/bytes.ts'
 
 it('fromUtf8 decodes only well-formed UTF-8, preserving byte order marks and replacement characters', () => {
   const edges = [0, 0x7f, 0x80, 0x90, 0xa0, 0xbb, 0xbd, 0xbf, 0xc0, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xff]

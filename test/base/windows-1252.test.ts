@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import { expect, it } from 'vitest'
-import { tableText } from '../../src/apps/common/table/records.js'
-import { guessEncoding } from '../../src/base/file-text.js'
-import { recordFileText } from '../../src/metrology/formats/containers/file-text.js'
+import { tableText } from '../../src/apps/common/table/records.ts'
+import { guessEncoding } from '../../src/base/file-text.ts'
+import { recordFileText } from '../../src/metrology/formats/containers/file-text.ts'
 
 /** Only bytes 0x80 to 0x9F distinguish Windows-1252 from Latin-1. */
 

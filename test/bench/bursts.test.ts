@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { changeOf } from '../../bench/report/bursts.js'
+import { changeOf } from '../../bench/report/bursts.ts'
 
 it("the burst benchmark computes the ratio within each before/after pair of bursts, so that changes in the machine's speed cancel out", () => {
   const after = [90, 220, 300, 480, 50]

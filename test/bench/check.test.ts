@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { isAnnounced, isClientSlower, isConclusive } from '../../bench/report/check.js'
-import { spreadOf } from '../../bench/report/figures.js'
+import { isAnnounced, isClientSlower, isConclusive } from '../../bench/report/check.ts'
+import { spreadOf } from '../../bench/report/figures.ts'
 
 it.each([
   ['accepts an increase of 10 %', [110, 110, 110, 110, 110], false],

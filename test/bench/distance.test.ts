@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { afterAll, expect, it } from 'vitest'
-import { Line } from '../../bench/distance/line.js'
+import { Line } from '../../bench/distance/line.ts'
 
 const server = createServer((_, response) => response.end('x'.repeat(10_000)))
 await once(server.listen(0, '127.0.0.1'), 'listening')

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { failuresOf, linkFiguresOf } from '../../bench/links/figures.js'
-import { benchLinks } from '../../bench/links/links.js'
+import { failuresOf, linkFiguresOf } from '../../bench/links/figures.ts'
+import { benchLinks } from '../../bench/links/links.ts'
 
 const SETTINGS = { replicas: 4, mbit: 12, congestion: 'cubic' }
 

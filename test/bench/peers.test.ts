@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { contestSmartBft, earlierRows } from '../../bench/peers/contest.js'
-import { drawRatios, summarize } from '../../bench/peers/summary.js'
-import { V8_FLAGS } from '../../src/cli/v8-flags.js'
-import { inFolder } from '../ledger/support.js'
+import { contestSmartBft, earlierRows } from '../../bench/peers/contest.ts'
+import { drawRatios, summarize } from '../../bench/peers/summary.ts'
+import { V8_FLAGS } from '../../src/cli/v8-flags.ts'
+import { inFolder } from '../ledger/support.ts'
 
 const runsOf = (...rates: number[]) => rates.map((perSecond) => ({ perSecond, p50Ms: 1, p99Ms: 2 }))
 

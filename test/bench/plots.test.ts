@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { plotsOf } from '../../bench/report/plots.js'
-import { scenario } from '../../bench/report/scenarios.js'
-import type { Series } from '../../bench/report/series.js'
+import { plotsOf } from '../../bench/report/plots.ts'
+import { scenario } from '../../bench/report/scenarios.ts'
+import type { Series } from '../../bench/report/series.ts'
 
 const cold = { letter: 'w', text: 'the replicas were not warm yet' }
 const seriesOf = (replicas: number, replica: number, marks: readonly object[]) =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { summarize } from '../../bench/profile/summary.js'
+import { summarize } from '../../bench/profile/summary.ts'
 
 const node = (id: number, functionName: string, url: string, hitCount: number, ...children: number[]) => ({
   ...{ id, hitCount, children },

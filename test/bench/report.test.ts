@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { ClusterBenchResult } from '../../bench/cluster.js'
-import { change, figuresOf, spreadOf } from '../../bench/report/figures.js'
-import type { Series } from '../../bench/report/series.js'
-import { comparison, numberText, overview } from '../../bench/report/table.js'
-import { drawPlot } from '../../src/apps/benchmark/plot.js'
+import type { ClusterBenchResult } from '../../bench/cluster.ts'
+import { change, figuresOf, spreadOf } from '../../bench/report/figures.ts'
+import type { Series } from '../../bench/report/series.ts'
+import { comparison, numberText, overview } from '../../bench/report/table.ts'
+import { drawPlot } from '../../src/apps/benchmark/plot.ts'
 
 const RESULT = {
   cpuMicrosPerTxReplica: 100,

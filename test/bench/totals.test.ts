@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { Tally } from '../../bench/totals.js'
+import { Tally } from '../../bench/totals.ts'
 
 it("the benchmark's totals still include the last counters of a replica that was killed", async () => {
   let blocks = 10

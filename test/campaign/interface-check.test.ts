@@ -2,9 +2,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { RELEASE } from '../../src/base/release.js'
-import { compare, hasPython } from '../support/compare-interface.js'
-import { ALL_PLANTS, CHANGES, PYTHON_CHANGES } from '../support/interface-plants.js'
+import { RELEASE } from '../../src/base/release.ts'
+import { compare, hasPython } from '../support/compare-interface.ts'
+import { ALL_PLANTS, CHANGES, PYTHON_CHANGES } from '../support/interface-plants.ts'
 
 /** The comparison of interface.test.ts must find changes that are planted in a copy of the compiled program. */
 

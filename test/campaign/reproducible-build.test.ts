@@ -2,10 +2,10 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import { createRequire } from 'node:module'
 import { delimiter, dirname, join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { temporaryFolder } from '../cli/support.js'
-import { installAsDependency, repositoryAt, run } from '../releases/installs.js'
-import { auditedHash } from '../support/audit-recipe.js'
-import { readBom } from '../support/bill-of-materials.js'
+import { temporaryFolder } from '../cli/support.ts'
+import { installAsDependency, repositoryAt, run } from '../releases/installs.ts'
+import { auditedHash } from '../support/audit-recipe.ts'
+import { readBom } from '../support/bill-of-materials.ts'
 
 /** Builds one commit in several ways. `OTHER_NODES` lists more Node executables, separated by commas. */
 
@@ -15,7 +15,7 @@ if (OTHER_NODES.length === 0) console.warn('OTHER_NODES is not set: all builds u
 const at = temporaryFolder()
 const read = (...path: readonly string[]): string => readFileSync(join(...path), 'utf8')
 const identityIn = (root: string) => JSON.parse(read(root, 'dist/build.json'))
-const SETUP = "import('./scripts/setup.mjs').then(({ setup }) => setup({ checkTypes: false, level: process.argv[1] }))"
+const SETUP = "import('./scripts/setup.mjs').then((steps) => steps[process.argv[1]]({ checkTypes: false }))"
 const AUTHOR = ['-c', 'user.name=test', '-c', 'user.email=test@example.org', '-c', 'commit.gpgsign=false']
 
 const CLONES = [
@@ -27,7 +27,7 @@ const first = CLONES[0] as Clone
 
 const inClone = ({ folder, env, node }: Clone, ...args: readonly string[]): Promise<string> =>
   run(at(folder), 'env', ...env, `PATH=${dirname(node)}${delimiter}${process.env.PATH}`, node, ...args)
-const build = (clone: Clone, level = 'declarations') => inClone(clone, '--eval', SETUP, level)
+const build = (clone: Clone, step = 'setup') => inClone(clone, '--eval', SETUP, step)
 const headOf = async (folder: string): Promise<string> => (await run(at(folder), 'git', 'rev-parse', 'HEAD')).trim()
 
 let installed: string
@@ -35,7 +35,7 @@ let installed: string
 async function buildClone(clone: Clone): Promise<void> {
   await run(at(), 'git', 'clone', '--quiet', 'repository', clone.folder)
   await build(clone)
-  for (const name of ['client', 'verify']) await inClone(clone, 'scripts/pack.mjs', name)
+  for (const name of ['client', 'verify']) await inClone(clone, 'scripts/build/pack.mjs', name)
 }
 
 beforeAll(async () => {
@@ -82,16 +82,13 @@ it("the bills of materials pass CycloneDX's strict validation, and their package
 it('a checkout never keeps a commit that its program was not built from', async () => {
   const root = at(first.folder)
   const original = identityIn(root)
-  const { commit: _, ...withoutCommit } = original
-  const rebuilt = (level?: string) => build(first, level).then(() => identityIn(root))
+  const rebuilt = (step?: string) => build(first, step).then(() => identityIn(root))
 
   await run(root, 'git', ...AUTHOR, 'commit', '--quiet', '--allow-empty', '--message', 'empty')
   const current = { ...original, commit: await headOf(first.folder) }
   expect(await rebuilt()).toEqual(current)
 
-  // This level leaves the bundles as they are.
-  expect(await rebuilt('modules')).toEqual(withoutCommit)
-  expect(await rebuilt()).toEqual(current)
+  expect(await rebuilt('setupSources')).toEqual(current)
 
   // A file that was edited in dist/ must not become a part of the build.
   const chunk = join(root, 'dist/bundle/cli/main.js')
@@ -107,11 +104,12 @@ it('a checkout never keeps a commit that its program was not built from', async 
   expect(existsSync(join(root, 'dist/build.json'))).toBe(false)
 
   writeFileSync(source, `${text}export const EDITED = true\n`)
-  const edited = await rebuilt('modules')
+  const edited = await rebuilt()
   expect([edited.commit, edited.hash === original.hash]).toEqual([undefined, false])
 
+  // Sources that differ from the last build are no build.
   writeFileSync(source, text)
-  // Changed sources are compiled one by one, which must give the same files as the first build.
-  await run(root, 'find', 'src', '-name', '*.ts', '-exec', 'touch', '{}', '+')
+  await build(first, 'setupSources')
+  expect(existsSync(join(root, 'dist/build.json'))).toBe(false)
   expect(await rebuilt()).toEqual(current)
 }, 1_800_000)

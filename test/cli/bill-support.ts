@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS, Meter, START_MS, seriesText } from '../apps/bills/series/operator.js'
+import { DAY_MS, HOUR_MS, Meter, START_MS, seriesText } from '../apps/bills/series/operator.ts'
 
 /** Series of the first days of March 2026, in UTC. */
 

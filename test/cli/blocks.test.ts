@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { InProcessNetwork, testReplica, until } from '../support/in-process.js'
-import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.js'
+import { InProcessNetwork, testReplica, until } from '../support/in-process.ts'
+import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 let network: InProcessNetwork

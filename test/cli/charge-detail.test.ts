@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { verifyEvidence } from '../../src/entries/verify.js'
-import { HOUR_MS, meterKey, ocmf, ocmfRecord, ocmfTime, START_MS } from '../apps/bills/series/meter.js'
-import { testKey } from '../contracts/pki-support.js'
-import { alfenRecord, mennekesXml, pcdfRecord } from '../support/meter-records.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { verifyEvidence } from '../../src/entries/verify.ts'
+import { HOUR_MS, meterKey, ocmf, ocmfRecord, ocmfTime, START_MS } from '../apps/bills/series/meter.ts'
+import { testKey } from '../contracts/pki-support.ts'
+import { alfenRecord, mennekesXml, pcdfRecord } from '../support/meter-records.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 /** A bill, or a charge detail record of OCPI, against the signed records in a file. */
 

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import { afterEach, describe, expect, it } from 'vitest'
-import { compare } from '../../src/apps/operations/compare-replicas.js'
+import { compare } from '../../src/apps/operations/compare-replicas.ts'
 
 const servers: Server[] = []
 afterEach(async () => {

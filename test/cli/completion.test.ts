@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
-import { inProcess, temporaryFolder } from './support.js'
+import { inProcess, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 beforeAll(async () => writeFileSync(at('bash'), (await inProcess('completion', 'bash')).stdout))

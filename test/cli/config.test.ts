@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { CONFIG_FIELDS } from '../../src/node/config/config.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { CONFIG_FIELDS } from '../../src/node/config/config.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const path = at('network', 'nmi', 'config.json')

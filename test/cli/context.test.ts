@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
-import { endpointsOf, genesisOf } from '../../src/cli/network.js'
-import { submitterOf } from '../../src/cli/submit/submitter.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { endpointsOf, genesisOf } from '../../src/cli/network.ts'
+import { submitterOf } from '../../src/cli/submit/submitter.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const genesis = at('network', 'genesis.json')

@@ -1,12 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { DAY_MS, HOUR_MS } from '../../src/base/units.js'
-import { readerOf } from '../../src/cli/submit/submit-call.js'
-import { entitlementOf, nobleSuite, readStateFile } from '../../src/entries/client.js'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { office } from './office.js'
-import { inProcess, lastJson } from './support.js'
+import { DAY_MS, HOUR_MS } from '../../src/base/units.ts'
+import { readerOf } from '../../src/cli/submit/submit-call.ts'
+import { entitlementOf, nobleSuite, readStateFile } from '../../src/entries/client.ts'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { office } from './office.ts'
+import { inProcess, lastJson } from './support.ts'
 
 /** A command succeeds only if its evidence covers the question. */
 

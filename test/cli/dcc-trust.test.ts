@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { readCertificateFile, reportSignature } from '../../src/apps/certificates/dcc/file.js'
-import type { SignatureReport } from '../../src/apps/common/x509/report.js'
-import { readCertificates, readRevocationLists } from '../../src/apps/common/x509/trust.js'
-import { signedContainer } from '../support/signed-container.js'
+import { readCertificateFile, reportSignature } from '../../src/apps/certificates/dcc/file.ts'
+import type { SignatureReport } from '../../src/apps/common/x509/report.ts'
+import { readCertificates, readRevocationLists } from '../../src/apps/common/x509/trust.ts'
+import { signedContainer } from '../support/signed-container.ts'
 import {
   FROM_MS,
   newSigner,
@@ -12,7 +12,7 @@ import {
   type Signer,
   signedDcc,
   unsignedDcc,
-} from '../support/signed-dcc.js'
+} from '../support/signed-dcc.ts'
 
 /** Signatures as laboratories make them, and the trust in their signers. */
 

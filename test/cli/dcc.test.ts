@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import type { Certificate } from '../../src/apps/certificates/dcc/certificate.js'
-import { readCertificateFile } from '../../src/apps/certificates/dcc/file.js'
-import { checkXmlSignature } from '../../src/apps/certificates/dcc/signature.js'
-import { readXml, XML_BYTES_MAX, XML_DEPTH_MAX } from '../../src/apps/certificates/dcc/xml.js'
+import type { Certificate } from '../../src/apps/certificates/dcc/certificate.ts'
+import { readCertificateFile } from '../../src/apps/certificates/dcc/file.ts'
+import { checkXmlSignature } from '../../src/apps/certificates/dcc/signature.ts'
+import { readXml, XML_BYTES_MAX, XML_DEPTH_MAX } from '../../src/apps/certificates/dcc/xml.ts'
 
 const parseXml = (bytes: Uint8Array): void => readXml(bytes, () => undefined)
 const checkSignature = (bytes: Uint8Array) => readXml(bytes, checkXmlSignature)

@@ -1,11 +1,11 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config/config.js'
-import { type NodeParts, startNode } from '../../src/node/create-node.js'
-import { silent } from '../support/in-process.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { type NodeParts, startNode } from '../../src/node/create-node.ts'
+import { silent } from '../support/in-process.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 let files: RealNode

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { Row } from '../../src/apps/operations/replica-states.js'
-import { explain } from '../../src/cli/text/explanation.js'
-import type { View } from '../../src/protocol/types/index.js'
-import type { AbstainingMember } from '../../src/replica/common/status-types.js'
-import { networkView } from '../../src/replica/status/network-view.js'
-import { stateOf } from './states.js'
+import type { Row } from '../../src/apps/operations/replica-states.ts'
+import { explain } from '../../src/cli/text/explanation.ts'
+import type { View } from '../../src/protocol/types/index.ts'
+import type { AbstainingMember } from '../../src/replica/common/status-types.ts'
+import { networkView } from '../../src/replica/status/network-view.ts'
+import { stateOf } from './states.ts'
 
 const lost: AbstainingMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }
 const away: AbstainingMember = { replica: 2, organization: 'maker', why: 'away' }

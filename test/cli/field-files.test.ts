@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { testKey } from '../contracts/pki-support.js'
-import { spkiOf } from '../support/field-files.js'
-import { inProcess, temporaryFolder } from './support.js'
+import { testKey } from '../contracts/pki-support.ts'
+import { spkiOf } from '../support/field-files.ts'
+import { inProcess, temporaryFolder } from './support.ts'
 
 /** `etalon meter verify` reads files of records and keys as other programs save them. */
 

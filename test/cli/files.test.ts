@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { readStoredConfig } from '../../src/node/config/config.js'
-import { readBinaryFile } from '../../src/node/files/whole-file.js'
-import { readSecretText } from '../../src/node/keys/keystore.js'
-import { testKey } from '../contracts/pki-support.js'
-import { BUILT, inProcess, lastJson, temporaryFolder } from './support.js'
+import { readStoredConfig } from '../../src/node/config/config.ts'
+import { readBinaryFile } from '../../src/node/files/whole-file.ts'
+import { readSecretText } from '../../src/node/keys/keystore.ts'
+import { testKey } from '../contracts/pki-support.ts'
+import { BUILT, inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const GENESIS = ['--genesis', 'test/fixtures/1e5742b/network/genesis.json']

@@ -1,14 +1,14 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { listenAddresses } from '../../src/apps/operations/founding/listen-addresses.js'
-import type { Finding } from '../../src/node/checkup/finding.js'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { readConfig } from '../../src/node/config/config.js'
-import { generateMemberKey } from '../../src/node/config/network-files.js'
-import { startNode } from '../../src/node/create-node.js'
-import type { Member } from '../../src/protocol/types/index.js'
-import { silent } from '../support/in-process.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { listenAddresses } from '../../src/apps/operations/founding/listen-addresses.ts'
+import type { Finding } from '../../src/node/checkup/finding.ts'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { readConfig } from '../../src/node/config/config.ts'
+import { generateMemberKey } from '../../src/node/config/network-files.ts'
+import { startNode } from '../../src/node/create-node.ts'
+import type { Member } from '../../src/protocol/types/index.ts'
+import { silent } from '../support/in-process.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { RealNetwork } from '../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { RealNetwork } from '../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const [NMI, UTILITY] = [0, 3]

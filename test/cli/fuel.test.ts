@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { readLevels } from '../../src/apps/fuel/tank/levels.js'
-import { inProcess, temporaryFolder } from './support.js'
+import { readLevels } from '../../src/apps/fuel/tank/levels.ts'
+import { inProcess, temporaryFolder } from './support.ts'
 
 /**
  * test/docs/slow/fuel.test.ts runs docs/explanation/contracts/fuel.md against four replicas. These tests cover errors found before

@@ -1,10 +1,10 @@
 import { Registry } from 'prom-client'
 import { expect, it } from 'vitest'
-import { historyLines } from '../../src/cli/status/history-text.js'
-import { historyGauges } from '../../src/node/api/history-metrics.js'
-import type { ApiModules } from '../../src/node/api/modules.js'
-import type { HistoryStatus } from '../../src/replica/index.js'
-import { historyWarning } from '../../src/replica/sync/history/history-watch.js'
+import { historyLines } from '../../src/cli/status/history-text.ts'
+import { historyGauges } from '../../src/node/api/history-metrics.ts'
+import type { ApiModules } from '../../src/node/api/modules.ts'
+import type { HistoryStatus } from '../../src/replica/index.ts'
+import { historyWarning } from '../../src/replica/sync/history/history-watch.ts'
 
 const [nmi, lab] = [
   { replica: 0, organization: 'nmi' },

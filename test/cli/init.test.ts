@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config/config.js'
-import { DEFAULT_PARAMETERS, parseGenesis } from '../../src/protocol/codec/genesis.js'
-import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { DEFAULT_PARAMETERS, parseGenesis } from '../../src/protocol/codec/genesis.ts'
+import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const CREATED = '2026-07-01T12:00:00Z'

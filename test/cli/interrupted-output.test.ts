@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { writeExport } from '../../src/apps/export/file.js'
-import { writeBackup } from '../../src/apps/operations/backup/folder.js'
-import { restoreGateway } from '../../src/apps/operations/backup/gateway.js'
-import { temporaryFolder } from './support.js'
+import { writeExport } from '../../src/apps/export/file.ts'
+import { writeBackup } from '../../src/apps/operations/backup/folder.ts'
+import { restoreGateway } from '../../src/apps/operations/backup/gateway.ts'
+import { temporaryFolder } from './support.ts'
 
 /** A command that never continues leaves the same files as one that is killed. */
 

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { LedgerAudit } from '../../src/apps/evidence/ledger-audit.js'
-import { toHex } from '../../src/base/bytes.js'
-import { MerkleTree } from '../../src/base/crypto/merkle.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
-import { createSigner } from '../../src/node/keys/signer.js'
-import { genesisBlock } from '../../src/node/storage/genesis-block.js'
+import { LedgerAudit } from '../../src/apps/evidence/ledger-audit.ts'
+import { toHex } from '../../src/base/bytes.ts'
+import { MerkleTree } from '../../src/base/crypto/merkle.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.ts'
+import { createSigner } from '../../src/node/keys/signer.ts'
+import { genesisBlock } from '../../src/node/storage/genesis-block.ts'
 import {
   decodeBlockBody,
   decodeReceipt,
@@ -13,12 +13,12 @@ import {
   encodeReceipt,
   makeValue,
   sealHeader,
-} from '../../src/protocol/codec/block.js'
-import { networkIdOf } from '../../src/protocol/codec/genesis.js'
-import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
-import type { BlockHeader, BlockRecord, Genesis, Receipt } from '../../src/protocol/types/index.js'
-import { InProcessNetwork, testGenesis, testSeed, until } from '../support/in-process.js'
+} from '../../src/protocol/codec/block.ts'
+import { networkIdOf } from '../../src/protocol/codec/genesis.ts'
+import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.ts'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.ts'
+import type { BlockHeader, BlockRecord, Genesis, Receipt } from '../../src/protocol/types/index.ts'
+import { InProcessNetwork, testGenesis, testSeed, until } from '../support/in-process.ts'
 
 interface Block {
   readonly record: BlockRecord

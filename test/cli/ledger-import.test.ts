@@ -1,11 +1,11 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { heightKey, treeKey } from '../../src/ledger/keyspaces.js'
-import { rawDatabase } from '../ledger/support.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
-import { inProcess, lastJson } from './support.js'
+import { heightKey, treeKey } from '../../src/ledger/keyspaces.ts'
+import { rawDatabase } from '../ledger/support.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
+import { inProcess, lastJson } from './support.ts'
 
 let files: RealNode
 let other: RealNode

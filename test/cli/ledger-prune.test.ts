@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { prune } from '../../src/apps/operations/stopped-ledger.js'
-import { readConfig } from '../../src/node/config/config.js'
-import { openConfiguredLedger } from '../../src/node/storage/configured-ledger.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
-import { inProcess, lastJson } from './support.js'
+import { prune } from '../../src/apps/operations/stopped-ledger.ts'
+import { readConfig } from '../../src/node/config/config.ts'
+import { openConfiguredLedger } from '../../src/node/storage/configured-ledger.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
+import { inProcess, lastJson } from './support.ts'
 
 const BLOCKS = 8
 let files: RealNode

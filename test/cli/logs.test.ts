@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, it, vi } from 'vitest'
-import { lineText } from '../../src/cli/commands/logs.js'
-import { inProcess, spawned, temporaryFolder } from './support.js'
+import { lineText } from '../../src/cli/commands/logs.ts'
+import { inProcess, spawned, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const LINES = [
@@ -48,7 +48,7 @@ it('etalon logs --follow prints lines that are appended to the file', async () =
     return true
   })
   vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  const { run } = await import('../../src/cli/program.js')
+  const { run } = await import('../../src/cli/program.ts')
   await run(['logs', at('growing'), '--follow']).catch(() => undefined)
   expect(written).toEqual([`${READABLE}\n`, expect.stringContaining('clock differs')])
 })

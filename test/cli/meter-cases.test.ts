@@ -1,11 +1,11 @@
 import { createECDH } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { runsVersion } from '../../src/apps/operations/index.js'
-import { readerOf } from '../../src/cli/submit/submit-call.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { RealNetwork } from '../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { runsVersion } from '../../src/apps/operations/index.ts'
+import { readerOf } from '../../src/cli/submit/submit-call.ts'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { RealNetwork } from '../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 /** Cases, effective times and lists by status, on a network that switches from pki 2.3.0 to 2.4.0 and back. */
 

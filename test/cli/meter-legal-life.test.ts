@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { readerOf } from '../../src/cli/submit/submit-call.js'
-import { EtalonClient, fleetBatchOf, fleetLeaf, fleetRecordFile, instrumentStateKey } from '../../src/entries/client.js'
-import type { BareRecord } from '../../src/metrology/rules/pki/signed-record.js'
-import { START_MS, stationRecord } from '../contracts/pki-station.js'
-import { testKey } from '../contracts/pki-support.js'
-import { RealNetwork } from '../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { readerOf } from '../../src/cli/submit/submit-call.ts'
+import { EtalonClient, fleetBatchOf, fleetLeaf, fleetRecordFile, instrumentStateKey } from '../../src/entries/client.ts'
+import type { BareRecord } from '../../src/metrology/rules/pki/signed-record.ts'
+import { START_MS, stationRecord } from '../contracts/pki-station.ts'
+import { testKey } from '../contracts/pki-support.ts'
+import { RealNetwork } from '../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 /** Follows three meters through their legal life with the commands, against one replica. */
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { office } from './office.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { office } from './office.ts'
 
 const { file, height, meter } = office({
   contracts: BUILT_IN_CONTRACTS.filter(({ name, version }) => name !== 'pki' || version < '2.4.0'),

@@ -2,8 +2,8 @@ import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { RealNetwork } from '../support/real-network.js'
-import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
+import { RealNetwork } from '../support/real-network.ts'
+import { inProcess, lastJson, spawned, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const up = at('up')

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, vi } from 'vitest'
-import { readerOf } from '../../src/cli/submit/submit-call.js'
-import { instrumentStateKey } from '../../src/entries/client.js'
-import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.js'
-import { RealNetwork } from '../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { readerOf } from '../../src/cli/submit/submit-call.ts'
+import { instrumentStateKey } from '../../src/entries/client.ts'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.ts'
+import { RealNetwork } from '../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 /** One replica for the commands of an authority's register. Its organization `utility` has the role `surveillance`. */
 export function office(options: Parameters<typeof RealNetwork.start>[1] = {}) {

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
-import { EtalonError } from '../../src/base/errors.js'
-import { sayError } from '../../src/cli/output.js'
+import { EtalonError } from '../../src/base/errors.ts'
+import { sayError } from '../../src/cli/output.ts'
 
 it('timestamps in an error are printed as dates', () => {
   const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true)

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { COMMANDS } from '../../src/cli/program.js'
-import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
+import { COMMANDS } from '../../src/cli/program.ts'
+import { inProcess, lastJson, spawned, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 afterEach(() => vi.unstubAllEnvs())

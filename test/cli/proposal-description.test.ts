@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { describeProposal } from '../../src/apps/proposals/describe.js'
-import { phraseText } from '../../src/apps/proposals/phrases.js'
-import { defaultSettings } from '../../src/apps/proposals/settings-changes.js'
-import { voteSentences } from '../../src/cli/status/vote-text.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import { describeProposal } from '../../src/apps/proposals/describe.ts'
+import { phraseText } from '../../src/apps/proposals/phrases.ts'
+import { defaultSettings } from '../../src/apps/proposals/settings-changes.ts'
+import { voteSentences } from '../../src/cli/status/vote-text.ts'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
 
 const replica = (id, addresses = [`/dns/org${id}.example/tcp/4001`]) => ({
   id,

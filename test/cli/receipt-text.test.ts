@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { summarize } from '../../src/apps/common/receipt-summary.js'
-import { receiptText } from '../../src/cli/text/receipt-text.js'
-import type { ProvenReceipt } from '../../src/entries/client.js'
-import type { ReplicaInfo } from '../../src/protocol/types/index.js'
-import { genesisOf } from '../contracts/support.js'
+import { summarize } from '../../src/apps/common/receipt-summary.ts'
+import { receiptText } from '../../src/cli/text/receipt-text.ts'
+import type { ProvenReceipt } from '../../src/entries/client.ts'
+import type { ReplicaInfo } from '../../src/protocol/types/index.ts'
+import { genesisOf } from '../contracts/support.ts'
 
 const replica = (id: number, organization: string): ReplicaInfo => ({
   id,

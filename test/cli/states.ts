@@ -1,6 +1,6 @@
-import type { Row } from '../../src/apps/operations/replica-states.js'
-import { RELEASE } from '../../src/base/release.js'
-import type { NodeStatus } from '../../src/node/api/responses.js'
+import type { Row } from '../../src/apps/operations/replica-states.ts'
+import { RELEASE } from '../../src/base/release.ts'
+import type { NodeStatus } from '../../src/node/api/responses.ts'
 
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
 

@@ -1,9 +1,9 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import type { NodeStatus } from '../../src/node/api/responses.js'
-import { stateOf } from './states.js'
-import { inProcess } from './support.js'
+import type { NodeStatus } from '../../src/node/api/responses.ts'
+import { stateOf } from './states.ts'
+import { inProcess } from './support.ts'
 
 const servers: Server[] = []
 afterEach(() => {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, vi } from 'vitest'
-import { run } from '../../src/cli/program.js'
+import { run } from '../../src/cli/program.ts'
 
 // Contexts of the developer must not affect tests.
 process.env.XDG_CONFIG_HOME = resolve('test/no-contexts')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { toleranceWarnings } from '../../src/apps/operations/tolerance.js'
+import { toleranceWarnings } from '../../src/apps/operations/tolerance.ts'
 
 const viewOf = (n) => Array.from({ length: n }, (_, id) => ({ id, organization: `org${id}` }))
 const remove = (replica) => ({ kind: 'remove', replica })

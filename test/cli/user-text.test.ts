@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { card, columns, wrap } from '../../src/cli/table.js'
-import { fieldsText, valueRows } from '../../src/cli/text/value-text.js'
-import { verdictRows } from '../../src/cli/text/verdict-text.js'
-import { ocmfOf, testKey } from '../contracts/pki-support.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { card, columns, wrap } from '../../src/cli/table.ts'
+import { fieldsText, valueRows } from '../../src/cli/text/value-text.ts'
+import { verdictRows } from '../../src/cli/text/verdict-text.ts'
+import { ocmfOf, testKey } from '../contracts/pki-support.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 const CODES = [

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { V8_FLAGS } from '../../src/cli/v8-flags.js'
+import { V8_FLAGS } from '../../src/cli/v8-flags.ts'
 
 const node = (...args) => execFileSync(process.execPath, args, { encoding: 'utf8' })
 

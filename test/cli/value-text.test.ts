@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fieldsText, valueRows, valueText } from '../../src/cli/text/value-text.js'
+import { fieldsText, valueRows, valueText } from '../../src/cli/text/value-text.ts'
 
 it('a formatted value shows each field on its own line, with nested fields below their parent', () => {
   const value = { counter: 4, range: { min: 1, max: 2 }, keys: [1, 2], changes: [{ kind: 'admit' }], sinceMs: 1.7e12 }

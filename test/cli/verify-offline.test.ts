@@ -1,10 +1,10 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { jwsOf, ocmfOf, testKey } from '../contracts/pki-support.js'
-import { alfenRecord, edl40Sml, householdSml, mennekesXml, pcdfRecord } from '../support/meter-records.js'
-import { newSigner } from '../support/signed-dcc.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { jwsOf, ocmfOf, testKey } from '../contracts/pki-support.ts'
+import { alfenRecord, edl40Sml, householdSml, mennekesXml, pcdfRecord } from '../support/meter-records.ts'
+import { newSigner } from '../support/signed-dcc.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 /** `etalon meter verify --public-key` needs neither a network nor a genesis file. */
 

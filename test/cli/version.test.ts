@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { spawned } from './support.js'
+import { spawned } from './support.ts'
 
 it.each([
   ['--version', '--json'],

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
+import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
 let files: RealNode

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { EtalonClient, type Genesis, LightClient, type LogChain, listLog } from '../../src/entries/client.js'
+import { EtalonClient, type Genesis, LightClient, type LogChain, listLog } from '../../src/entries/client.ts'
 
 /** Arguments that JavaScript programs get wrong, because no compiler checks them. */
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { EtalonError } from '../../src/base/errors.js'
-import { errorOf, type FailedAttempt, mayHaveArrived } from '../../src/client/transport/attempts.js'
-import { dial } from '../../src/client/transport/dial.js'
-import { dialError } from '../../src/client/transport/dial-errors.js'
+import { EtalonError } from '../../src/base/errors.ts'
+import { errorOf, type FailedAttempt, mayHaveArrived } from '../../src/client/transport/attempts.ts'
+import { dial } from '../../src/client/transport/dial.ts'
+import { dialError } from '../../src/client/transport/dial-errors.ts'
 
 const attempt = (code: string, { elsewhere = true } = {}) => {
   const error = EtalonError.reported(code, `detail of ${code}`)

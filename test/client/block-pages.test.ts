@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { machineClock } from '../../src/client/transport/environment.js'
-import { type BlocksOptions, EtalonClient, type ProvenBlockDocument } from '../../src/entries/client.js'
-import { PAGE_LENGTH_MAX } from '../../src/protocol/codec/block-page.js'
-import { BLOCKS, blockAt, GENESIS } from '../support/recorded.js'
-import { recordedAnswer } from '../support/recorded-replica.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { machineClock } from '../../src/client/transport/environment.ts'
+import { type BlocksOptions, EtalonClient, type ProvenBlockDocument } from '../../src/entries/client.ts'
+import { PAGE_LENGTH_MAX } from '../../src/protocol/codec/block-page.ts'
+import { BLOCKS, blockAt, GENESIS } from '../support/recorded.ts'
+import { recordedAnswer } from '../support/recorded-replica.ts'
 
 const TIP = 80
 const ALL = Array.from({ length: TIP }, (_, i) => i + 1)

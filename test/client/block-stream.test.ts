@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { RETRY_MS } from '../../src/client/reads/block-stream.js'
-import { type ClientClock, machineClock } from '../../src/client/transport/environment.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { blockAt, GENESIS } from '../support/recorded.js'
-import { problem, recordedAnswer } from '../support/recorded-replica.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { RETRY_MS } from '../../src/client/reads/block-stream.ts'
+import { type ClientClock, machineClock } from '../../src/client/transport/environment.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { blockAt, GENESIS } from '../support/recorded.ts'
+import { problem, recordedAnswer } from '../support/recorded-replica.ts'
 
 type Replica = (url: string, init: RequestInit) => Response | Promise<Response>
 

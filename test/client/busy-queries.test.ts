@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { EtalonClient } from '../../src/entries/client.js'
-import { testGenesis } from '../support/in-process.js'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 const ANSWER = (): Response => Response.json({ height: 1, value: 7 })
 const busy = (retryAfterMs: number) => (): Response =>

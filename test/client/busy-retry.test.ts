@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { EtalonError } from '../../src/base/errors.js'
-import { backoffMs, busyMs, type RetryLimits, retry, waitToRetry } from '../../src/client/transport/busy-retry.js'
+import { EtalonError } from '../../src/base/errors.ts'
+import { backoffMs, busyMs, type RetryLimits, retry, waitToRetry } from '../../src/client/transport/busy-retry.ts'
 
 /** Repeats an attempt that always asks for the given pauses, on a clock that skips them. Returns the pauses made. */
 async function pausesOf(limits: RetryLimits, ...askedMs: readonly number[]): Promise<readonly number[]> {

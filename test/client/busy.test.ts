@@ -1,8 +1,8 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import { EtalonClient, OutcomeUnknownError } from '../../src/entries/client.js'
-import { testGenesis } from '../support/in-process.js'
+import { EtalonClient, OutcomeUnknownError } from '../../src/entries/client.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 /** A server that tells the time, and answers submissions with these problems, in order. */
 const server = createServer(({ method }, response) => {

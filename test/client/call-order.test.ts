@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type ClientOptions, EtalonClient, type ProvenReceipt, type Submitted } from '../../src/entries/client.js'
-import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN } from '../support/in-process.js'
-import { problem } from '../support/stand-ins.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { type ClientOptions, EtalonClient, type ProvenReceipt, type Submitted } from '../../src/entries/client.ts'
+import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN } from '../support/in-process.ts'
+import { problem } from '../support/stand-ins.ts'
 
 /** The table "Order of calls" in docs/explanation/reads.md. */
 

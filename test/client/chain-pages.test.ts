@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { ChainFilter } from '../../src/client/reads/event-chain.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import type { ChainFilter } from '../../src/client/reads/event-chain.ts'
 import {
   type EtalonClient,
   eventsOfChain,
@@ -9,12 +9,12 @@ import {
   logChain,
   readLogExport,
   type VerifiedReceipt,
-} from '../../src/entries/client.js'
-import type { ChainPage } from '../../src/protocol/codec/chain-page.js'
-import { loadFinalBlock } from '../../src/replica/index.js'
-import { expectProblem } from '../support/http.js'
-import { InProcessNetwork } from '../support/in-process.js'
-import { type Address, clientOf, live, problem } from '../support/stand-ins.js'
+} from '../../src/entries/client.ts'
+import type { ChainPage } from '../../src/protocol/codec/chain-page.ts'
+import { loadFinalBlock } from '../../src/replica/index.ts'
+import { expectProblem } from '../support/http.ts'
+import { InProcessNetwork } from '../support/in-process.ts'
+import { type Address, clientOf, live, problem } from '../support/stand-ins.ts'
 
 const CHAIN = { by: 'subject', name: 'scale-1' } as const
 const COUNT = 130

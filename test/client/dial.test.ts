@@ -8,9 +8,9 @@ import { join } from 'node:path'
 import tls from 'node:tls'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocketServer } from 'ws'
-import { dial, dialSocket } from '../../src/client/transport/dial.js'
-import { dialError } from '../../src/client/transport/dial-errors.js'
-import { writeCertificate } from '../support/tls-files.js'
+import { dial, dialSocket } from '../../src/client/transport/dial.ts'
+import { dialError } from '../../src/client/transport/dial-errors.ts'
+import { writeCertificate } from '../support/tls-files.ts'
 
 async function listening(server): Promise<number> {
   const sockets = []

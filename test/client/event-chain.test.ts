@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type EtalonClient, eventsOfChain, measuringLog } from '../../src/entries/client.js'
+import { type EtalonClient, eventsOfChain, measuringLog } from '../../src/entries/client.ts'
 
 /**
  * docs/explanation/contracts/measuring.md, "Systems and their event log": a reader that goes backwards detects missing

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { inTurn } from '../../src/client/transport/failover.js'
-import { EtalonClient, parseGenesis } from '../../src/entries/client.js'
+import { inTurn } from '../../src/client/transport/failover.ts'
+import { EtalonClient, parseGenesis } from '../../src/entries/client.ts'
 
 const up = (name: string) => async () => name
 const down = (name: string) => () => Promise.reject(new Error(name))

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { identity } from '../../src/contracts/identity/contract.js'
-import { type EtalonClient, readStateFile, type VerifiedReceipt } from '../../src/entries/client.js'
-import { inProcess, temporaryFolder } from '../cli/support.js'
-import { InProcessNetwork, PATIENT, until } from '../support/in-process.js'
-import * as stand from '../support/stand-ins.js'
-import { type Address, down, lagging, liar, memberArgs, mute, problem, type Recording } from '../support/stand-ins.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { identity } from '../../src/contracts/identity/contract.ts'
+import { type EtalonClient, readStateFile, type VerifiedReceipt } from '../../src/entries/client.ts'
+import { inProcess, temporaryFolder } from '../cli/support.ts'
+import { InProcessNetwork, PATIENT, until } from '../support/in-process.ts'
+import * as stand from '../support/stand-ins.ts'
+import { type Address, down, lagging, liar, memberArgs, mute, problem, type Recording } from '../support/stand-ins.ts'
 
 /** Reads with `fresh: true` within one view. quorum-views.test.ts changes the view. */
 

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest'
-import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
-import { leafHash } from '../../src/base/crypto/index.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { ed25519Signer } from '../../src/client/keys.js'
-import { LightClient } from '../../src/client/light-client.js'
-import { readStateAnswer } from '../../src/client/reads/state-answer.js'
-import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.js'
-import { networkIdOf } from '../../src/protocol/codec/genesis.js'
-import { formatProvenReceipt, type ProvenReceipt } from '../../src/protocol/codec/proven-receipt.js'
-import { statementBytes } from '../../src/protocol/codec/statements.js'
-import { finalityDocument } from '../../src/protocol/codec/view-links.js'
+import { toBase64, toHex, utf8 } from '../../src/base/bytes.ts'
+import { leafHash } from '../../src/base/crypto/index.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { ed25519Signer } from '../../src/client/keys.ts'
+import { LightClient } from '../../src/client/light-client.ts'
+import { readStateAnswer } from '../../src/client/reads/state-answer.ts'
+import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.ts'
+import { networkIdOf } from '../../src/protocol/codec/genesis.ts'
+import { formatProvenReceipt, type ProvenReceipt } from '../../src/protocol/codec/proven-receipt.ts'
+import { statementBytes } from '../../src/protocol/codec/statements.ts'
+import { finalityDocument } from '../../src/protocol/codec/view-links.ts'
 import type {
   BlockHeader,
   Finality,
   FinalityCertificate,
   Receipt,
   SealedHeader,
-} from '../../src/protocol/types/index.js'
-import { LIMITS } from '../../src/protocol/types/index.js'
-import { GENESIS } from '../protocol/codec/samples.js'
+} from '../../src/protocol/types/index.ts'
+import { LIMITS } from '../../src/protocol/types/index.ts'
+import { GENESIS } from '../protocol/codec/samples.ts'
 
 const { sha256 } = nativeSuite
 const SIGNERS = [0, 1, 2, 3].map((id) => ed25519Signer(sha256(utf8(`replica ${id}`))))

@@ -1,8 +1,8 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { machineClock } from '../../src/client/transport/environment.js'
-import { NetworkClock } from '../../src/client/transport/network-clock.js'
+import { machineClock } from '../../src/client/transport/environment.ts'
+import { NetworkClock } from '../../src/client/transport/network-clock.ts'
 
 const BEHIND_MS = 60_000
 let server: Server

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { newestOf } from '../../src/client/reads/quorum-read.js'
-import { judgeAnchored, LightClient, readLogExport, readStateFile } from '../../src/entries/client.js'
-import { GENESIS, recorded } from '../support/recorded.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { newestOf } from '../../src/client/reads/quorum-read.ts'
+import { judgeAnchored, LightClient, readLogExport, readStateFile } from '../../src/entries/client.ts'
+import { GENESIS, recorded } from '../support/recorded.ts'
 
 /** A state that is proven but old hides later events, such as a revocation. */
 

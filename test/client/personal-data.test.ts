@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { base32 } from '@scure/base'
 import { describe, expect, it } from 'vitest'
-import { personalDataIn } from '../../src/metrology/formats/personal-data.js'
-import { mayNameUser } from '../../src/metrology/formats/user.js'
-import { mayBeEdl40 } from '../../src/metrology/formats/user-fields.js'
-import { testKey } from '../contracts/pki-support.js'
-import * as samples from '../support/meter-records.js'
+import { personalDataIn } from '../../src/metrology/formats/personal-data.ts'
+import { mayNameUser } from '../../src/metrology/formats/user.ts'
+import { mayBeEdl40 } from '../../src/metrology/formats/user-fields.ts'
+import { testKey } from '../contracts/pki-support.ts'
+import * as samples from '../support/meter-records.ts'
 
 const [weak, strong] = [testKey('secp192r1', 801), testKey('p256', 802)]
 const ocmf = (payload: string): string => `OCMF|${payload}|{"SD":"00"}`

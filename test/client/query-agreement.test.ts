@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type ClientOptions, EtalonClient } from '../../src/entries/client.js'
-import { testGenesis } from '../support/in-process.js'
+import { type ClientOptions, EtalonClient } from '../../src/entries/client.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 /** Stand-ins for replicas, and a clock that moves to the next timer whenever nothing else is left to do. */
 

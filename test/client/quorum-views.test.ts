@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { EtalonClient } from '../../src/entries/client.js'
-import { viewLinks } from '../../src/replica/index.js'
-import { InProcessNetwork, PATIENT, testReplica, testSigner, until } from '../support/in-process.js'
-import { testRecovery } from '../support/recovery.js'
-import * as stand from '../support/stand-ins.js'
-import { type Address, down, lagging, liar, type Recording } from '../support/stand-ins.js'
+import type { EtalonClient } from '../../src/entries/client.ts'
+import { viewLinks } from '../../src/replica/index.ts'
+import { InProcessNetwork, PATIENT, testReplica, testSigner, until } from '../support/in-process.ts'
+import { testRecovery } from '../support/recovery.ts'
+import * as stand from '../support/stand-ins.ts'
+import { type Address, down, lagging, liar, type Recording } from '../support/stand-ins.ts'
 
 /** Whose answers a quorum read needs when the voters change. Each group of tests continues the network's history. */
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, responseText } from '../../src/client/transport/response-text.js'
+import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, responseText } from '../../src/client/transport/response-text.ts'
 
 it('the client reads a response up to its limit, even if a chunk ends within a character', async () => {
   const split = () => new Response(ReadableStream.from([...Buffer.from('5 m³')].map((byte) => Uint8Array.of(byte))))

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { CHANNEL_ANSWER_MS_MAX } from '../../src/client/transport/channel.js'
-import { EtalonClient, type WebSocketLike } from '../../src/entries/client.js'
-import { testGenesis } from '../support/in-process.js'
+import { CHANNEL_ANSWER_MS_MAX } from '../../src/client/transport/channel.ts'
+import { EtalonClient, type WebSocketLike } from '../../src/entries/client.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 const TIMEOUT_MS = 1_000
 const genesis = testGenesis(4)

@@ -1,5 +1,5 @@
 import { expectTypeOf, it } from 'vitest'
-import type { EtalonClient, MethodArgs, MethodResult, QueryArgs } from '../../src/entries/client.js'
+import type { EtalonClient, MethodArgs, MethodResult, QueryArgs } from '../../src/entries/client.ts'
 
 /** The compiler checks these tests (`npm run check`): types of calls follow from the schemas of the contracts. */
 

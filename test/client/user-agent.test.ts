@@ -2,9 +2,9 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { RELEASE } from '../../src/base/release.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { testGenesis } from '../support/in-process.js'
+import { RELEASE } from '../../src/base/release.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 it("a channel's upgrade has a User-Agent", async () => {
   const agents: unknown[] = []

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { networkIdOf } from '../../src/protocol/codec/genesis.js'
-import { decodeTransaction, isRefused } from '../../src/protocol/codec/transaction.js'
-import { testGenesis, testSigner } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { networkIdOf } from '../../src/protocol/codec/genesis.ts'
+import { decodeTransaction, isRefused } from '../../src/protocol/codec/transaction.ts'
+import { testGenesis, testSigner } from '../support/in-process.ts'
 
 /** Validity of a call without an explicit one, ms. */
 async function validForMs(dedupWindowMs: number): Promise<number> {

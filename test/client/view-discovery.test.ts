@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { LightClient } from '../../src/client/light-client.js'
-import { ViewDiscovery } from '../../src/client/views/view-discovery.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
-import { GENESIS, LINKS } from '../support/recorded.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { LightClient } from '../../src/client/light-client.ts'
+import { ViewDiscovery } from '../../src/client/views/view-discovery.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
+import { GENESIS, LINKS } from '../support/recorded.ts'
 
 /** How long a client waits for its addresses to name their views. All times are virtual. */
 

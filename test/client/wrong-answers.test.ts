@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient, OutcomeUnknownError } from '../../src/entries/client.js'
-import { BLOCKS, blockAt, GENESIS, LINKS, recorded } from '../support/recorded.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { EtalonClient, OutcomeUnknownError } from '../../src/entries/client.ts'
+import { BLOCKS, blockAt, GENESIS, LINKS, recorded } from '../support/recorded.ts'
 
 /** Replicas return genuine responses that belong to a different request. */
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { digestOf, headerOf } from './cluster.js'
-import { all, finality, kinds, OneReplica, placeOf, sent } from './specification/one-replica.js'
+import { digestOf, headerOf } from './cluster.ts'
+import { all, finality, kinds, OneReplica, placeOf, sent } from './specification/one-replica.ts'
 
 /** From prepared to final: tests of replica 2 of four. The test plays its peers. Replica 1 leads regency 1. */
 

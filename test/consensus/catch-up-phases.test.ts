@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { CatchUp } from '../../src/consensus/state/catch-up.js'
+import { CatchUp } from '../../src/consensus/state/catch-up.ts'
 
 type Step = readonly [transition: 'beginReport' | 'endReport' | 'trail', atMs: number]
 

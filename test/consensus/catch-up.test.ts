@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { digestOf } from './cluster.js'
-import { all, finality, OneReplica } from './specification/one-replica.js'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { digestOf } from './cluster.ts'
+import { all, finality, OneReplica } from './specification/one-replica.ts'
 
 /** When a replica requests blocks. test/replica/block-download.test.ts covers how many, and from whom. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { CoreOptions, Effect } from '../../src/consensus/index.js'
-import { digestOf, headerOf } from './cluster.js'
-import { all, lock, OneReplica, sent } from './specification/one-replica.js'
+import type { CoreOptions, Effect } from '../../src/consensus/index.ts'
+import { digestOf, headerOf } from './cluster.ts'
+import { all, lock, OneReplica, sent } from './specification/one-replica.ts'
 
 /**
  * D3: a replica accepted one header for a value and computes another one after its next start. Replica 2 of four.

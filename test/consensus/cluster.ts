@@ -1,6 +1,6 @@
-import { toHex } from '../../src/base/bytes.js'
-import { nobleSuite } from '../../src/base/crypto/index.js'
-import { Random } from '../../src/base/random.js'
+import { toHex } from '../../src/base/bytes.ts'
+import { nobleSuite } from '../../src/base/crypto/index.ts'
+import { Random } from '../../src/base/random.ts'
 import {
   type CoreOptions,
   DEFAULT_TIMINGS,
@@ -10,9 +10,9 @@ import {
   ReplicaCore,
   type Restored,
   type WalRecord,
-} from '../../src/consensus/index.js'
-import { continues, NO_PLACE } from '../../src/protocol/chain/index.js'
-import { decodeValue, makeValue } from '../../src/protocol/codec/block.js'
+} from '../../src/consensus/index.ts'
+import { continues, NO_PLACE } from '../../src/protocol/chain/index.ts'
+import { decodeValue, makeValue } from '../../src/protocol/codec/block.ts'
 import type {
   Accept,
   Batch,
@@ -28,9 +28,9 @@ import type {
   StopData,
   Value,
   View,
-} from '../../src/protocol/types/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { NewestVotes } from '../../src/replica/ordering/newest-votes.js'
+} from '../../src/protocol/types/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { NewestVotes } from '../../src/replica/ordering/newest-votes.ts'
 
 const { sha256 } = nobleSuite
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { testBatch } from './cluster.js'
-import { OneReplica, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { testBatch } from './cluster.ts'
+import { OneReplica, sent } from './specification/one-replica.ts'
 
 /** Replica 1 leads regency 1. Voters price each of these batches at 1. */
 

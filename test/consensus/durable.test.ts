@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { headerOf, testBatch } from './cluster.js'
-import { all, OneReplica, placeOf, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { headerOf, testBatch } from './cluster.ts'
+import { all, OneReplica, placeOf, sent } from './specification/one-replica.ts'
 
 /** What a replica stores, and what it may send after the next start. Replica 2 of four. Replica 1 leads regency 1. */
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { stopDataProblem } from '../../src/consensus/regency-choice.js'
-import { lock, OneReplica, sent, stopDataOf } from './specification/one-replica.js'
+import { stopDataProblem } from '../../src/consensus/regency-choice.ts'
+import { lock, OneReplica, sent, stopDataOf } from './specification/one-replica.ts'
 
 /**
  * WRITEs of a regency that a replica has not entered yet. If they made a lock, the STOPDATA of a lower regency would

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { UNWRITTEN_MAX } from '../../src/consensus/execution.js'
-import { Cluster } from './cluster.js'
-import { OneReplica } from './specification/one-replica.js'
+import { UNWRITTEN_MAX } from '../../src/consensus/execution.ts'
+import { Cluster } from './cluster.ts'
+import { OneReplica } from './specification/one-replica.ts'
 
 const where = (cluster: Cluster): string => cluster.nodes.map((node) => JSON.stringify(node.core.status())).join('\n')
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { all, OneReplica, sent } from './specification/one-replica.js'
+import { all, OneReplica, sent } from './specification/one-replica.ts'
 
 /** Schedules in which a replica could contradict a WRITE that it has forgotten. Replica 2, with a window of 4. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { digestOf, headerOf } from './cluster.js'
-import { all, finality, OneReplica, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { digestOf, headerOf } from './cluster.ts'
+import { all, finality, OneReplica, sent } from './specification/one-replica.ts'
 
 /** N8: replicas compute different headers for one value. Replica 2 of four. Replica 1 leads regency 1. */
 

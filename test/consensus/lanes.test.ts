@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS, type Effect } from '../../src/consensus/index.js'
-import type { LanePlace } from '../../src/protocol/types/index.js'
-import { Cluster, digestOf, testBatch } from './cluster.js'
-import { all, OneReplica, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS, type Effect } from '../../src/consensus/index.ts'
+import type { LanePlace } from '../../src/protocol/types/index.ts'
+import { Cluster, digestOf, testBatch } from './cluster.ts'
+import { all, OneReplica, sent } from './specification/one-replica.ts'
 
 /** Lanes without gaps, and the duties of a leader. Replica 1 leads regency 1. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { testBatch } from './cluster.js'
-import { all, OneReplica, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { testBatch } from './cluster.ts'
+import { all, OneReplica, sent } from './specification/one-replica.ts'
 
 const { finishMs, statusMs, tickMs } = DEFAULT_TIMINGS
 const INTACT = { links: { broken: [] } }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { WalRecord } from '../../src/consensus/index.js'
-import { Cluster } from './cluster.js'
-import { all, OneReplica, sent } from './specification/one-replica.js'
+import type { WalRecord } from '../../src/consensus/index.ts'
+import { Cluster } from './cluster.ts'
+import { all, OneReplica, sent } from './specification/one-replica.ts'
 
 /** T2: a replica with a lost disk. Replica 2 of four, window 4. */
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Cluster } from './cluster.js'
+import { Cluster } from './cluster.ts'
 
 const everywhere = (cluster: Cluster, digests: readonly string[], ids: readonly number[]) => () =>
   ids.every((id) => digests.every((digest) => cluster.isFinal(id, digest)))

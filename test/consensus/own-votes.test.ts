@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { CoreOptions, Effect } from '../../src/consensus/index.js'
-import type { Accept, ReplicaId, StopData } from '../../src/protocol/types/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { Cluster, digestOf, signedBy } from './cluster.js'
-import { all, finality, OneReplica, placeOf, sent, stopDataOf } from './specification/one-replica.js'
+import type { CoreOptions, Effect } from '../../src/consensus/index.ts'
+import type { Accept, ReplicaId, StopData } from '../../src/protocol/types/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { Cluster, digestOf, signedBy } from './cluster.ts'
+import { all, finality, OneReplica, placeOf, sent, stopDataOf } from './specification/one-replica.ts'
 
 /** T1 and T5: messages that this replica signed and its log lacks. Replica 2 of four, window 4, quorum 3. */
 

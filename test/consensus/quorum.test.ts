@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { quorumOf } from '../../src/consensus/index.js'
-import { leaderOf } from '../../src/consensus/quorum.js'
-import { testView } from './cluster.js'
+import { quorumOf } from '../../src/consensus/index.ts'
+import { leaderOf } from '../../src/consensus/quorum.ts'
+import { testView } from './cluster.ts'
 
 describe('for 1 to 100 replicas, quorums', () => {
   const all = Array.from({ length: 100 }, (_, i) => quorumOf(i + 1))

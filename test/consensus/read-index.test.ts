@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { OneReplica } from './specification/one-replica.js'
+import { OneReplica } from './specification/one-replica.ts'
 
 /** Replica 2 of four. Replica 1 leads regency 1. */
 

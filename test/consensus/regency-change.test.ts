@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS, type Effect } from '../../src/consensus/index.js'
-import type { Message, Signed } from '../../src/protocol/types/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { signedBy, testBatch } from './cluster.js'
-import { all, OneReplica, placeOf, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS, type Effect } from '../../src/consensus/index.ts'
+import type { Message, Signed } from '../../src/protocol/types/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { signedBy, testBatch } from './cluster.ts'
+import { all, OneReplica, placeOf, sent } from './specification/one-replica.ts'
 
 /**
  * Requests for another leader, installation and evidence. Replica 2 of four. The test plays its peers. Replica 1 leads

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { chooseForRegency, isProven, neededProofs, stopDataProblem } from '../../src/consensus/regency-choice.js'
-import { certificateProblem } from '../../src/protocol/chain/certificates.js'
-import type { Certificate, StopData } from '../../src/protocol/types/index.js'
-import { digestOf, testView } from './cluster.js'
-import { baseAt, finality, lock, prepared, proofsOf, stopDataOf } from './specification/one-replica.js'
+import { chooseForRegency, isProven, neededProofs, stopDataProblem } from '../../src/consensus/regency-choice.ts'
+import { certificateProblem } from '../../src/protocol/chain/certificates.ts'
+import type { Certificate, StopData } from '../../src/protocol/types/index.ts'
+import { digestOf, testView } from './cluster.ts'
+import { baseAt, finality, lock, prepared, proofsOf, stopDataOf } from './specification/one-replica.ts'
 
 const REGENCY = 5
 const rules = { window: 4, firstHeight: 1 }

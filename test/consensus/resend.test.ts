@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import type { MessageKind } from '../../src/protocol/types/index.js'
-import { Cluster } from './cluster.js'
-import { all, OneReplica, sent } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import type { MessageKind } from '../../src/protocol/types/index.ts'
+import { Cluster } from './cluster.ts'
+import { all, OneReplica, sent } from './specification/one-replica.ts'
 
 /** L6: lost messages are sent again, and votes for final heights are answered with the certificate. */
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { all, OneReplica } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { all, OneReplica } from './specification/one-replica.ts'
 
 const { statusMs } = DEFAULT_TIMINGS
 

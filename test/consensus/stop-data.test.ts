@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Lock, StopData } from '../../src/protocol/types/index.js'
-import { digestOf, headerOf, testBatch } from './cluster.js'
+import type { Lock, StopData } from '../../src/protocol/types/index.ts'
+import { digestOf, headerOf, testBatch } from './cluster.ts'
 import {
   all,
   baseAt,
@@ -12,7 +12,7 @@ import {
   proofsOf,
   sent,
   stopDataOf,
-} from './specification/one-replica.js'
+} from './specification/one-replica.ts'
 
 /** STOPDATA and SYNC. Replica 2 of four leads regency 2. Replica 3 leads regency 3. */
 

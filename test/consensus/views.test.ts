@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { CoreOptions, Effect } from '../../src/consensus/index.js'
-import { stopDataProblem } from '../../src/consensus/regency-choice.js'
-import type { Base } from '../../src/protocol/types/index.js'
-import { digestOf } from './cluster.js'
-import { all, baseAt, finality, OneReplica, sent, stopDataOf } from './specification/one-replica.js'
+import type { CoreOptions, Effect } from '../../src/consensus/index.ts'
+import { stopDataProblem } from '../../src/consensus/regency-choice.ts'
+import type { Base } from '../../src/protocol/types/index.ts'
+import { digestOf } from './cluster.ts'
+import { all, baseAt, finality, OneReplica, sent, stopDataOf } from './specification/one-replica.ts'
 
 /** A view that begins above the heights of other views, and one that ends. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { VoteTable } from '../../src/consensus/votes.js'
-import type { Write } from '../../src/protocol/types/index.js'
-import { signedBy } from './cluster.js'
+import { VoteTable } from '../../src/consensus/votes.ts'
+import type { Write } from '../../src/protocol/types/index.ts'
+import { signedBy } from './cluster.ts'
 
 const digest = 'ab'.repeat(32)
 const write = (sender: number, regency: number) =>

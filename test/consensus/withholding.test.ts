@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { digestOf } from './cluster.js'
-import { all, finality, OneReplica } from './specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { digestOf } from './cluster.ts'
+import { all, finality, OneReplica } from './specification/one-replica.ts'
 
 const { statusMs, tickMs } = DEFAULT_TIMINGS
 const LEADER = 1

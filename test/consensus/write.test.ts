@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Batch } from '../../src/protocol/types/index.js'
-import { Cluster, headerOf, testBatch } from './cluster.js'
-import { all, kinds, lock, OneReplica, placeOf, prepared, sent, stopDataOf } from './specification/one-replica.js'
+import type { Batch } from '../../src/protocol/types/index.ts'
+import { Cluster, headerOf, testBatch } from './cluster.ts'
+import { all, kinds, lock, OneReplica, placeOf, prepared, sent, stopDataOf } from './specification/one-replica.ts'
 
 /**
  * The proposals for which a replica sends WRITE. Replica 2 of four. The test plays its peers. Replica 1 leads regency

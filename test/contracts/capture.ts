@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Authentication, Genesis } from '../../src/protocol/types/index.js'
+import type { Authentication, Genesis } from '../../src/protocol/types/index.ts'
 
 /** The recorder of histories sets ETALON_CAPTURE to a folder. Tests then write the inputs of their chains into it. */
 

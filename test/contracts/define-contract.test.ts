@@ -1,5 +1,5 @@
 import { describe, expect, expectTypeOf, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
 import {
   type Cell,
   type Contract,
@@ -15,8 +15,8 @@ import {
   type Query,
   TestNetwork,
   Type,
-} from '../../src/contracts/index.js'
-import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.js'
+} from '../../src/contracts/index.ts'
+import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.ts'
 
 describe('defineContract', () => {
   const shop = defineContract({

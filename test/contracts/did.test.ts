@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { type PublicKey, parsePublicKey } from '../../src/metrology/formats/frozen/public-key.js'
-import { Chain, didOf, ed25519Key, genesisOf, VIEW } from './support.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { type PublicKey, parsePublicKey } from '../../src/metrology/formats/frozen/public-key.ts'
+import { Chain, didOf, ed25519Key, genesisOf, VIEW } from './support.ts'
 
 /** DIDs of organizations and members: W3C DID Core 1.0 (5 documents, 7.1 resolution), Multikey of W3C Controlled Identifiers 1.0. */
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { defineContract, TestNetwork } from '../../src/contracts/index.js'
+import { defineContract, TestNetwork } from '../../src/contracts/index.ts'
 
 /** Classifies every global of Node: either it reads nothing from the machine, or the determinism check stops its use. */
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { toHex, utf8 } from '../../src/base/bytes.js'
-import { ed25519Signer, p256Signer } from '../../src/client/keys.js'
-import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.js'
-import { Chain, ed25519Key, genesisOf, VIEW } from './support.js'
+import { toHex, utf8 } from '../../src/base/bytes.ts'
+import { ed25519Signer, p256Signer } from '../../src/client/keys.ts'
+import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.ts'
+import { Chain, ed25519Key, genesisOf, VIEW } from './support.ts'
 
 const start = (governance = '2.3.0') =>
   new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: { ...foundingVersions(), governance } }))

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { OBSERVERS_MAX } from '../../src/contracts/governance/v2-5/observers.js'
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { observerId } from '../../src/protocol/types/observer.js'
-import { Chain, genesisOf, VIEW } from './support.js'
+import { OBSERVERS_MAX } from '../../src/contracts/governance/v2-5/observers.ts'
+import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { observerId } from '../../src/protocol/types/observer.ts'
+import { Chain, genesisOf, VIEW } from './support.ts'
 
 const start = (governance = '2.5.0') =>
   new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: { governance } }))

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { Chain, genesisOf, VIEW } from './support.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { Chain, genesisOf, VIEW } from './support.ts'
 
 const start = (governance = '2.5.0') =>
   new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: { governance } }))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from '../../src/contracts/index.js'
-import { Chain, genesisOf, VIEW } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from '../../src/contracts/index.ts'
+import { Chain, genesisOf, VIEW } from './support.ts'
 
 /** Votes that move or cancel an approved switch. The window of the test network is 8. */
 

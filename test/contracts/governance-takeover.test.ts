@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { toHex, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { ed25519Signer, p256Signer } from '../../src/client/keys.js'
-import { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from '../../src/contracts/index.js'
-import { REPLICA_CLIENT } from '../../src/protocol/types/index.js'
-import { Chain, ed25519Key, genesisOf, VIEW } from './support.js'
+import { toHex, utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { ed25519Signer, p256Signer } from '../../src/client/keys.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from '../../src/contracts/index.ts'
+import { REPLICA_CLIENT } from '../../src/protocol/types/index.ts'
+import { Chain, ed25519Key, genesisOf, VIEW } from './support.ts'
 
 /** Votes give `grid` a new admin. Four organizations operate replicas, so three decide, and one may lie. */
 

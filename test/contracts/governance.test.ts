@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { announcementArguments, Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from './support.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { announcementArguments, Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from './support.ts'
 
 /** Changes of the view by votes (consensus.md, rule V1). The window of the test network is 8. */
 

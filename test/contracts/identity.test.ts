@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
-import type { Genesis, GenesisOrganization } from '../../src/protocol/types/index.js'
-import { Chain, genesisOf, p256Key } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.ts'
+import type { Genesis, GenesisOrganization } from '../../src/protocol/types/index.ts'
+import { Chain, genesisOf, p256Key } from './support.ts'
 
 const ED25519 = 'd75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a'
 

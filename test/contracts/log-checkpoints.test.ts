@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, codeHashOf, defineLog } from '../../src/contracts/index.js'
-import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.js'
-import { testReplica } from '../support/in-process.js'
-import { Chain, genesisOf } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf, defineLog } from '../../src/contracts/index.ts'
+import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.ts'
+import { testReplica } from '../support/in-process.ts'
+import { Chain, genesisOf } from './support.ts'
 
 const orders = defineLog({ name: 'orders', roles: ['utility'], checkpointEvery: 10 })
 const VOTERS = ['inmetro', 'ptb', 'body', 'maker']

@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
-import { DCC_REPLACED_MAX } from '../../src/contracts/logbook/methods/dcc.js'
-import { type Chain, hashOf, type Result } from './support.js'
+import { DCC_REPLACED_MAX } from '../../src/contracts/logbook/methods/dcc.ts'
+import { type Chain, hashOf, type Result } from './support.ts'
 
 /** Produces every refusal of the contract logbook for refusals.test.ts. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { logbookKeys } from '../../src/contracts/index.js'
-import { recorded, registered, revoked } from './logbook-cases.js'
-import { Chain, hashOf } from './support.js'
+import { logbookKeys } from '../../src/contracts/index.ts'
+import { recorded, registered, revoked } from './logbook-cases.ts'
+import { Chain, hashOf } from './support.ts'
 
 const append = (chain: Chain, args: object) =>
   chain.send('logbook.append', {

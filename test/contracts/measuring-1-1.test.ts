@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { uploadCalls } from '../../src/contracts/code/store.js'
-import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
-import { foundingVersions, runAlgorithm, TestNetwork } from '../../src/contracts/index.js'
-import { rawDataStatement } from '../../src/entries/client.js'
-import { answering, Bench, BRAKE, EMPTY, fileOf, KEY, LOAD, NET } from './measuring-bench.js'
-import { MEASURING_CASES } from './measuring-cases.js'
-import { testKey } from './pki-support.js'
-import { genesisOf, hashOf } from './support.js'
+import { uploadCalls } from '../../src/contracts/code/store.ts'
+import { encodeCanonical } from '../../src/contracts/engine/canonical.ts'
+import { foundingVersions, runAlgorithm, TestNetwork } from '../../src/contracts/index.ts'
+import { rawDataStatement } from '../../src/entries/client.ts'
+import { answering, Bench, BRAKE, EMPTY, fileOf, KEY, LOAD, NET } from './measuring-bench.ts'
+import { MEASURING_CASES } from './measuring-cases.ts'
+import { testKey } from './pki-support.ts'
+import { genesisOf, hashOf } from './support.ts'
 
 /** Version 1.1.0: algorithms as code, and raw data that an instrument signs. */
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { Random } from '../../src/base/random.js'
-import { parametersHash } from '../../src/contracts/engine/settings.js'
-import { resultWith, wasiProgram } from '../support/wasi-program.js'
-import { DeviceBench, GAIN, OFFSET } from './measuring-devices.js'
-import { RESULT, sha256, VECTOR, voter } from './measuring-programs.js'
-import type { Result } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { Random } from '../../src/base/random.ts'
+import { parametersHash } from '../../src/contracts/engine/settings.ts'
+import { resultWith, wasiProgram } from '../support/wasi-program.ts'
+import { DeviceBench, GAIN, OFFSET } from './measuring-devices.ts'
+import { RESULT, sha256, VECTOR, voter } from './measuring-programs.ts'
+import type { Result } from './support.ts'
 
 /** Version 1.3.0: counters in any order, independent attesters, pending files and device parameters. */
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.js'
-import { BRAKE } from './measuring-bench.js'
-import { DeviceBench, GAIN, OFFSET } from './measuring-devices.js'
-import { testKey } from './pki-support.js'
-import type { Result } from './support.js'
+import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.ts'
+import { BRAKE } from './measuring-bench.ts'
+import { DeviceBench, GAIN, OFFSET } from './measuring-devices.ts'
+import { testKey } from './pki-support.ts'
+import type { Result } from './support.ts'
 
 /** Version 1.4.0: calibrations that apply from a counter, limits on operators, and findings on the instrument. */
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { answering, BRAKE, EMPTY, LOAD } from './measuring-bench.js'
-import { DeviceBench, GAIN, OFFSET } from './measuring-devices.js'
-import type { Result } from './support.js'
+import { answering, BRAKE, EMPTY, LOAD } from './measuring-bench.ts'
+import { DeviceBench, GAIN, OFFSET } from './measuring-devices.ts'
+import type { Result } from './support.ts'
 
 /** Version 1.5.0: no result ignores a stored value unless its version retires it, and a change names its counter. */
 

@@ -1,6 +1,6 @@
-import { Bench, BRAKE, LOAD, NET } from './measuring-bench.js'
-import { BRAKE_PARAMETERS, CAR, Measuring, SPEED_PARAMETERS } from './measuring-support.js'
-import { type Chain, hashOf, type Result } from './support.js'
+import { Bench, BRAKE, LOAD, NET } from './measuring-bench.ts'
+import { BRAKE_PARAMETERS, CAR, Measuring, SPEED_PARAMETERS } from './measuring-support.ts'
+import { type Chain, hashOf, type Result } from './support.ts'
 
 /** Produces every refusal of the contract measuring for refusals.test.ts. */
 

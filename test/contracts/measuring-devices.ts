@@ -1,10 +1,10 @@
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { parametersHash } from '../../src/contracts/engine/settings.js'
-import { BUILT_IN_CONTRACTS, codeHashOf } from '../../src/contracts/index.js'
-import { wasiProgram } from '../support/wasi-program.js'
-import { BRAKE, fileOf, LOAD } from './measuring-bench.js'
-import { ProgramBench, RESULT, sha256, VECTOR } from './measuring-programs.js'
-import type { Result } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { parametersHash } from '../../src/contracts/engine/settings.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf } from '../../src/contracts/index.ts'
+import { wasiProgram } from '../support/wasi-program.ts'
+import { BRAKE, fileOf, LOAD } from './measuring-bench.ts'
+import { ProgramBench, RESULT, sha256, VECTOR } from './measuring-programs.ts'
+import type { Result } from './support.ts'
 
 /** Calls of `measuring` 1.3.0 and later. */
 

@@ -1,12 +1,12 @@
-import type { Answer } from '../../src/contracts/index.js'
-import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.js'
+import type { Answer } from '../../src/contracts/index.ts'
+import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.ts'
 import type {
   BrakeInputs,
   BrakeParameters,
   EnergyParameters,
   SpeedParameters,
-} from '../../src/sealed/contracts/measuring/schemas.js'
-import type { Chain, Result } from './support.js'
+} from '../../src/sealed/contracts/measuring/schemas.ts'
+import type { Chain, Result } from './support.ts'
 
 export const BRAKE_PARAMETERS: BrakeParameters = {
   heavyAboveKilogram: 3_500,

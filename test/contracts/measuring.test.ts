@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { plantOtherCode } from './measuring-cases.js'
-import { CAR, codeHash, Measuring } from './measuring-support.js'
-import { Chain } from './support.js'
+import { plantOtherCode } from './measuring-cases.ts'
+import { CAR, codeHash, Measuring } from './measuring-support.ts'
+import { Chain } from './support.ts'
 
 interface Finding {
   readonly values: readonly { readonly name: string; readonly value: string }[]

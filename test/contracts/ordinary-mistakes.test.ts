@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonError } from '../../src/base/errors.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { EtalonError } from '../../src/base/errors.ts'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
@@ -16,8 +16,8 @@ import {
   Type,
   table,
   type Warning,
-} from '../../src/contracts/index.js'
-import { genesisOf } from './support.js'
+} from '../../src/contracts/index.ts'
+import { genesisOf } from './support.ts'
 
 /** Common mistakes by contract authors, and how the runtime contains them. */
 

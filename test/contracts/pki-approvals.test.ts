@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { PkiQueries } from '../../src/contracts/generated/calls.js'
-import { canonicalBytes } from '../../src/contracts/index.js'
-import { SCANNED_INSTRUMENTS_MAX } from '../../src/contracts/pki/v2-3/approvals.js'
-import { RecallChain } from './pki-recall-chain.js'
-import { testKey } from './pki-support.js'
-import type { Result } from './support.js'
+import type { PkiQueries } from '../../src/contracts/generated/calls.ts'
+import { canonicalBytes } from '../../src/contracts/index.ts'
+import { SCANNED_INSTRUMENTS_MAX } from '../../src/contracts/pki/v2-3/approvals.ts'
+import { RecallChain } from './pki-recall-chain.ts'
+import { testKey } from './pki-support.ts'
+import type { Result } from './support.ts'
 
 /** The instruments of a type approval in pki 2.3.0. */
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { hash, LifeChain } from './pki-life-chain.js'
+import { hash, LifeChain } from './pki-life-chain.ts'
 
 /** Archives and their closings in pki 2.2.0. */
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { canonicalBytes } from '../../src/contracts/index.js'
-import { HISTORY_MAX } from '../../src/contracts/pki/instrument.js'
-import { ENTRY_LENGTH } from '../../src/contracts/pki/v2-2/life-events.js'
-import { standingOf, statusAt } from '../../src/metrology/rules/pki/key-status.js'
-import { suspensionsOf } from '../../src/metrology/rules/pki/suspensions.js'
-import { OPENED, RecallChain } from './pki-recall-chain.js'
-import { key } from './pki-station.js'
-import { testKey } from './pki-support.js'
-import type { Result } from './support.js'
+import { canonicalBytes } from '../../src/contracts/index.ts'
+import { HISTORY_MAX } from '../../src/contracts/pki/instrument.ts'
+import { ENTRY_LENGTH } from '../../src/contracts/pki/v2-2/life-events.ts'
+import { standingOf, statusAt } from '../../src/metrology/rules/pki/key-status.ts'
+import { suspensionsOf } from '../../src/metrology/rules/pki/suspensions.ts'
+import { OPENED, RecallChain } from './pki-recall-chain.ts'
+import { key } from './pki-station.ts'
+import { testKey } from './pki-support.ts'
+import type { Result } from './support.ts'
 
 /** Market surveillance and reserved suspensions in pki 2.3.0. pki-recall-chain.ts produces each refusal. */
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
-import { MeterChain, ocmfOf, testKey } from './pki-support.js'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
+import { MeterChain, ocmfOf, testKey } from './pki-support.ts'
 
 /** Instruments in the field: their keys were made long ago, and they sign nothing but their own records. */
 

@@ -1,5 +1,5 @@
 import { beforeAll, expect, it } from 'vitest'
-import type { EtalonError } from '../../src/base/errors.js'
+import type { EtalonError } from '../../src/base/errors.ts'
 import {
   defineContract,
   type InstrumentQuestion,
@@ -10,10 +10,10 @@ import {
   TestNetwork,
   Time,
   Type,
-} from '../../src/contracts/index.js'
-import { rotationStatement } from '../../src/metrology/rules/pki/statements.js'
-import { built } from '../support/built-code.js'
-import { newKey, testKey } from './pki-support.js'
+} from '../../src/contracts/index.ts'
+import { rotationStatement } from '../../src/metrology/rules/pki/statements.ts'
+import { built } from '../support/built-code.ts'
+import { newKey, testKey } from './pki-support.ts'
 
 const HOUR_MS = 3_600_000
 

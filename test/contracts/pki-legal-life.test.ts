@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
-import { HISTORY_MAX, REVOCATIONS_RESERVE_MAX } from '../../src/contracts/pki/instrument.js'
-import { statusAt } from '../../src/metrology/rules/pki/key-status.js'
-import { edl40Sml, LOCAL_2026 } from '../support/meter-records.js'
-import { LifeChain } from './pki-life-chain.js'
-import { key, START_MS, stationRecord } from './pki-station.js'
-import { testKey } from './pki-support.js'
+import { encodeCanonical } from '../../src/contracts/engine/canonical.ts'
+import { HISTORY_MAX, REVOCATIONS_RESERVE_MAX } from '../../src/contracts/pki/instrument.ts'
+import { statusAt } from '../../src/metrology/rules/pki/key-status.ts'
+import { edl40Sml, LOCAL_2026 } from '../support/meter-records.ts'
+import { LifeChain } from './pki-life-chain.ts'
+import { key, START_MS, stationRecord } from './pki-station.ts'
+import { testKey } from './pki-support.ts'
 
 /** The legal life of an instrument in pki 2.2.0. test/contracts/pki-life-chain.ts produces each refusal. */
 

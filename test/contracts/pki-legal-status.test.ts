@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { openCases } from '../../src/metrology/rules/pki/cases.js'
-import { conditionsOf } from '../../src/metrology/rules/pki/condition.js'
-import { isSuspended, statusAt } from '../../src/metrology/rules/pki/key-status.js'
-import { isVerificationOver } from '../../src/metrology/rules/pki/legal-life.js'
-import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.js'
-import { randomLife, TIMES } from './pki-random-life.js'
-import { PUMP } from './pki-register-chain.js'
+import { openCases } from '../../src/metrology/rules/pki/cases.ts'
+import { conditionsOf } from '../../src/metrology/rules/pki/condition.ts'
+import { isSuspended, statusAt } from '../../src/metrology/rules/pki/key-status.ts'
+import { isVerificationOver } from '../../src/metrology/rules/pki/legal-life.ts'
+import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.ts'
+import { randomLife, TIMES } from './pki-random-life.ts'
+import { PUMP } from './pki-register-chain.ts'
 
 const SEEDS = Number(process.env.ETALON_SEEDS ?? 25)
 const KEY_STATUS = { removed: 'retired', suspended: 'suspended', rejected: 'seal-broken', 'seal-broken': 'seal-broken' }

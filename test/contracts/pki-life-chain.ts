@@ -1,9 +1,9 @@
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.js'
-import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
-import { START_MS, StationChain } from './pki-station.js'
-import { testKey } from './pki-support.js'
-import type { Result } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.ts'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
+import { START_MS, StationChain } from './pki-station.ts'
+import { testKey } from './pki-support.ts'
+import type { Result } from './support.ts'
 
 const [one, two] = [testKey('p256', 902), testKey('p256', 903)]
 const FUTURE_MS = 2 * START_MS

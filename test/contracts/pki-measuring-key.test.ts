@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { viewOf } from '../../src/contracts/engine/block-state.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { type MeasuringKey, measuringKey, SIGNATURE_COST } from '../../src/contracts/pki/measuring-key.js'
-import { checkText } from '../../src/metrology/rules/pki/signed-record.js'
-import { MeterChain, testKey } from './pki-support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { viewOf } from '../../src/contracts/engine/block-state.ts'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { type MeasuringKey, measuringKey, SIGNATURE_COST } from '../../src/contracts/pki/measuring-key.ts'
+import { checkText } from '../../src/metrology/rules/pki/signed-record.ts'
+import { MeterChain, testKey } from './pki-support.ts'
 
 /** Functions of pki for other contracts (docs/explanation/contracts/pki.md). */
 

@@ -1,6 +1,6 @@
-import { Random } from '../../src/base/random.js'
-import { DAY_MS, day, on, PUMP, RegisterChain } from './pki-register-chain.js'
-import { testKey } from './pki-support.js'
+import { Random } from '../../src/base/random.ts'
+import { DAY_MS, day, on, PUMP, RegisterChain } from './pki-register-chain.ts'
+import { testKey } from './pki-support.ts'
 
 export const INSTRUMENTS = ['meter', PUMP]
 /** Times within each of the days on which `randomLife` puts events, and after them. */

@@ -1,8 +1,8 @@
-import { RESERVED_SUSPENSIONS_MAX } from '../../src/contracts/pki/v2-3/suspensions.js'
-import type { Role } from '../../src/protocol/types/index.js'
-import { LifeChain } from './pki-life-chain.js'
-import { testKey } from './pki-support.js'
-import type { Result } from './support.js'
+import { RESERVED_SUSPENSIONS_MAX } from '../../src/contracts/pki/v2-3/suspensions.ts'
+import type { Role } from '../../src/protocol/types/index.ts'
+import { LifeChain } from './pki-life-chain.ts'
+import { testKey } from './pki-support.ts'
+import type { Result } from './support.ts'
 
 const ADDED: Readonly<Record<string, readonly Role[]>> = {
   watch: ['surveillance'],

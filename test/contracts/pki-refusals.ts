@@ -1,12 +1,12 @@
-import { utf8 } from '../../src/base/bytes.js'
-import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
-import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
-import { LIFE_CASES } from './pki-life-chain.js'
-import { RECALL_CASES } from './pki-recall-chain.js'
-import { REGISTER_CASES } from './pki-register-chain.js'
-import { StationChain } from './pki-station.js'
-import { type MeterChain, newKey, testKey } from './pki-support.js'
-import type { Chain, Result } from './support.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { encodeCanonical } from '../../src/contracts/engine/canonical.ts'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
+import { LIFE_CASES } from './pki-life-chain.ts'
+import { RECALL_CASES } from './pki-recall-chain.ts'
+import { REGISTER_CASES } from './pki-register-chain.ts'
+import { StationChain } from './pki-station.ts'
+import { type MeterChain, newKey, testKey } from './pki-support.ts'
+import type { Chain, Result } from './support.ts'
 
 /** Produces every refusal that a method or query of pki documents. */
 

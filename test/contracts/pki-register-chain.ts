@@ -1,9 +1,9 @@
-import { LICENCE_TERMS_MAX } from '../../src/contracts/pki/v2-4/licences.js'
-import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.js'
-import { RecallChain } from './pki-recall-chain.js'
-import { START_MS } from './pki-station.js'
-import { testKey } from './pki-support.js'
-import type { Result } from './support.js'
+import { LICENCE_TERMS_MAX } from '../../src/contracts/pki/v2-4/licences.ts'
+import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.ts'
+import { RecallChain } from './pki-recall-chain.ts'
+import { START_MS } from './pki-station.ts'
+import { testKey } from './pki-support.ts'
+import type { Result } from './support.ts'
 
 export const DAY_MS = 86_400_000
 /** The chain's time is on day 100. */

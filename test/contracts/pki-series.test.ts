@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.js'
-import { MeterChain, testKey } from './pki-support.js'
-import { genesisOf } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.ts'
+import { MeterChain, testKey } from './pki-support.ts'
+import { genesisOf } from './support.ts'
 
 /** Where the versions of pki keep counters. */
 

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { MeterChain, ocmfOf, testKey } from './pki-support.js'
-import { genesisOf } from './support.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { MeterChain, ocmfOf, testKey } from './pki-support.ts'
+import { genesisOf } from './support.ts'
 
 /** Records of a charging station, and a chain that anchors them. */
 

@@ -1,20 +1,20 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
-import { concatBytes, toBase64, toHex, utf8 } from '../../src/base/bytes.js'
-import type { EcdsaCurve } from '../../src/base/crypto/curve-names.js'
-import { CURVES } from '../../src/base/crypto/curves.js'
-import { Random } from '../../src/base/random.js'
-import type { KeyCurve } from '../../src/metrology/formats/frozen/public-key.js'
-import { ownScheme } from '../../src/metrology/rules/pki/signed-record.js'
+import { concatBytes, toBase64, toHex, utf8 } from '../../src/base/bytes.ts'
+import type { EcdsaCurve } from '../../src/base/crypto/curve-names.ts'
+import { CURVES } from '../../src/base/crypto/curves.ts'
+import { Random } from '../../src/base/random.ts'
+import type { KeyCurve } from '../../src/metrology/formats/frozen/public-key.ts'
+import { ownScheme } from '../../src/metrology/rules/pki/signed-record.ts'
 import {
   type BatchStatement,
   batchStatement,
   possessionStatement,
   recordStatement,
   rotationStatement,
-} from '../../src/metrology/rules/pki/statements.js'
-import { toBase64Url } from '../support/encodings.js'
-import { Chain, type Result } from './support.js'
+} from '../../src/metrology/rules/pki/statements.ts'
+import { toBase64Url } from '../support/encodings.ts'
+import { Chain, type Result } from './support.ts'
 
 export interface TestKey {
   readonly curve: KeyCurve

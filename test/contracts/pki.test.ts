@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { toBase64, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { nobleSuite } from '../../src/base/crypto/noble.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { parsePublicKey } from '../../src/metrology/formats/frozen/public-key.js'
-import { checkText } from '../../src/metrology/rules/pki/signed-record.js'
-import { Chain, genesisOf, hashOf, p256Key } from './support.js'
+import { toBase64, utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { nobleSuite } from '../../src/base/crypto/noble.ts'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { parsePublicKey } from '../../src/metrology/formats/frozen/public-key.ts'
+import { checkText } from '../../src/metrology/rules/pki/signed-record.ts'
+import { Chain, genesisOf, hashOf, p256Key } from './support.ts'
 
 interface Vector {
   readonly pem: string

@@ -1,7 +1,7 @@
-import { fromDigits, toDigits } from '../../src/base/crypto/paillier.js'
-import { contributionStatement } from '../../src/entries/client.js'
-import { activate, meterKey, OTHER_PUBLIC, Privacy, PUBLIC, SECRETS } from './privacy-support.js'
-import { type Chain, hashOf, transaction } from './support.js'
+import { fromDigits, toDigits } from '../../src/base/crypto/paillier.ts'
+import { contributionStatement } from '../../src/entries/client.ts'
+import { activate, meterKey, OTHER_PUBLIC, Privacy, PUBLIC, SECRETS } from './privacy-support.ts'
+import { type Chain, hashOf, transaction } from './support.ts'
 
 /** Produces every refusal of the contract privacy for refusals.test.ts. */
 

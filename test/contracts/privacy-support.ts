@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { fromDigits } from '../../src/base/crypto/paillier.js'
-import { contributionStatement, encryptReading, openProduct, paillierPublicPart } from '../../src/entries/client.js'
-import { remembered } from '../support/remembered.js'
-import { newKey, type TestKey, testKey } from './pki-support.js'
-import { type Chain, hashOf, type Result } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { fromDigits } from '../../src/base/crypto/paillier.ts'
+import { contributionStatement, encryptReading, openProduct, paillierPublicPart } from '../../src/entries/client.ts'
+import { remembered } from '../support/remembered.ts'
+import { newKey, type TestKey, testKey } from './pki-support.ts'
+import { type Chain, hashOf, type Result } from './support.ts'
 
 /** Keys of test/vectors/paillier, because generating one takes seconds. */
 const vectors = JSON.parse(readFileSync('test/vectors/paillier/phe.json', 'utf8')) as {

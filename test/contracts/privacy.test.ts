@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { fromDigits, toDigits } from '../../src/base/crypto/paillier.js'
-import { OTHER_PUBLIC, Privacy, PUBLIC } from './privacy-support.js'
-import { Chain, hashOf } from './support.js'
+import { toBase64, toHex, utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { fromDigits, toDigits } from '../../src/base/crypto/paillier.ts'
+import { OTHER_PUBLIC, Privacy, PUBLIC } from './privacy-support.ts'
+import { Chain, hashOf } from './support.ts'
 
 /** docs/explanation/contracts/privacy.md, "Sums". */
 describe('a Paillier key', () => {

@@ -26,7 +26,7 @@ const FORBIDDEN: readonly (readonly [string, RegExp])[] = [
 
 /** Modules that may be imported besides those of this folder. */
 const ALLOWED_IMPORT =
-  /^(typebox(\/\w+)?|@scure\/base|(\.\.?\/)+(base|protocol|metrology)\/[\w/.-]+|(\.\.?\/)+[\w/-]+\.js)$/
+  /^(typebox(\/\w+)?|@scure\/base|(\.\.?\/)+(base|protocol|metrology)\/[\w/.-]+|(\.\.?\/)+[\w/-]+\.[jt]s)$/
 const LAYERS_ABOVE = /\/(consensus|ledger|p2p|replica|node|sim|client|apps|cli)\//
 
 /** Blanks comments. Keeps their length, so that positions stay the same. */

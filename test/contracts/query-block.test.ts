@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS, type Contract, defineContract, TestNetwork } from '../../src/contracts/index.js'
-import { built, handWritten } from '../support/built-code.js'
-import { Chain, genesisOf } from './support.js'
+import { BUILT_IN_CONTRACTS, type Contract, defineContract, TestNetwork } from '../../src/contracts/index.ts'
+import { built, handWritten } from '../support/built-code.ts'
+import { Chain, genesisOf } from './support.ts'
 
 const trusted = defineContract({
   name: 'probe',

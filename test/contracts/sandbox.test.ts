@@ -1,11 +1,11 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { readEngineFile } from '../../src/base/engine-file.js'
-import { StateUnreadable, TestNetwork } from '../../src/contracts/index.js'
-import { provideEngine } from '../../src/contracts/sandbox/engine.js'
-import { Machine } from '../../src/contracts/sandbox/machine.js'
-import { machineOfCalls, Programs } from '../../src/contracts/sandbox/sandbox.js'
-import { built, handWritten } from '../support/built-code.js'
+import { readEngineFile } from '../../src/base/engine-file.ts'
+import { StateUnreadable, TestNetwork } from '../../src/contracts/index.ts'
+import { provideEngine } from '../../src/contracts/sandbox/engine.ts'
+import { Machine } from '../../src/contracts/sandbox/machine.ts'
+import { machineOfCalls, Programs } from '../../src/contracts/sandbox/sandbox.ts'
+import { built, handWritten } from '../support/built-code.ts'
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -186,7 +186,7 @@ it('a contract that uses an npm library gives the same receipts and query result
       } } },
       queries: { ask: { handler: async (ctx) => Promise.all([prices.list(ctx), prices.list(ctx, { after: 'a', limit: 1 })]) } },
     })`
-  const library = await import('../../src/contracts/index.js')
+  const library = await import('../../src/contracts/index.ts')
   const { default: Decimal } = await import('decimal.js')
   const names = { ...library, Decimal }
   const body = source.replace(/^import.*/, '').replace('export default', 'return')

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
-import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.js'
-import { SEALS } from '../../src/sealed/seals.js'
+import { CODE_HASHES } from '../../src/contracts/code-hashes.ts'
+import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.ts'
+import { SEALS } from '../../src/sealed/seals.ts'
 
 const compilerOptions = { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext, verbatimModuleSyntax: true }
 const withoutTypes = (file: string) =>

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { AssertionFailed } from '../../src/base/assert.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
-import { canonicalBytes } from '../../src/contracts/engine/canonical.js'
+import { AssertionFailed } from '../../src/base/assert.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { CODE_HASHES } from '../../src/contracts/code-hashes.ts'
+import { canonicalBytes } from '../../src/contracts/engine/canonical.ts'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
@@ -13,8 +13,8 @@ import {
   type Json,
   object,
   Type,
-} from '../../src/contracts/index.js'
-import { Chain, genesisOf } from './support.js'
+} from '../../src/contracts/index.ts'
+import { Chain, genesisOf } from './support.ts'
 
 const NOTHING = object({})
 const settings = {

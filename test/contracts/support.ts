@@ -1,9 +1,9 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
-import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { p256Point } from '../../src/base/crypto/p256.js'
-import { Random } from '../../src/base/random.js'
+import { toBase64, toHex, utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { p256Point } from '../../src/base/crypto/p256.ts'
+import { Random } from '../../src/base/random.ts'
 import {
   type Answer,
   BUILT_IN_CONTRACTS,
@@ -11,15 +11,15 @@ import {
   createRuntime,
   type Fault,
   type QueryReader,
-} from '../../src/contracts/index.js'
-import { possessionStatement, recordStatement } from '../../src/metrology/rules/pki/statements.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/protocol/codec/genesis.js'
-import { keyStatement } from '../../src/protocol/codec/key-statement.js'
-import { readyStatement } from '../../src/protocol/codec/ready-statement.js'
-import type { StateChange } from '../../src/protocol/ports.js'
-import type { Authentication, Genesis, Member, Receipt, Role, Transaction } from '../../src/protocol/types/index.js'
-import { remembered } from '../support/remembered.js'
-import { capture } from './capture.js'
+} from '../../src/contracts/index.ts'
+import { possessionStatement, recordStatement } from '../../src/metrology/rules/pki/statements.ts'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/protocol/codec/genesis.ts'
+import { keyStatement } from '../../src/protocol/codec/key-statement.ts'
+import { readyStatement } from '../../src/protocol/codec/ready-statement.ts'
+import type { StateChange } from '../../src/protocol/ports.ts'
+import type { Authentication, Genesis, Member, Receipt, Role, Transaction } from '../../src/protocol/types/index.ts'
+import { remembered } from '../support/remembered.ts'
+import { capture } from './capture.ts'
 
 /**
  * Derives a P-256 key pair from a number. Signatures of noble are deterministic, so everything here is reproducible.

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { runJob } from '../../src/contracts/engine/task.js'
-import { type Ahead, BUILT_IN_CONTRACTS, defineMethod, object, type Task, Type } from '../../src/contracts/index.js'
-import { tasksOf } from '../../src/contracts/tasks.js'
-import { Chain, transaction } from './support.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { runJob } from '../../src/contracts/engine/task.ts'
+import { type Ahead, BUILT_IN_CONTRACTS, defineMethod, object, type Task, Type } from '../../src/contracts/index.ts'
+import { tasksOf } from '../../src/contracts/tasks.ts'
+import { Chain, transaction } from './support.ts'
 
 /** Executes one call with and without the first stage. The handler returns the output for the input 1. */
 function bothWays(task: Task<{ list: number[] }, number>, hints: Partial<Ahead> = {}) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
 import {
   type Contract,
   codeHashOf,
@@ -9,7 +9,7 @@ import {
   object,
   TestNetwork,
   Type,
-} from '../../src/contracts/index.js'
+} from '../../src/contracts/index.ts'
 
 const Key = Type.String({ maxLength: 8 })
 const plain = { summary: 'A probe.', roles: 'any', events: [], refusals: [] } as const

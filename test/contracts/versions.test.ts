@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
@@ -9,10 +9,10 @@ import {
   nextVersion,
   object,
   Type,
-} from '../../src/contracts/index.js'
-import { parseGenesis } from '../../src/protocol/codec/genesis.js'
-import type { Genesis } from '../../src/protocol/types/index.js'
-import { Chain, genesisOf, transaction, VIEW } from './support.js'
+} from '../../src/contracts/index.ts'
+import { parseGenesis } from '../../src/protocol/codec/genesis.ts'
+import type { Genesis } from '../../src/protocol/types/index.ts'
+import { Chain, genesisOf, transaction, VIEW } from './support.ts'
 
 const Digit = Type.Integer({ minimum: 0, maximum: 9 })
 const REFUSAL = { title: 'No', remedy: 'Wait.' }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { adviceKey } from '../../dashboard/src/advice.js'
+import { adviceKey } from '../../dashboard/src/advice.ts'
 
 const silent = (replica: number, why: string) => ({ silentMembers: [{ replica, organization: 'nmi', why }] })
 

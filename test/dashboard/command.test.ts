@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { urlArgument } from '../../dashboard/src/command.js'
+import { urlArgument } from '../../dashboard/src/command.ts'
 
 it.each([
   ['https://replica.example.org', '', 'https://replica.example.org'],

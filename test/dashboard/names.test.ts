@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { nameOf, setNames } from '../../dashboard/src/names.js'
+import { nameOf, setNames } from '../../dashboard/src/names.ts'
 
 it('an organization appears by name, with its id if it could be mistaken for another', () => {
   setNames([

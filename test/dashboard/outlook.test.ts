@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { outlookOf } from '../../dashboard/src/fuel/outlook.js'
-import type { Reading, Series } from '../../dashboard/src/fuel/readings.js'
-import type { Dispenser, FuelSettings, RegionData } from '../../dashboard/src/fuel/region.js'
-import { settings } from '../../src/contracts/fuel/settings.js'
+import { outlookOf } from '../../dashboard/src/fuel/outlook.ts'
+import type { Reading, Series } from '../../dashboard/src/fuel/readings.ts'
+import type { Dispenser, FuelSettings, RegionData } from '../../dashboard/src/fuel/region.ts'
+import { settings } from '../../src/contracts/fuel/settings.ts'
 
 /** What the page about fuel says about refuels and inspections that have not happened. */
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { leaderOf, shareOf } from '../../dashboard/src/signing.js'
+import { leaderOf, shareOf } from '../../dashboard/src/signing.ts'
 
 /** Replica 3 joined with view 1, and replica 0 left with view 2. */
 const VIEWS = [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { typesetUnit } from '../../dashboard/src/units.js'
+import { typesetUnit } from '../../dashboard/src/units.ts'
 
 it.each([
   ['\\watt\\hour', 'Wh'],

@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { type Caller, World } from '../apps/gateway/support.js'
-import { temporaryFolder } from '../cli/support.js'
-import { followPage } from '../support/pages.js'
-import { Terminal } from '../support/terminal.js'
+import { type Caller, World } from '../apps/gateway/support.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { followPage } from '../support/pages.ts'
+import { Terminal } from '../support/terminal.ts'
 
 const PAGE = 'docs/how-to/bill-charges.md'
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { stepsOf } from '../support/console.js'
-import { ELISION, isElision } from '../support/page-output.js'
+import { stepsOf } from '../support/console.ts'
+import { ELISION, isElision } from '../support/page-output.ts'
 
 /** The program itself shortens long hashes and keys in lists. */
 const SHORTENED_HASH = /\b[0-9a-f]{16,}…/g

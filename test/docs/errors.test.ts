@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { ERRORS } from '../../src/base/error-catalogue.js'
-import { RUNTIME_REFUSALS } from '../../src/contracts/engine/describe.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import { ERRORS } from '../../src/base/error-catalogue.ts'
+import { RUNTIME_REFUSALS } from '../../src/contracts/engine/describe.ts'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
 
 const CODE = /^[a-z0-9-]+\/[a-z0-9-]+$/
 

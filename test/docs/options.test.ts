@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { expect, it } from 'vitest'
-import { createProgram } from '../../src/cli/program.js'
+import { createProgram } from '../../src/cli/program.ts'
 
 const optionsOf = ({ commands }: Command): string[] =>
   commands.flatMap((command) => [...command.options.flatMap(({ long }) => long ?? []), ...optionsOf(command)])

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { matches, refreshed } from '../support/page-output.js'
+import { matches, refreshed } from '../support/page-output.ts'
 
 const HASH = '0a'.repeat(32)
 const ROW = '4  lab  running  19  18  1  2  7  3  0 1 2 3  5 (4 needed)  0  http://127.0.0.1:8005  0.7.0'

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { RELEASE } from '../../src/base/release.js'
-import { temporaryFolder } from '../cli/support.js'
-import { Shell, stepsOf } from '../support/console.js'
-import { followPage, withOutputs } from '../support/pages.js'
-import { Terminal } from '../support/terminal.js'
+import { RELEASE } from '../../src/base/release.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { Shell, stepsOf } from '../support/console.ts'
+import { followPage, withOutputs } from '../support/pages.ts'
+import { Terminal } from '../support/terminal.ts'
 
 describe('the runner for console examples in the docs', () => {
   const at = temporaryFolder()

@@ -4,9 +4,9 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { temporaryFolder } from '../cli/support.js'
-import { Terminal } from '../support/terminal.js'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { Terminal } from '../support/terminal.ts'
 
 const README = readFileSync('README.md', 'utf8')
 const at = temporaryFolder()

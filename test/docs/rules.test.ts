@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { MUTANTS } from '../../src/sim/planted/mutants.js'
+import { MUTANTS } from '../../src/sim/planted/mutants.ts'
 
 /** Keeps docs/internals/consensus.md, the code and the tests consistent: they refer to the rules of the protocol by their ids. */
 

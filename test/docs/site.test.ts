@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { brokenLinks } from '../../site/links.mjs'
 import { manualSidebar } from '../../site/navigation.mjs'
 import { writePages } from '../../site/pages.mjs'
-import { temporaryFolder } from '../cli/support.js'
+import { temporaryFolder } from '../cli/support.ts'
 
 /** The parts of `npm run docs:site` that need no generator. */
 

@@ -1,10 +1,10 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { it, onTestFinished } from 'vitest'
-import { World } from '../apps/gateway/support.js'
-import { temporaryFolder } from '../cli/support.js'
-import { followPage } from '../support/pages.js'
-import { Terminal } from '../support/terminal.js'
+import { World } from '../apps/gateway/support.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { followPage } from '../support/pages.ts'
+import { Terminal } from '../support/terminal.ts'
 
 const PAGE = 'docs/how-to/check-a-smart-meter.md'
 

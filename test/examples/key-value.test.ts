@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { store } from '../../examples/key-value/store.js'
-import { watch } from '../../examples/key-value/watch.js'
-import { TestNetwork } from '../../src/contracts/index.js'
-import { startNetwork } from '../../src/index.js'
-import { silent } from '../support/in-process.js'
+import { store } from '../../examples/key-value/store.ts'
+import { watch } from '../../examples/key-value/watch.ts'
+import { TestNetwork } from '../../src/contracts/index.ts'
+import { startNetwork } from '../../src/index.ts'
+import { silent } from '../support/in-process.ts'
 
 it('a lease can be renewed before it expires, and queries see its expiry only after the next block', async () => {
   const network = new TestNetwork([store])

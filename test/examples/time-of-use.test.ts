@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { beforeAll, describe, expect, it } from 'vitest'
-import algorithm from '../../examples/time-of-use/algorithm.js'
-import { wallClock } from '../../examples/time-of-use/local-time.js'
-import { buildCode } from '../../src/apps/code/build.js'
-import { runAlgorithm } from '../../src/contracts/index.js'
+import algorithm from '../../examples/time-of-use/algorithm.ts'
+import { wallClock } from '../../examples/time-of-use/local-time.ts'
+import { buildCode } from '../../src/apps/code/build.ts'
+import { runAlgorithm } from '../../src/contracts/index.ts'
 
 type Tariff = Parameters<typeof algorithm.compute>[1]
 

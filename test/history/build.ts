@@ -1,12 +1,12 @@
 import { pathToFileURL } from 'node:url'
-import { moduleIn } from '../../scripts/module-in.mjs'
-import { MerkleTree } from '../../src/base/crypto/merkle.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, codeHashOf, createRuntime } from '../../src/contracts/index.js'
-import { StateTree } from '../../src/ledger/state/state-tree.js'
-import { encodeReceipt } from '../../src/protocol/codec/block.js'
-import { networkIdOf } from '../../src/protocol/codec/genesis.js'
-import { decodeTransaction } from '../../src/protocol/codec/transaction.js'
+import { moduleIn } from '../../scripts/release/module-in.mjs'
+import { MerkleTree } from '../../src/base/crypto/merkle.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf, createRuntime } from '../../src/contracts/index.ts'
+import { StateTree } from '../../src/ledger/state/state-tree.ts'
+import { encodeReceipt } from '../../src/protocol/codec/block.ts'
+import { networkIdOf } from '../../src/protocol/codec/genesis.ts'
+import { decodeTransaction } from '../../src/protocol/codec/transaction.ts'
 
 /** The code that turns the bytes of transactions into receipts and roots. */
 export const THIS_BUILD = {

@@ -1,12 +1,12 @@
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.js'
-import type { Genesis } from '../../src/protocol/types/index.js'
-import type { Build } from './build.js'
-import { difference } from './difference.js'
-import { Driver } from './driver.js'
-import { runAlgorithms } from './generate/algorithms.js'
-import { runCalibrations } from './generate/calibrations.js'
-import { runCity } from './generate/city.js'
-import { runDeployments } from './generate/deployments.js'
+import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import type { Genesis } from '../../src/protocol/types/index.ts'
+import type { Build } from './build.ts'
+import { difference } from './difference.ts'
+import { Driver } from './driver.ts'
+import { runAlgorithms } from './generate/algorithms.ts'
+import { runCalibrations } from './generate/calibrations.ts'
+import { runCity } from './generate/city.ts'
+import { runDeployments } from './generate/deployments.ts'
 import {
   ALL_CONTRACTS,
   contractOf,
@@ -15,15 +15,15 @@ import {
   hasRegister,
   hasSurveys,
   storesCode,
-} from './generate/generate.js'
-import { enact, genesisWith } from './generate/network.js'
-import { runPrograms } from './generate/programs.js'
-import { runRegister } from './generate/register.js'
-import { runSurveys } from './generate/surveys.js'
-import { World } from './generate/world.js'
-import { Machine } from './machine.js'
-import { reachedBy } from './reach.js'
-import type { Entry } from './steps.js'
+} from './generate/generate.ts'
+import { enact, genesisWith } from './generate/network.ts'
+import { runPrograms } from './generate/programs.ts'
+import { runRegister } from './generate/register.ts'
+import { runSurveys } from './generate/surveys.ts'
+import { World } from './generate/world.ts'
+import { Machine } from './machine.ts'
+import { reachedBy } from './reach.ts'
+import type { Entry } from './steps.ts'
 
 const CALLS_PER_SEED = 2_400
 /** A round lasts one to four months, so the results of most rounds expire. */

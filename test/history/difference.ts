@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { decodeWire, wire } from '../../src/protocol/codec/wire.js'
-import { type Binary, fromBinary, type Outcome, type Step } from './steps.js'
+import { decodeWire, wire } from '../../src/protocol/codec/wire.ts'
+import { type Binary, fromBinary, type Outcome, type Step } from './steps.ts'
 
 const SHOWN_LENGTH_MAX = 600
 

@@ -1,8 +1,8 @@
-import { encodeTransaction, encodeTransactionBody } from '../../src/protocol/codec/transaction.js'
-import type { Authentication, Genesis, KeyType } from '../../src/protocol/types/index.js'
-import type { Build } from './build.js'
-import { Machine } from './machine.js'
-import { type Entry, type Executed, type Outcome, type StartStep, type Step, toBinary } from './steps.js'
+import { encodeTransaction, encodeTransactionBody } from '../../src/protocol/codec/transaction.ts'
+import type { Authentication, Genesis, KeyType } from '../../src/protocol/types/index.ts'
+import type { Build } from './build.ts'
+import { Machine } from './machine.ts'
+import { type Entry, type Executed, type Outcome, type StartStep, type Step, toBinary } from './steps.ts'
 
 /** A transaction before it is encoded. */
 export interface Call {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
-import type { Entry } from './steps.js'
+import type { Entry } from './steps.ts'
 
 /** A file of a history has lines of JSON, compressed with Brotli: the header, then one entry per line. */
 

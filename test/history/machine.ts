@@ -1,10 +1,10 @@
-import type { QueryReader } from '../../src/contracts/index.js'
-import type { StateChange, TaskWorkers } from '../../src/protocol/ports.js'
-import type { Receipt, Transaction } from '../../src/protocol/types/index.js'
-import type { Build } from './build.js'
-import { PROBE_CONTRACTS } from './probe.js'
-import type { Step } from './steps.js'
-import { type BlockStep, type Executed, fromBinary, type Outcome, type QueryStep, type StartStep } from './steps.js'
+import type { QueryReader } from '../../src/contracts/index.ts'
+import type { StateChange, TaskWorkers } from '../../src/protocol/ports.ts'
+import type { Receipt, Transaction } from '../../src/protocol/types/index.ts'
+import type { Build } from './build.ts'
+import { PROBE_CONTRACTS } from './probe.ts'
+import type { Step } from './steps.ts'
+import { type BlockStep, type Executed, fromBinary, type Outcome, type QueryStep, type StartStep } from './steps.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString()

@@ -1,4 +1,4 @@
-import type { Contract, Json, Method, MethodContext, Query } from '../../src/contracts/index.js'
+import type { Contract, Json, Method, MethodContext, Query } from '../../src/contracts/index.ts'
 
 /**
  * Contracts of a network's own. They reach the rules of the engine that no built-in contract can reach. Their

@@ -1,5 +1,5 @@
-import type { Contract } from '../../src/contracts/index.js'
-import type { Entry } from './steps.js'
+import type { Contract } from '../../src/contracts/index.ts'
+import type { Entry } from './steps.ts'
 
 /**
  * Facts that a history can reach, such as `method pki.revoke` (it succeeded), `method pki.revoke emits pki/revoked`,

@@ -1,8 +1,8 @@
-import type { TaskWorkers } from '../../src/protocol/ports.js'
-import type { Build } from './build.js'
-import { difference } from './difference.js'
-import { Machine } from './machine.js'
-import type { Entry } from './steps.js'
+import type { TaskWorkers } from '../../src/protocol/ports.ts'
+import type { Build } from './build.ts'
+import { difference } from './difference.ts'
+import { Machine } from './machine.ts'
+import type { Entry } from './steps.ts'
 
 /** Performs the steps of a history on a build. Returns the first difference from the recorded outcomes, if any. */
 export async function replay(

@@ -1,4 +1,4 @@
-import type { Genesis } from '../../src/protocol/types/index.js'
+import type { Genesis } from '../../src/protocol/types/index.ts'
 
 /** The content of a history. Recorded files have this form, so it can only be extended. */
 

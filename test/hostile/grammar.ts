@@ -1,4 +1,4 @@
-import type { Random } from '../../src/base/random.js'
+import type { Random } from '../../src/base/random.ts'
 
 /** A grammar of ill-behaved JavaScript. `«rule»` stands for one of the lines of that rule. */
 

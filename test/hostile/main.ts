@@ -1,8 +1,8 @@
 /** `npm run hostile`: runs generated contracts on several replicas. Exits with 1 if the sandbox breaks a promise. */
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { Search } from './search.js'
-import { stepsOf } from './steps.js'
+import { Search } from './search.ts'
+import { stepsOf } from './steps.ts'
 
 const { values } = parseArgs({
   options: {

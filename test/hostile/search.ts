@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { FUEL_PER_COST } from '../../src/contracts/sandbox/sandbox.js'
+import { FUEL_PER_COST } from '../../src/contracts/sandbox/sandbox.ts'
 
 /** A replica that needs longer for one seed hangs. A seed takes about a second. */
 const PATIENCE_MS = 300_000

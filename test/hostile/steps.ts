@@ -1,7 +1,7 @@
-import { Random } from '../../src/base/random.js'
-import { formatCodeFile } from '../../src/contracts/code/code-file.js'
-import type { Json } from '../../src/contracts/index.js'
-import { expand, TOOLS } from './grammar.js'
+import { Random } from '../../src/base/random.ts'
+import { formatCodeFile } from '../../src/contracts/code/code-file.ts'
+import type { Json } from '../../src/contracts/index.ts'
+import { expand, TOOLS } from './grammar.ts'
 
 export interface Call {
   readonly contract: string

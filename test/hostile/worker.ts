@@ -1,14 +1,14 @@
 /** One replica in a process of its own. It reads seeds as lines, and answers each with a line of JSON. */
 import assert from 'node:assert/strict'
 import { createInterface } from 'node:readline'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { nobleSuite } from '../../src/base/crypto/noble.js'
-import { Random } from '../../src/base/random.js'
-import { LAYOUT } from '../../src/contracts/sandbox/engine.js'
-import { type Image, Memory } from '../../src/contracts/sandbox/memory.js'
-import { Programs } from '../../src/contracts/sandbox/sandbox.js'
-import { GENESIS, Replica } from './replica.js'
-import { DAMAGED, LEAK, stepsOf } from './steps.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { nobleSuite } from '../../src/base/crypto/noble.ts'
+import { Random } from '../../src/base/random.ts'
+import { LAYOUT } from '../../src/contracts/sandbox/engine.ts'
+import { type Image, Memory } from '../../src/contracts/sandbox/memory.ts'
+import { Programs } from '../../src/contracts/sandbox/sandbox.ts'
+import { GENESIS, Replica } from './replica.ts'
+import { DAMAGED, LEAK, stepsOf } from './steps.ts'
 
 const habits = new Set(process.argv.slice(2))
 const chance = new Random(habits.size)

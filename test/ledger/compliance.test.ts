@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { AssertionFailed } from '../../src/base/assert.js'
-import { utf8 } from '../../src/base/bytes.js'
-import { verifyStateProof } from '../../src/base/crypto/sparse-merkle.js'
-import { type Database, verifyLedger } from '../../src/ledger/index.js'
-import { chainProblem } from '../../src/protocol/chain/index.js'
-import type { Ledger, NewBlock } from '../../src/protocol/ports.js'
+import { AssertionFailed } from '../../src/base/assert.ts'
+import { utf8 } from '../../src/base/bytes.ts'
+import { verifyStateProof } from '../../src/base/crypto/sparse-merkle.ts'
+import { type Database, verifyLedger } from '../../src/ledger/index.ts'
+import { chainProblem } from '../../src/protocol/chain/index.ts'
+import type { Ledger, NewBlock } from '../../src/protocol/ports.ts'
 import {
   appendBlocks,
   certificateOf,
@@ -17,7 +17,7 @@ import {
   openWith,
   sha256,
   suite,
-} from './support.js'
+} from './support.ts'
 
 interface Place {
   readonly location: { path: string } | { database: Database }

@@ -4,10 +4,10 @@ import { readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
-import { copyLiveLedger } from '../../src/ledger/index.js'
-import { readManifest } from '../../src/ledger/level/level-manifest.js'
-import { temporaryFolder } from '../cli/support.js'
-import { eventually } from '../support/eventually.js'
+import { copyLiveLedger } from '../../src/ledger/index.ts'
+import { readManifest } from '../../src/ledger/level/level-manifest.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { eventually } from '../support/eventually.ts'
 
 const at = temporaryFolder()
 const KEYS = 200

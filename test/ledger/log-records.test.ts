@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { encodeLog, readLog, rowsOf } from '../../src/ledger/level/log-records.js'
-import { temporaryFolder } from '../cli/support.js'
-import { rawDatabase } from './support.js'
+import { Random } from '../../src/base/random.ts'
+import { encodeLog, readLog, rowsOf } from '../../src/ledger/level/log-records.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { rawDatabase } from './support.ts'
 
 const at = temporaryFolder()
 const PAGE = 32_768

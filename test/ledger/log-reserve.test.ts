@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { isDiskFull } from '../../src/base/disk-full.js'
-import { openWriteAheadLog } from '../../src/ledger/index.js'
-import { MemoryDisk } from './memory-disk.js'
+import { isDiskFull } from '../../src/base/disk-full.ts'
+import { openWriteAheadLog } from '../../src/ledger/index.ts'
+import { MemoryDisk } from './memory-disk.ts'
 
 /** The reserve of the write-ahead log (consensus.md, rule D5). */
 

@@ -1,5 +1,5 @@
-import type { LogFile, LogFileSystem } from '../../src/ledger/index.js'
-import { decodeLog } from '../../src/ledger/wal/log-format.js'
+import type { LogFile, LogFileSystem } from '../../src/ledger/index.ts'
+import { decodeLog } from '../../src/ledger/wal/log-format.ts'
 
 /** Content of a file: as readers see it, and as it would be after a crash. */
 interface Inode {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { fromHex, utf8 } from '../../src/base/bytes.js'
-import { verifyStateProof } from '../../src/base/crypto/sparse-merkle.js'
-import { Random } from '../../src/base/random.js'
-import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
-import { heightKey, metaKey, spaceRange } from '../../src/ledger/keyspaces.js'
-import { readRow } from '../../src/ledger/level/rows.js'
-import type { StateChange } from '../../src/protocol/ports.js'
-import { shortOrLong } from '../support/search.js'
-import { fetch, memoryDatabase, nextBlock, nextRun, openWith, sha256, suite, watched } from './support.js'
+import { fromHex, utf8 } from '../../src/base/bytes.ts'
+import { verifyStateProof } from '../../src/base/crypto/sparse-merkle.ts'
+import { Random } from '../../src/base/random.ts'
+import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.ts'
+import { heightKey, metaKey, spaceRange } from '../../src/ledger/keyspaces.ts'
+import { readRow } from '../../src/ledger/level/rows.ts'
+import type { StateChange } from '../../src/protocol/ports.ts'
+import { shortOrLong } from '../support/search.ts'
+import { fetch, memoryDatabase, nextBlock, nextRun, openWith, sha256, suite, watched } from './support.ts'
 
 const ALWAYS = { journalSizes: { pagesMin: 1, bytesMax: 20_000 } }
 const NEVER = { journalSizes: { pagesMin: Number.POSITIVE_INFINITY, bytesMax: 0 } }

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
-import { type BlockContent, ContentStore } from '../../src/ledger/blocks/content-store.js'
-import { type Database, openWriteAheadLog } from '../../src/ledger/index.js'
-import { SCRATCH_BYTES_MAX, ScratchBuffer } from '../../src/ledger/scratch-buffer.js'
-import { decodeLog } from '../../src/ledger/wal/log-format.js'
-import type { SealedHeader } from '../../src/protocol/types/index.js'
-import { MemoryDisk } from './memory-disk.js'
-import { inFolder, memoryDatabase, rawDatabase } from './support.js'
+import { type BlockContent, ContentStore } from '../../src/ledger/blocks/content-store.ts'
+import { type Database, openWriteAheadLog } from '../../src/ledger/index.ts'
+import { SCRATCH_BYTES_MAX, ScratchBuffer } from '../../src/ledger/scratch-buffer.ts'
+import { decodeLog } from '../../src/ledger/wal/log-format.ts'
+import type { SealedHeader } from '../../src/protocol/types/index.ts'
+import { MemoryDisk } from './memory-disk.ts'
+import { inFolder, memoryDatabase, rawDatabase } from './support.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { stateKey } from '../../src/ledger/keyspaces.js'
-import { sealRow } from '../../src/ledger/level/rows.js'
-import { StateValues } from '../../src/ledger/state/state-values.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { stateKey } from '../../src/ledger/keyspaces.ts'
+import { sealRow } from '../../src/ledger/level/rows.ts'
+import { StateValues } from '../../src/ledger/state/state-values.ts'
 
 /** Rows whose reads see them as of the call, and end when the test says so. */
 function slowRows(initial: Record<string, string>) {

@@ -5,11 +5,11 @@ import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { expect, it } from 'vitest'
-import { freeContents, isLedgerOpen, verifyLedger } from '../../src/ledger/index.js'
-import { LOCK_FILE, lockStore } from '../../src/ledger/level/store-lock.js'
-import { temporaryFolder } from '../cli/support.js'
-import { filesBelow } from '../support/level-files.js'
-import { appendBlocks, openWith, suite } from './support.js'
+import { freeContents, isLedgerOpen, verifyLedger } from '../../src/ledger/index.ts'
+import { LOCK_FILE, lockStore } from '../../src/ledger/level/store-lock.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { filesBelow } from '../support/level-files.ts'
+import { appendBlocks, openWith, suite } from './support.ts'
 
 /** A refused attempt to open a store changes nothing, wherever it comes from (ADR 24). */
 

@@ -4,20 +4,20 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { MemoryLevel } from 'memory-level'
 import { expect } from 'vitest'
-import { toHex, utf8 } from '../../src/base/bytes.js'
-import { MerkleTree } from '../../src/base/crypto/merkle.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type Database, type LedgerOptions, type LevelLedger, openLedger } from '../../src/ledger/index.js'
-import { stateRootOf } from '../../src/ledger/state/state-tree.js'
-import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.js'
+import { toHex, utf8 } from '../../src/base/bytes.ts'
+import { MerkleTree } from '../../src/base/crypto/merkle.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { type Database, type LedgerOptions, type LevelLedger, openLedger } from '../../src/ledger/index.ts'
+import { stateRootOf } from '../../src/ledger/state/state-tree.ts'
+import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.ts'
 import {
   type ChunkRoot,
   encodeWholeBlock,
   type SnapshotManifest,
   type StateChunk,
-} from '../../src/protocol/codec/snapshot.js'
-import type { Ledger, NewBlock, StateChange } from '../../src/protocol/ports.js'
-import type { BlockHeader, Digest, FinalityCertificate, Height, SealedHeader } from '../../src/protocol/types/index.js'
+} from '../../src/protocol/codec/snapshot.ts'
+import type { Ledger, NewBlock, StateChange } from '../../src/protocol/ports.ts'
+import type { BlockHeader, Digest, FinalityCertificate, Height, SealedHeader } from '../../src/protocol/types/index.ts'
 
 export const suite = nativeSuite
 export const { sha256 } = nativeSuite

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
-import { DamageMarks } from '../../src/ledger/damage/marks.js'
-import { MonitoredNotes } from '../../src/ledger/damage/monitored-notes.js'
-import { notesIn } from '../../src/ledger/damage/notes.js'
-import { heightsFrom } from '../../src/protocol/types/index.js'
-import { inFolder, openWith } from './support.js'
+import { DamageMarks } from '../../src/ledger/damage/marks.ts'
+import { MonitoredNotes } from '../../src/ledger/damage/monitored-notes.ts'
+import { notesIn } from '../../src/ledger/damage/notes.ts'
+import { heightsFrom } from '../../src/protocol/types/index.ts'
+import { inFolder, openWith } from './support.ts'
 
 const spyLogger = () => ({ debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() })
 const warningAbout = (file) => [{ file, problem: expect.stringContaining('EISDIR') }, 'scrub file not saved']

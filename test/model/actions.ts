@@ -1,6 +1,6 @@
 /** The actions of the model as data. Histories can thus be written, displayed, replayed and shortened. */
-import { compact, drop, flush, learn, loseDisk, restart, stop } from './disk.js'
-import { type Choice, install, repeatStopData, request, sendSync, stopDataOf, takeSync } from './regency.js'
+import { compact, drop, flush, learn, loseDisk, restart, stop } from './disk.ts'
+import { type Choice, install, repeatStopData, request, sendSync, stopDataOf, takeSync } from './regency.ts'
 import {
   at,
   certChain,
@@ -18,8 +18,8 @@ import {
   outChain,
   outTop,
   type State,
-} from './state.js'
-import { accept, execute, fetchFinal, prepare, propose, write } from './votes.js'
+} from './state.ts'
+import { accept, execute, fetchFinal, prepare, propose, write } from './votes.ts'
 
 export type Kind =
   | 'propose'

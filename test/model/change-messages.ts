@@ -1,11 +1,11 @@
-import type { Certificate, Signed, StopData, Sync } from '../../src/protocol/types/index.js'
-import { signedBy } from '../consensus/cluster.js'
-import { stopDataOf as emptyStopData } from '../consensus/specification/one-replica.js'
-import type { Comparison } from './compare.js'
-import { isPrepared } from './knowledge.js'
-import { digestAt, finalityOf, preparedAt } from './real-replica.js'
-import { type Choice, stopDataOf } from './regency.js'
-import { at, leaderOf, lockRegency, lockValue, type Model, membersOf, type State } from './state.js'
+import type { Certificate, Signed, StopData, Sync } from '../../src/protocol/types/index.ts'
+import { signedBy } from '../consensus/cluster.ts'
+import { stopDataOf as emptyStopData } from '../consensus/specification/one-replica.ts'
+import type { Comparison } from './compare.ts'
+import { isPrepared } from './knowledge.ts'
+import { digestAt, finalityOf, preparedAt } from './real-replica.ts'
+import { type Choice, stopDataOf } from './regency.ts'
+import { at, leaderOf, lockRegency, lockValue, type Model, membersOf, type State } from './state.ts'
 
 export class ChangeMessages {
   readonly #sent: Signed[] = []

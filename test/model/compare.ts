@@ -1,11 +1,11 @@
 /** Repeats in the model what a real core did. The model must allow each of its votes, with the same content. */
-import type { Effect } from '../../src/consensus/index.js'
-import type { Message, StopData, Sync } from '../../src/protocol/types/index.js'
-import { type Action, act, apply } from './actions.js'
-import { syncRegency } from './disk.js'
-import { certIn, chainIn, digestAt, type RealReplica, valueIn } from './real-replica.js'
-import { type Choice, stopDataOf, syncsOf } from './regency.js'
-import { at, digit, lockOf, type Model, memoryOf, type Replica, type State, upTo } from './state.js'
+import type { Effect } from '../../src/consensus/index.ts'
+import type { Message, StopData, Sync } from '../../src/protocol/types/index.ts'
+import { type Action, act, apply } from './actions.ts'
+import { syncRegency } from './disk.ts'
+import { certIn, chainIn, digestAt, type RealReplica, valueIn } from './real-replica.ts'
+import { type Choice, stopDataOf, syncsOf } from './regency.ts'
+import { at, digit, lockOf, type Model, memoryOf, type Replica, type State, upTo } from './state.ts'
 
 /** The core did something that the model forbids, or left out something that it must do. */
 export class Disagreement extends Error {}

@@ -1,5 +1,5 @@
 /** Synced writes and restarts of a replica: the table of durability, D1 to D5, N7, T2. */
-import { abstains, askOthers, changesView, checkDurable, knowsChange, lowestAnswer, proofOf } from './knowledge.js'
+import { abstains, askOthers, changesView, checkDurable, knowsChange, lowestAnswer, proofOf } from './knowledge.ts'
 import {
   at,
   type Core,
@@ -20,7 +20,7 @@ import {
   setPair,
   startOf,
   upTo,
-} from './state.js'
+} from './state.ts'
 
 const replicaOf = (s: State, x: number): Replica => s.replicas[x] as Replica
 

@@ -1,4 +1,4 @@
-import type { PlantName } from './plants.js'
+import type { PlantName } from './plants.ts'
 
 /**
  * The first run that reveals each planted bug. These numbers change with the generators and with the model.

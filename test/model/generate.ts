@@ -2,10 +2,10 @@
  * Generates random actions one at a time. Each run draws its own weights, so that every rare combination is common in
  * some run.
  */
-import type { Random } from '../../src/base/random.js'
-import { type Action, act, type Kind } from './actions.js'
-import { isPrepared, stopsFor, windowTop, writersOf } from './knowledge.js'
-import { type Choice, stopDataOf, syncsOf } from './regency.js'
+import type { Random } from '../../src/base/random.ts'
+import { type Action, act, type Kind } from './actions.ts'
+import { isPrepared, stopsFor, windowTop, writersOf } from './knowledge.ts'
+import { type Choice, stopDataOf, syncsOf } from './regency.ts'
 import {
   at,
   certOf,
@@ -19,8 +19,8 @@ import {
   slot,
   startOf,
   withDigit,
-} from './state.js'
-import { boundValue, lowestToAccept } from './votes.js'
+} from './state.ts'
+import { boundValue, lowestToAccept } from './votes.ts'
 
 const USUAL: Readonly<Record<Kind, number>> = {
   propose: 40,

@@ -2,10 +2,10 @@
  * Written histories: schedules that random walks rarely or never find. Each is safe under the rules, and shows a
  * violation with its planted bug. Some random walks start from a prefix of them.
  */
-import { type Action, act } from './actions.js'
-import type { PlantName } from './plants.js'
-import type { Choice } from './regency.js'
-import { certOf, NOBODY, type Scope, withDigit } from './state.js'
+import { type Action, act } from './actions.ts'
+import type { PlantName } from './plants.ts'
+import type { Choice } from './regency.ts'
+import { certOf, NOBODY, type Scope, withDigit } from './state.ts'
 
 export interface History {
   readonly name: string

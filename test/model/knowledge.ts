@@ -17,7 +17,7 @@ import {
   quorumIn,
   type State,
   slot,
-} from './state.js'
+} from './state.ts'
 
 /** The Byzantine replica signs anything useful, so it counts as one member of every quorum of its view. */
 export const byzantineIn = (s: State, c: Model, view: number): number =>

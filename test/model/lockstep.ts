@@ -3,18 +3,18 @@
  * correct cores really sent, and whatever the Byzantine replica signs. A core then does all that it can, and compare.ts
  * repeats that in the model. So the state of the model always describes the cores, and its properties are theirs.
  */
-import type { Effect, Input } from '../../src/consensus/index.js'
-import { isProven } from '../../src/consensus/regency-choice.js'
-import type { Certificate, Message, Sync } from '../../src/protocol/types/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { signedBy } from '../consensus/cluster.js'
-import { statusOf } from '../consensus/specification/one-replica.js'
-import { type Action, act, apply } from './actions.js'
-import { ChangeMessages } from './change-messages.js'
-import { agree, Comparison } from './compare.js'
-import { canBeHad, stopsFor, writersOf } from './knowledge.js'
-import { certIn, digestAt, finalityOf, messageFrom, preparedAt, RealReplica, valueAt } from './real-replica.js'
-import { type Choice, stopDataOf } from './regency.js'
+import type { Effect, Input } from '../../src/consensus/index.ts'
+import { isProven } from '../../src/consensus/regency-choice.ts'
+import type { Certificate, Message, Sync } from '../../src/protocol/types/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { signedBy } from '../consensus/cluster.ts'
+import { statusOf } from '../consensus/specification/one-replica.ts'
+import { type Action, act, apply } from './actions.ts'
+import { ChangeMessages } from './change-messages.ts'
+import { agree, Comparison } from './compare.ts'
+import { canBeHad, stopsFor, writersOf } from './knowledge.ts'
+import { certIn, digestAt, finalityOf, messageFrom, preparedAt, RealReplica, valueAt } from './real-replica.ts'
+import { type Choice, stopDataOf } from './regency.ts'
 import {
   at,
   certHeight,
@@ -29,7 +29,7 @@ import {
   memoryOf,
   quorumIn,
   type State,
-} from './state.js'
+} from './state.ts'
 
 const ALL = [0, 1, 2, 3]
 /** Ticks that a replica waits for its leader when the model lets it request another one, and their period. */

@@ -1,9 +1,9 @@
 /** `npm run model`: long searches in the model. Exits with 1 if a search has another result than expected. */
 import { parseArgs } from 'node:util'
-import { FIRST_RUN, NOT_FOUND } from './first-runs.js'
-import { PLANT_NAMES } from './plants.js'
-import { CORE_VARIANTS, driveCores, firstRunOf, type Runs, walkMany } from './searches.js'
-import { VARIANTS } from './variants.js'
+import { FIRST_RUN, NOT_FOUND } from './first-runs.ts'
+import { PLANT_NAMES } from './plants.ts'
+import { CORE_VARIANTS, driveCores, firstRunOf, type Runs, walkMany } from './searches.ts'
+import { VARIANTS } from './variants.ts'
 
 const USAGE = `usage: npm run model -- SEARCH [--size N] [--first N] [--only TEXT]
 

@@ -1,6 +1,6 @@
 /** Planted bugs. Each breaks one rule of the protocol, and thereby tests that the model detects the violation. */
 
-import type { Scope } from './state.js'
+import type { Scope } from './state.ts'
 
 export interface Plant {
   readonly rule: string

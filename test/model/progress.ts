@@ -2,10 +2,10 @@
  * Checks that a state is not a dead end. The Byzantine replica sends nothing more, and all messages of correct replicas
  * arrive. A correct leader must then produce another certificate.
  */
-import { act, apply } from './actions.js'
-import { learn } from './disk.js'
-import { abstains, stopsFor } from './knowledge.js'
-import type { Choice } from './regency.js'
+import { act, apply } from './actions.ts'
+import { learn } from './disk.ts'
+import { abstains, stopsFor } from './knowledge.ts'
+import type { Choice } from './regency.ts'
 import {
   bits,
   certChain,
@@ -21,7 +21,7 @@ import {
   quorumIn,
   type State,
   VOID,
-} from './state.js'
+} from './state.ts'
 
 const CHANGES = 6
 

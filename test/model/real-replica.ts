@@ -1,9 +1,9 @@
 /** A real core in the terms of the model: two values per height, and headers that spell their chain. */
-import { type Effect, type ExecutedHeight, type Input, ReplicaCore, type WalRecord } from '../../src/consensus/index.js'
-import type { FinalityCertificate, Message, PreparedCertificate, Value } from '../../src/protocol/types/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import { signedBy, testOptions } from '../consensus/cluster.js'
-import { certChain, certHeight, certOf, certRegency, digit, type Model, upTo, withDigit } from './state.js'
+import { type Effect, type ExecutedHeight, type Input, ReplicaCore, type WalRecord } from '../../src/consensus/index.ts'
+import type { FinalityCertificate, Message, PreparedCertificate, Value } from '../../src/protocol/types/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import { signedBy, testOptions } from '../consensus/cluster.ts'
+import { certChain, certHeight, certOf, certRegency, digit, type Model, upTo, withDigit } from './state.ts'
 
 const WALL_MS = 1_000_000
 /** A sender that never votes. */

@@ -1,5 +1,5 @@
 /** The regency change: STOP, STOPDATA, SYNC and the values that a SYNC binds (R1 to R10). */
-import { enterProven, enterRegency, setFinal, syncNewRegency, syncRegency, withValue } from './disk.js'
+import { enterProven, enterRegency, setFinal, syncNewRegency, syncRegency, withValue } from './disk.ts'
 import {
   abstains,
   byzantineIn,
@@ -11,7 +11,7 @@ import {
   promisedAbove,
   proofOf,
   stopsFor,
-} from './knowledge.js'
+} from './knowledge.ts'
 import {
   at,
   certChain,
@@ -40,7 +40,7 @@ import {
   startOf,
   VOID,
   withDigit,
-} from './state.js'
+} from './state.ts'
 
 const replicaOf = (s: State, x: number): Replica => s.replicas[x] as Replica
 const JOIN = 2

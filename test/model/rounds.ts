@@ -2,12 +2,12 @@
  * Random blocks of actions that resemble a protocol run: a vote among some replicas, a regency change among others, a
  * power failure. Single random actions rarely get that far.
  */
-import type { Random } from '../../src/base/random.js'
-import { type Action, act } from './actions.js'
-import { drawChoice, offered, preparedValue } from './generate.js'
-import { stopsFor, windowTop } from './knowledge.js'
-import { isCorrect, leaderOf, type Model, memoryOf, quorumIn, type State } from './state.js'
-import { lowestToAccept } from './votes.js'
+import type { Random } from '../../src/base/random.ts'
+import { type Action, act } from './actions.ts'
+import { drawChoice, offered, preparedValue } from './generate.ts'
+import { stopsFor, windowTop } from './knowledge.ts'
+import { isCorrect, leaderOf, type Model, memoryOf, quorumIn, type State } from './state.ts'
+import { lowestToAccept } from './votes.ts'
 
 /** Performs an action if it is allowed. Returns false otherwise. */
 export type Do = (action: Action) => boolean

@@ -1,11 +1,11 @@
 /** The searches that the tests run briefly, and `npm run model` at any length. */
-import { Random } from '../../src/base/random.js'
-import { Disagreement } from './compare.js'
-import { HISTORIES } from './histories.js'
-import { Lockstep } from './lockstep.js'
-import { PLANTS, type Plant, type PlantName } from './plants.js'
-import { VARIANTS, type Variant } from './variants.js'
-import { report, scopeText, type Walk, walkOnce } from './walk.js'
+import { Random } from '../../src/base/random.ts'
+import { Disagreement } from './compare.ts'
+import { HISTORIES } from './histories.ts'
+import { Lockstep } from './lockstep.ts'
+import { PLANTS, type Plant, type PlantName } from './plants.ts'
+import { VARIANTS, type Variant } from './variants.ts'
+import { report, scopeText, type Walk, walkOnce } from './walk.ts'
 
 /** Runs are numbered, and the number is the seed. */
 export interface Runs {

@@ -18,7 +18,7 @@
  * old or torn logs, forwarding (R3, R9), the erasure of keys (V3), resignation (D4) and holes inside the ledger.
  * Catching up is a single step.
  */
-import type { PlantName } from './plants.js'
+import type { PlantName } from './plants.ts'
 
 /** View 0 is { 0, 1, 2, 3 }. A change of view replaces 3 by 4, or adds 4. */
 export const REPLICAS = 5

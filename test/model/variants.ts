@@ -1,6 +1,6 @@
 /** Scopes of the random walks under the unchanged rules. None of them may show a violation. */
-import { HISTORIES, type History } from './histories.js'
-import type { Walk } from './walk.js'
+import { HISTORIES, type History } from './histories.ts'
+import type { Walk } from './walk.ts'
 
 export interface Variant {
   readonly name: string

@@ -1,5 +1,5 @@
 /** The normal case: PROPOSE, WRITE, prepared, execution, ACCEPT, certificates (N2 to N8, R8). */
-import { setFinal, startView, syncNewRegency, syncRegency, withValue } from './disk.js'
+import { setFinal, startView, syncNewRegency, syncRegency, withValue } from './disk.ts'
 import {
   byzantineIn,
   canBeHad,
@@ -12,7 +12,7 @@ import {
   mayVote,
   promisedAbove,
   windowTop,
-} from './knowledge.js'
+} from './knowledge.ts'
 import {
   at,
   bits,
@@ -44,7 +44,7 @@ import {
   slot,
   upTo,
   withDigit,
-} from './state.js'
+} from './state.ts'
 
 const replicaOf = (s: State, x: number): Replica => s.replicas[x] as Replica
 

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { LAST_ADDRESSES_MS_MAX, Names } from '../../src/net/names.js'
+import { LAST_ADDRESSES_MS_MAX, Names } from '../../src/net/names.ts'
 
 const HOUR_MS = 3_600_000
 

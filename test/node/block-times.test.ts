@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
 
 let files: RealNode | undefined
 afterAll(() => files?.network.close())

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { logbook } from '../../src/contracts/logbook/contract.js'
-import { inProcess } from '../cli/support.js'
-import { avoidMidnight } from '../support/midnight.js'
-import { soleNode } from '../support/real-network.js'
+import { logbook } from '../../src/contracts/logbook/contract.ts'
+import { inProcess } from '../cli/support.ts'
+import { avoidMidnight } from '../support/midnight.ts'
+import { soleNode } from '../support/real-network.ts'
 
 it('a used-up daily budget survives a restart, is shown to operators, and is enforced on single, batch, channel and embedded submissions', async () => {
   await avoidMidnight()

@@ -1,10 +1,10 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { defineContract } from '../../src/contracts/index.js'
-import type { NodeParts } from '../../src/node/create-node.js'
-import { handWritten } from '../support/built-code.js'
-import { decide, uploaded } from '../support/deploy.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
+import { defineContract } from '../../src/contracts/index.ts'
+import type { NodeParts } from '../../src/node/create-node.ts'
+import { handWritten } from '../support/built-code.ts'
+import { decide, uploaded } from '../support/deploy.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
 
 const definitionOf = (name: string) => defineContract({ name, queries: { ask: { handler: (): number => 7 } } })
 

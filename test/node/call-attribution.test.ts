@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { defineContract } from '../../src/contracts/index.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { type Network, startNetwork } from '../../src/index.js'
-import { attributionAt } from '../../src/node/api/call-attribution.js'
-import { handWritten } from '../support/built-code.js'
-import { decide, uploaded } from '../support/deploy.js'
-import { silent, testSigner } from '../support/in-process.js'
+import { defineContract } from '../../src/contracts/index.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { type Network, startNetwork } from '../../src/index.ts'
+import { attributionAt } from '../../src/node/api/call-attribution.ts'
+import { handWritten } from '../support/built-code.ts'
+import { decide, uploaded } from '../support/deploy.ts'
+import { silent, testSigner } from '../support/in-process.ts'
 
 const moduleOf = (version: string) =>
   defineContract({ name: 'module', version, methods: { call: { handler: () => version } } })

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { Count, defineContract, Name, object, Type, table } from '../../src/contracts/index.js'
-import { EtalonClient, encodeCall } from '../../src/entries/client.js'
-import { type Network, startNetwork } from '../../src/index.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { Count, defineContract, Name, object, Type, table } from '../../src/contracts/index.ts'
+import { EtalonClient, encodeCall } from '../../src/entries/client.ts'
+import { type Network, startNetwork } from '../../src/index.ts'
 
 const paid = table<number>('paid')
 const till = defineContract({

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { defineContract } from '../../src/contracts/index.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { type Network, startNetwork } from '../../src/index.js'
-import { silent } from '../support/in-process.js'
+import { defineContract } from '../../src/contracts/index.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { type Network, startNetwork } from '../../src/index.ts'
+import { silent } from '../support/in-process.ts'
 
 let abort: AbortController
 let ended: unknown

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { cgroupMemoryBytes, usableCores } from '../../src/node/machine/cgroup.js'
-import { temporaryFolder } from '../cli/support.js'
+import { cgroupMemoryBytes, usableCores } from '../../src/node/machine/cgroup.ts'
+import { temporaryFolder } from '../cli/support.ts'
 
 const at = temporaryFolder()
 const NONE = Number.POSITIVE_INFINITY

@@ -1,13 +1,13 @@
 import { buffer } from 'node:stream/consumers'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, codeHashOf, defineLog } from '../../src/contracts/index.js'
-import { OutcomeUnknownError } from '../../src/entries/client.js'
-import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.js'
-import { replicate } from '../../src/node/embedded/log/replicate.js'
-import { PATIENT, until } from '../support/in-process.js'
-import { sleepMachine } from '../support/machine-sleep.js'
-import { PATIENTLY, ServiceNetwork, textOf } from '../support/replicated.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf, defineLog } from '../../src/contracts/index.ts'
+import { OutcomeUnknownError } from '../../src/entries/client.ts'
+import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.ts'
+import { replicate } from '../../src/node/embedded/log/replicate.ts'
+import { PATIENT, until } from '../support/in-process.ts'
+import { sleepMachine } from '../support/machine-sleep.ts'
+import { PATIENTLY, ServiceNetwork, textOf } from '../support/replicated.ts'
 
 const EVERY = 6
 const counted = defineLog({ name: 'counted', checkpointEvery: EVERY })

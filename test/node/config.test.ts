@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config/config.js'
-import { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
-import { temporaryFolder } from '../cli/support.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { createDevelopmentNetwork } from '../../src/node/config/network-files.ts'
+import { temporaryFolder } from '../cli/support.ts'
 
 const at = temporaryFolder()
 let path: string

@@ -1,20 +1,20 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import TypeBox from 'typebox'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
   createRuntime,
   defineQuery,
   type Schema,
-} from '../../src/contracts/index.js'
-import { TestNetwork } from '../../src/contracts/test-network.js'
-import { createNode } from '../../src/entries/node.js'
-import { startNetwork } from '../../src/index.js'
-import { type NodeConfig, readConfig } from '../../src/node/config/config.js'
-import { inProcess, spawned, temporaryFolder } from '../cli/support.js'
-import { silent } from '../support/in-process.js'
+} from '../../src/contracts/index.ts'
+import { TestNetwork } from '../../src/contracts/test-network.ts'
+import { createNode } from '../../src/entries/node.ts'
+import { startNetwork } from '../../src/index.ts'
+import { type NodeConfig, readConfig } from '../../src/node/config/config.ts'
+import { inProcess, spawned, temporaryFolder } from '../cli/support.ts'
+import { silent } from '../support/in-process.ts'
 
 /** A contract in a form that etalon does not run must fail to load, because it would compute something else. */
 

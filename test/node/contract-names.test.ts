@@ -2,13 +2,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { nextVersion } from '../../src/contracts/engine/next-version.js'
-import { BUILT_IN_CONTRACTS, defineContract, foundingVersions } from '../../src/contracts/index.js'
-import { logbook } from '../../src/contracts/logbook/contract.js'
-import { TestNetwork } from '../../src/contracts/test-network.js'
-import { startNetwork } from '../../src/index.js'
-import { contractNameFindings } from '../../src/node/checkup/contract-names.js'
-import { LocalCluster } from '../../src/node/cluster/local-cluster.js'
+import { nextVersion } from '../../src/contracts/engine/next-version.ts'
+import { BUILT_IN_CONTRACTS, defineContract, foundingVersions } from '../../src/contracts/index.ts'
+import { logbook } from '../../src/contracts/logbook/contract.ts'
+import { TestNetwork } from '../../src/contracts/test-network.ts'
+import { startNetwork } from '../../src/index.ts'
+import { contractNameFindings } from '../../src/node/checkup/contract-names.ts'
+import { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
 
 const add = { handler: () => null }
 const named = (name: string, methods = { add }) => defineContract({ name, version: '9.0.0', methods })

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, createRuntime, defineContract } from '../../src/contracts/index.js'
-import { contractReports } from '../../src/node/monitoring/contract-reports.js'
-import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { silent, testGenesis } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, createRuntime, defineContract } from '../../src/contracts/index.ts'
+import { contractReports } from '../../src/node/monitoring/contract-reports.ts'
+import { CounterMap } from '../../src/node/monitoring/counters.ts'
+import { silent, testGenesis } from '../support/in-process.ts'
 
 it('a query that takes 9 s is logged as slow, but one that takes 4 s is not', async () => {
   vi.useFakeTimers()

@@ -1,8 +1,8 @@
 import fs, { existsSync, readFileSync, statSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { createFile } from '../../src/node/files/create-file.js'
-import { temporaryFolder } from '../cli/support.js'
+import { createFile } from '../../src/node/files/create-file.ts'
+import { temporaryFolder } from '../cli/support.ts'
 
 const at = temporaryFolder()
 

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config/config.js'
-import { RestartingNode } from '../../src/node/restarting-node.js'
-import { silent, until } from '../support/in-process.js'
-import { soleNode } from '../support/real-network.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { RestartingNode } from '../../src/node/restarting-node.ts'
+import { silent, until } from '../support/in-process.ts'
+import { soleNode } from '../support/real-network.ts'
 
 /** A real full file system (consensus.md, rule D5). The test needs the right to mount one. */
 

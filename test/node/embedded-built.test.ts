@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { defineContract } from '../../src/contracts/index.js'
-import { startNetwork } from '../../src/index.js'
-import { temporaryFolder } from '../cli/support.js'
-import { handWritten } from '../support/built-code.js'
-import { silent } from '../support/in-process.js'
+import { defineContract } from '../../src/contracts/index.ts'
+import { startNetwork } from '../../src/index.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { handWritten } from '../support/built-code.ts'
+import { silent } from '../support/in-process.ts'
 
 const at = temporaryFolder()
 

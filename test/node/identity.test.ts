@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { NodeConfigFile } from '../../src/node/config/config.js'
-import { RealNetwork } from '../support/real-network.js'
+import type { NodeConfigFile } from '../../src/node/config/config.ts'
+import { RealNetwork } from '../support/real-network.ts'
 
 /** After a rotation, the consensus key in the genesis no longer tells whose key file this is. */
 

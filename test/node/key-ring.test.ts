@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { toHex } from '../../src/base/bytes.js'
-import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
-import { FileKeyRing } from '../../src/node/keys/key-ring.js'
-import { generateReplicaKeys, readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.js'
+import { toHex } from '../../src/base/bytes.ts'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.ts'
+import { FileKeyRing } from '../../src/node/keys/key-ring.ts'
+import { generateReplicaKeys, readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.ts'
 
 /** Keys created for a recovery (rule T3). The key file marks those that have never been in a view. */
 

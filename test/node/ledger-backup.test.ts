@@ -2,12 +2,12 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { copyLiveLedger } from '../../src/ledger/copy/live-copy.js'
-import { heightKey } from '../../src/ledger/keyspaces.js'
-import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.js'
-import { readConfig } from '../../src/node/config/config.js'
-import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
-import { soleNode } from '../support/real-network.js'
+import { copyLiveLedger } from '../../src/ledger/copy/live-copy.ts'
+import { heightKey } from '../../src/ledger/keyspaces.ts'
+import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.ts'
+import { readConfig } from '../../src/node/config/config.ts'
+import { backUpLedger } from '../../src/node/storage/ledger-backup.ts'
+import { soleNode } from '../support/real-network.ts'
 
 it('a backup retries if the copy lacks the oldest block, and fails if the source ledger lacks it too', async () => {
   const node = await soleNode()

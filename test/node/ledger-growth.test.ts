@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { expect, it, vi } from 'vitest'
-import { LedgerGrowth } from '../../src/node/monitoring/ledger-growth.js'
-import { temporaryFolder } from '../cli/support.js'
-import { silent } from '../support/in-process.js'
+import { LedgerGrowth } from '../../src/node/monitoring/ledger-growth.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { silent } from '../support/in-process.ts'
 
 const at = temporaryFolder()
 const final = (height, added) => ({

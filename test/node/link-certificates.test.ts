@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createServer } from 'node:tls'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { LinkCertificates } from '../../src/node/monitoring/link-certificates.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
-import { writeCertificate } from '../support/tls-files.js'
+import { LinkCertificates } from '../../src/node/monitoring/link-certificates.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
+import { writeCertificate } from '../support/tls-files.ts'
 
 const HOUR_MS = 3_600_000
 

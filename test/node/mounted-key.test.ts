@@ -1,12 +1,12 @@
 import { chmodSync, readFileSync, rmSync } from 'node:fs'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { deploymentFindings } from '../../src/node/checkup/deployment-checkup.js'
-import { type NodeConfig, readConfig } from '../../src/node/config/config.js'
-import { attestationOptions, verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
-import { memoryLimitBytes } from '../../src/node/machine/memory.js'
-import { isPrivate } from '../../src/platform/private-files.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
+import { deploymentFindings } from '../../src/node/checkup/deployment-checkup.ts'
+import { type NodeConfig, readConfig } from '../../src/node/config/config.ts'
+import { attestationOptions, verifyWorkersDefault } from '../../src/node/config/config-defaults.ts'
+import { memoryLimitBytes } from '../../src/node/machine/memory.ts'
+import { isPrivate } from '../../src/platform/private-files.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
 
 const MIB = 1024 * 1024
 const inHours = (hours: number): string => new Date(Date.now() + hours * 3_600_000).toISOString()

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { writeNewFile, writePublicFile } from '../../src/node/files/new-file.js'
-import { temporaryFolder } from '../cli/support.js'
+import { writeNewFile, writePublicFile } from '../../src/node/files/new-file.ts'
+import { temporaryFolder } from '../cli/support.ts'
 
 const at = temporaryFolder()
 

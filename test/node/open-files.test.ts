@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { divideOpenFiles, OPEN_FILES_MIN } from '../../src/node/machine/open-files.js'
+import { divideOpenFiles, OPEN_FILES_MIN } from '../../src/node/machine/open-files.ts'
 
 it('a node divides its file descriptors between the ledger and the API, and keeps at least 320 in reserve', () => {
   for (const limit of [OPEN_FILES_MIN, 1_024, 4_096, 65_536, 1_048_576]) {

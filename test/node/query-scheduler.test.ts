@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { QueryScheduler } from '../../src/node/query-scheduler.js'
+import { CounterMap } from '../../src/node/monitoring/counters.ts'
+import { QueryScheduler } from '../../src/node/query-scheduler.ts'
 
 afterEach(() => vi.useRealTimers())
 

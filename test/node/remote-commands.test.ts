@@ -1,18 +1,18 @@
 import { x25519 } from '@noble/curves/ed25519.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { toHex } from '../../src/base/bytes.js'
-import { COMMAND_BYTES_MAX } from '../../src/client/log/command.js'
-import { ReadSigner } from '../../src/client/transport/read-signer.js'
-import { defineLog } from '../../src/contracts/index.js'
+import { toHex } from '../../src/base/bytes.ts'
+import { COMMAND_BYTES_MAX } from '../../src/client/log/command.ts'
+import { ReadSigner } from '../../src/client/transport/read-signer.ts'
+import { defineLog } from '../../src/contracts/index.ts'
 import {
   type ClientOptions,
   EtalonClient,
   ed25519Signer,
   type MemberKey,
   NoReplyError,
-} from '../../src/entries/client.js'
-import { type LogCommand, type Network, type Node, type ReplicatedService, startNetwork } from '../../src/index.js'
-import { silent } from '../support/in-process.js'
+} from '../../src/entries/client.ts'
+import { type LogCommand, type Network, type Node, type ReplicatedService, startNetwork } from '../../src/index.ts'
+import { silent } from '../support/in-process.ts'
 
 const orders = defineLog({ name: 'orders' })
 const rulings = defineLog({ name: 'rulings', roles: ['authority'] })

@@ -2,10 +2,10 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
-import { readManifest } from '../../src/ledger/level/level-manifest.js'
-import { beginRun } from '../../src/node/startup/run-note.js'
-import { temporaryFolder } from '../cli/support.js'
-import { silent } from '../support/in-process.js'
+import { readManifest } from '../../src/ledger/level/level-manifest.ts'
+import { beginRun } from '../../src/node/startup/run-note.ts'
+import { temporaryFolder } from '../cli/support.ts'
+import { silent } from '../support/in-process.ts'
 
 const at = temporaryFolder()
 

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { keptForLogs, releaseServices } from '../../src/apps/operations/log-holds.js'
-import { hasServiceTrouble, serviceSentences } from '../../src/cli/status/service-text.js'
-import { defineLog } from '../../src/contracts/index.js'
-import { LogRegistry, QUIET_RANGES_MAX } from '../../src/node/embedded/log/registry/log-registry.js'
-import { SETTLE_POSITION_MS, ServiceSlot } from '../../src/node/embedded/log/registry/service-slot.js'
-import { PATIENT, silent, until } from '../support/in-process.js'
-import { sleepMachine } from '../support/machine-sleep.js'
-import { invoices, Journal, PATIENTLY, ServiceNetwork } from '../support/replicated.js'
+import { keptForLogs, releaseServices } from '../../src/apps/operations/log-holds.ts'
+import { hasServiceTrouble, serviceSentences } from '../../src/cli/status/service-text.ts'
+import { defineLog } from '../../src/contracts/index.ts'
+import { LogRegistry, QUIET_RANGES_MAX } from '../../src/node/embedded/log/registry/log-registry.ts'
+import { SETTLE_POSITION_MS, ServiceSlot } from '../../src/node/embedded/log/registry/service-slot.ts'
+import { PATIENT, silent, until } from '../support/in-process.ts'
+import { sleepMachine } from '../support/machine-sleep.ts'
+import { invoices, Journal, PATIENTLY, ServiceNetwork } from '../support/replicated.ts'
 
 const saved = defineLog({ name: 'saved', checkpointEvery: 5 })
 let network: ServiceNetwork

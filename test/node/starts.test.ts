@@ -1,10 +1,10 @@
 import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config/config.js'
-import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.js'
-import { areVotesLost, countStart } from '../../src/node/startup/starts.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.ts'
+import { areVotesLost, countStart } from '../../src/node/startup/starts.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
 
 /** Votes that are missing from the data folder are noticed without the help of other replicas. */
 

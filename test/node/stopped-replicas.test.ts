@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, it, onTestFinished } from 'vitest'
-import { eventually } from '../support/eventually.js'
-import { soleNode } from '../support/real-network.js'
-import type { RealNode } from '../support/real-node.js'
+import { eventually } from '../support/eventually.ts'
+import { soleNode } from '../support/real-network.ts'
+import type { RealNode } from '../support/real-node.ts'
 
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void

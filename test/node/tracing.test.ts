@@ -6,9 +6,9 @@ import {
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-base'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Logger } from '../../src/protocol/ports.js'
-import { silent, until } from '../support/in-process.js'
-import { LONG_VALIDITY, RealNetwork } from '../support/real-network.js'
+import type { Logger } from '../../src/protocol/ports.ts'
+import { silent, until } from '../support/in-process.ts'
+import { LONG_VALIDITY, RealNetwork } from '../support/real-network.ts'
 
 const REPLICAS = [0, 1, 2, 3]
 const PHASES = ['order', 'execute', 'accept', 'write']

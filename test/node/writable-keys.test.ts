@@ -1,10 +1,10 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config/config.js'
-import { readReplicaKeys } from '../../src/node/keys/keystore.js'
-import { inProcess } from '../cli/support.js'
-import { soleNode } from '../support/real-network.js'
+import { readConfig } from '../../src/node/config/config.ts'
+import { readReplicaKeys } from '../../src/node/keys/keystore.ts'
+import { inProcess } from '../cli/support.ts'
+import { soleNode } from '../support/real-network.ts'
 
 const files = await soleNode()
 afterAll(() => files.network.close())

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.js'
-import { certificateOwner, createCertificate } from '../../src/p2p/tls/certificate.js'
+import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.ts'
+import { certificateOwner, createCertificate } from '../../src/p2p/tls/certificate.ts'
 
 const derOf = (pem: string): Uint8Array => new X509Certificate(pem).raw
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { TRANSPORT_COUNTERS } from '../../src/p2p/counters.js'
-import { DEFAULT_LIMITS, TRAFFIC_CLASSES } from '../../src/p2p/limits.js'
-import { type Fabric, frameOf, mesh, NETWORK_ID, sameFrames, sendAll, type TestNode, until } from './harness.js'
+import { TRANSPORT_COUNTERS } from '../../src/p2p/counters.ts'
+import { DEFAULT_LIMITS, TRAFFIC_CLASSES } from '../../src/p2p/limits.ts'
+import { type Fabric, frameOf, mesh, NETWORK_ID, sameFrames, sendAll, type TestNode, until } from './harness.ts'
 
 const KIB = 1024
 const MIB = 1024 * KIB

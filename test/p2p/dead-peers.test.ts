@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { Names } from '../../src/net/names.js'
-import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.js'
-import type { ReplicaInfo } from '../../src/protocol/types/index.js'
-import { until } from './harness.js'
-import { Libp2pFabric } from './libp2p-fabric.js'
+import { Names } from '../../src/net/names.ts'
+import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.ts'
+import type { ReplicaInfo } from '../../src/protocol/types/index.ts'
+import { until } from './harness.ts'
+import { Libp2pFabric } from './libp2p-fabric.ts'
 
 const HOUR_MS = 3_600_000
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import type { Logger, TrafficClass, Transport } from '../../src/protocol/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../../src/protocol/types/index.js'
+import type { Logger, TrafficClass, Transport } from '../../src/protocol/ports.ts'
+import type { ReplicaId, ReplicaInfo } from '../../src/protocol/types/index.ts'
 
 export const NETWORK_ID = 'test-network'
 

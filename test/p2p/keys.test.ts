@@ -1,9 +1,9 @@
 import { generateKeyPair, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import { describe, expect, it } from 'vitest'
-import { backoffMs } from '../../src/p2p/backoff.js'
-import { decodeTransportKey, generateTransportKey, isTransportPeerId, peerIdOf } from '../../src/p2p/keys.js'
-import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
-import { protocolIds } from '../../src/p2p/protocol-ids.js'
+import { backoffMs } from '../../src/p2p/backoff.ts'
+import { decodeTransportKey, generateTransportKey, isTransportPeerId, peerIdOf } from '../../src/p2p/keys.ts'
+import { DEFAULT_LIMITS } from '../../src/p2p/limits.ts'
+import { protocolIds } from '../../src/p2p/protocol-ids.ts'
 
 describe('a transport key', () => {
   it('can be restored from its protobuf form and from its seed', async () => {

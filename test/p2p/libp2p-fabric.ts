@@ -1,10 +1,10 @@
-import { type Names, names as processNames } from '../../src/net/names.js'
-import { generateTransportKey, peerIdOf, type TransportKey } from '../../src/p2p/keys.js'
-import type { Security } from '../../src/p2p/libp2p-host.js'
-import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
-import type { TransportLimits } from '../../src/p2p/limits.js'
-import type { ReplicaId } from '../../src/protocol/types/index.js'
-import { type Fabric, NETWORK_ID, type NodeOptions, silentLogger, TestNode } from './harness.js'
+import { type Names, names as processNames } from '../../src/net/names.ts'
+import { generateTransportKey, peerIdOf, type TransportKey } from '../../src/p2p/keys.ts'
+import type { Security } from '../../src/p2p/libp2p-host.ts'
+import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.ts'
+import type { TransportLimits } from '../../src/p2p/limits.ts'
+import type { ReplicaId } from '../../src/protocol/types/index.ts'
+import { type Fabric, NETWORK_ID, type NodeOptions, silentLogger, TestNode } from './harness.ts'
 
 interface Identity {
   readonly privateKey: TransportKey

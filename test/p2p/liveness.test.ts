@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Connection } from '@libp2p/interface'
 import { expect, it, vi } from 'vitest'
-import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
-import { watchLiveness } from '../../src/p2p/liveness.js'
-import { ManualClock } from '../support/manual-clock.js'
+import { DEFAULT_LIMITS } from '../../src/p2p/limits.ts'
+import { watchLiveness } from '../../src/p2p/liveness.ts'
+import { ManualClock } from '../support/manual-clock.ts'
 
 it('a connection with unanswered pings stays open only while other bytes arrive on it', async () => {
   const clock = new ManualClock()

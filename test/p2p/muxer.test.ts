@@ -1,9 +1,9 @@
 import type { MessageStream, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { connectionBytes } from '../../src/p2p/libp2p-stream-ends.js'
-import { type MuxedStream, UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.js'
-import { type Muxer, muxer, UNSENT_CONTROLS_MAX } from '../../src/p2p/muxer/muxer.js'
+import { connectionBytes } from '../../src/p2p/libp2p-stream-ends.ts'
+import { type MuxedStream, UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.ts'
+import { type Muxer, muxer, UNSENT_CONTROLS_MAX } from '../../src/p2p/muxer/muxer.ts'
 
 const WINDOW_BYTES = 1024
 const OPTIONS = { windowBytes: WINDOW_BYTES, inboundStreamsMax: 2 }

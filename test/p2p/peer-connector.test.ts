@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { systemClock } from '../../src/node/machine/system-clock.js'
-import { TransportCounters } from '../../src/p2p/counters.js'
-import { DEFAULT_LIMITS, perClass } from '../../src/p2p/limits.js'
-import { PeerConnector } from '../../src/p2p/peer-connector.js'
-import { observerId } from '../../src/protocol/types/observer.js'
-import { silentLogger, until } from './harness.js'
+import { systemClock } from '../../src/node/machine/system-clock.ts'
+import { TransportCounters } from '../../src/p2p/counters.ts'
+import { DEFAULT_LIMITS, perClass } from '../../src/p2p/limits.ts'
+import { PeerConnector } from '../../src/p2p/peer-connector.ts'
+import { observerId } from '../../src/protocol/types/observer.ts'
+import { silentLogger, until } from './harness.ts'
 
 /** Returns the warnings of a connector whose peer never answers, after some attempts. */
 async function warnings(unreachableMsMax: number): Promise<readonly string[]> {

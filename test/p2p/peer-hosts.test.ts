@@ -1,10 +1,10 @@
 import { connect } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { TransportCounters } from '../../src/p2p/counters.js'
-import { PeerHosts } from '../../src/p2p/peer-hosts.js'
-import { silentLogger, until } from './harness.js'
-import { Libp2pFabric } from './libp2p-fabric.js'
+import { TransportCounters } from '../../src/p2p/counters.ts'
+import { PeerHosts } from '../../src/p2p/peer-hosts.ts'
+import { silentLogger, until } from './harness.ts'
+import { Libp2pFabric } from './libp2p-fabric.ts'
 
 function setup(records: Map<string, readonly string[]>) {
   const timers = new Set<() => void>()

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { TransportCounters } from '../../src/p2p/counters.js'
-import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
-import { PendingGate, type PendingSocket } from '../../src/p2p/pending-gate.js'
+import { TransportCounters } from '../../src/p2p/counters.ts'
+import { DEFAULT_LIMITS } from '../../src/p2p/limits.ts'
+import { PendingGate, type PendingSocket } from '../../src/p2p/pending-gate.ts'
 
 const LIMITS = {
   ...DEFAULT_LIMITS,

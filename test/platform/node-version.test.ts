@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { nodeRefusal } from '../../src/platform/node-version.js'
+import { nodeRefusal } from '../../src/platform/node-version.ts'
 
 const read = (path) => readFileSync(path, 'utf8')
 

@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
-import { platformFindings } from '../../src/node/checkup/platform-checkup.js'
-import { whyOnlyForTrials } from '../../src/platform/system.js'
-import { grantsToStrangers } from '../../src/platform/windows-acl.js'
+import { platformFindings } from '../../src/node/checkup/platform-checkup.ts'
+import { whyOnlyForTrials } from '../../src/platform/system.ts'
+import { grantsToStrangers } from '../../src/platform/windows-acl.ts'
 
 it('no file outside src/platform and src/sim mentions process.platform, process.getuid, process.geteuid, /dev/tty or symlinkSync', () => {
   const files = readdirSync('src', { recursive: true, encoding: 'utf8' })

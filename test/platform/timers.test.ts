@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
-import { DAY_MS } from '../../src/base/units.js'
-import { pollUntil, sleep } from '../../src/platform/timers.js'
+import { DAY_MS } from '../../src/base/units.ts'
+import { pollUntil, sleep } from '../../src/platform/timers.ts'
 
 describe('sleep', () => {
   it('a 30-day sleep does not overflow its timer and end early, and can be aborted', async () => {

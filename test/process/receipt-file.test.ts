@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { LightClient, parseGenesis } from '../../src/entries/client.js'
-import { jsonMutations } from '../support/json-mutations.js'
-import { RealNetwork } from '../support/real-network.js'
-import { shortOrLong } from '../support/search.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { LightClient, parseGenesis } from '../../src/entries/client.ts'
+import { jsonMutations } from '../support/json-mutations.ts'
+import { RealNetwork } from '../support/real-network.ts'
+import { shortOrLong } from '../support/search.ts'
 
 let folder: string
 let light: LightClient

@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs'
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { names } from '../../src/net/names.js'
-import { dialWebSocket } from '../../src/p2p/websocket/dial.js'
-import { inProcess, temporaryFolder } from '../cli/support.js'
-import { testGenesis } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { names } from '../../src/net/names.ts'
+import { dialWebSocket } from '../../src/p2p/websocket/dial.ts'
+import { inProcess, temporaryFolder } from '../cli/support.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 /**
  * Each secret reaches only its owner, also if the owner redirects or a proxy lies in between. SECURITY.md lists the

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { RELEASES, releasesFolder } from '../../scripts/releases.mjs'
+import { RELEASES, releasesFolder } from '../../scripts/release/releases.mjs'
 
 /** Whether this is the part of `npm run test:campaigns`, which has older ledgers and the other ways to install. */
 export const isCampaign = process.env.ETALON_TEST_TIER === 'more-releases'

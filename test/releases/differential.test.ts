@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../scripts/releases.mjs'
-import { type Build, loadBuild, THIS_BUILD } from '../history/build.js'
-import { compareSeed, Tally } from '../history/compare.js'
-import { isCampaign, PREVIOUS, releaseFolder } from './builds.js'
+import { releasesSince } from '../../scripts/release/releases.mjs'
+import { type Build, loadBuild, THIS_BUILD } from '../history/build.ts'
+import { compareSeed, Tally } from '../history/compare.ts'
+import { isCampaign, PREVIOUS, releaseFolder } from './builds.ts'
 
 /** Generated calls must have the same outcome on the released build and on this one. */
 

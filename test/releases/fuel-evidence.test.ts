@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
-import { RealNetwork } from '../support/real-network.js'
-import { surveyStations } from '../support/surveyed-stations.js'
-import { PREVIOUS, releaseFolder } from './builds.js'
+import { inProcess, lastJson, temporaryFolder } from '../cli/support.ts'
+import { RealNetwork } from '../support/real-network.ts'
+import { surveyStations } from '../support/surveyed-stations.ts'
+import { PREVIOUS, releaseFolder } from './builds.ts'
 
 const at = temporaryFolder()
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { claimPorts, freePorts } from '../../src/node/cluster/local-ports.js'
+import { claimPorts, freePorts } from '../../src/node/cluster/local-ports.ts'
 
 /** The ways of docs/how-to/install.md, with the npm that is first in PATH. Each builds the package once. */
 

@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { journey } from '../support/journey.js'
-import { PREVIOUS, releaseFolder } from './builds.js'
+import { journey } from '../support/journey.ts'
+import { PREVIOUS, releaseFolder } from './builds.ts'
 
 const { expectOutput, folder, follow, stepsIn, terminal, withPorts } = await journey()
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { defineContract, Name, refine, Type } from '../../src/contracts/index.js'
-import { genesisOf, MemoryState, transaction } from '../contracts/support.js'
-import { type Build, loadBuild, THIS_BUILD } from '../history/build.js'
-import { releaseFolder } from './builds.js'
+import { defineContract, Name, refine, Type } from '../../src/contracts/index.ts'
+import { genesisOf, MemoryState, transaction } from '../contracts/support.ts'
+import { type Build, loadBuild, THIS_BUILD } from '../history/build.ts'
+import { releaseFolder } from './builds.ts'
 
 /** The changelog's upgrade step for a module with other keywords lets its ledger replay. */
 

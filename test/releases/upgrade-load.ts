@@ -1,10 +1,10 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
-import { makeMeter, proposal, signText } from '../../src/apps/demo/meter.js'
-import { type EtalonClient, recordStatement, type VerifiedReceipt } from '../../src/entries/client.js'
-import { SEALS } from '../../src/sealed/seals.js'
-import { BRAKE_PARAMETERS, CAR } from '../contracts/measuring-support.js'
-import { monthsAgoMs } from '../support/statements.js'
+import { makeMeter, proposal, signText } from '../../src/apps/demo/meter.ts'
+import { type EtalonClient, recordStatement, type VerifiedReceipt } from '../../src/entries/client.ts'
+import { SEALS } from '../../src/sealed/seals.ts'
+import { BRAKE_PARAMETERS, CAR } from '../contracts/measuring-support.ts'
+import { monthsAgoMs } from '../support/statements.ts'
 
 export interface Acknowledged {
   readonly contract: string

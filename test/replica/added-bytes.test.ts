@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { addedBytes, ownBytes } from '../../src/replica/execution/added-bytes.js'
-import { Chain, genesisOf, VIEW as REPLICAS, transaction } from '../contracts/support.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
+import { addedBytes, ownBytes } from '../../src/replica/execution/added-bytes.ts'
+import { Chain, genesisOf, VIEW as REPLICAS, transaction } from '../contracts/support.ts'
 
 const VIEW = { id: 0, replicas: ['honest', 'liar'].map((organization, id) => ({ id, organization })) }
 const sized = (organization, length) => ({ organization, bytes: new Uint8Array(length) })

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { Admission, WAITING_MAX } from '../../src/replica/intake/admission.js'
+import { Admission, WAITING_MAX } from '../../src/replica/intake/admission.ts'
 
 let nowMs: number
 let admission: Admission

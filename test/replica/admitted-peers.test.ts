@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { governanceKeys } from '../../src/contracts/index.js'
-import { contextOf } from '../../src/replica/index.js'
-import { admittedPeers } from '../../src/replica/ordering/admitted-peers.js'
-import { testGenesis, testReplica } from '../support/in-process.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { governanceKeys } from '../../src/contracts/index.ts'
+import { contextOf } from '../../src/replica/index.ts'
+import { admittedPeers } from '../../src/replica/ordering/admitted-peers.ts'
+import { testGenesis, testReplica } from '../support/in-process.ts'
 
 it("a candidate is not admitted as a peer if its transport key already belongs to a member or to an earlier proposal's candidate", () => {
   const genesis = testGenesis(4, {}, 5)

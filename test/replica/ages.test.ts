@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Ages } from '../../src/replica/status/ages.js'
+import { Ages } from '../../src/replica/status/ages.ts'
 
 it('the ages of the current view and consensus key are unknown until backfill has fetched the relevant headers', () => {
   const headers = new Map()

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { DAY_MS } from '../../src/base/units.js'
-import { governanceKeys } from '../../src/contracts/governance/records.js'
-import { awaitedVotes, VoteNotices } from '../../src/replica/status/awaited-votes.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { DAY_MS } from '../../src/base/units.ts'
+import { governanceKeys } from '../../src/contracts/governance/records.ts'
+import { awaitedVotes, VoteNotices } from '../../src/replica/status/awaited-votes.ts'
 
 /** Returns the parts of a replica whose state has these open proposals, and a view with the voters `a` and `b`. */
 function replicaOf(organization, ...proposals) {

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { BACKLOG_BYTES_MAX, Backlog } from '../../src/replica/intake/backlog.js'
-import { FairQueue } from '../../src/replica/intake/fair-queue.js'
-import { BACKLOG_MS_MAX } from '../../src/replica/intake/timing.js'
-import { InProcessNetwork } from '../support/in-process.js'
+import { BACKLOG_BYTES_MAX, Backlog } from '../../src/replica/intake/backlog.ts'
+import { FairQueue } from '../../src/replica/intake/fair-queue.ts'
+import { BACKLOG_MS_MAX } from '../../src/replica/intake/timing.ts'
+import { InProcessNetwork } from '../support/in-process.ts'
 
 describe('a fair queue', () => {
   it("alternates between clients, and between each client's connections", () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { ReplicaCore } from '../../src/consensus/index.js'
-import type { Batch, Digest, Evidence, Verified } from '../../src/protocol/types/index.js'
-import { markVerified } from '../../src/protocol/types/verified.js'
-import type { ReplicaContext } from '../../src/replica/context.js'
-import { BatchStore } from '../../src/replica/execution/batch-store.js'
-import { BatchIntake } from '../../src/replica/ordering/batch-intake.js'
-import type { Ingress } from '../../src/replica/peering/ingress.js'
-import { testBatch } from '../consensus/cluster.js'
+import type { ReplicaCore } from '../../src/consensus/index.ts'
+import type { Batch, Digest, Evidence, Verified } from '../../src/protocol/types/index.ts'
+import { markVerified } from '../../src/protocol/types/verified.ts'
+import type { ReplicaContext } from '../../src/replica/context.ts'
+import { BatchStore } from '../../src/replica/execution/batch-store.ts'
+import { BatchIntake } from '../../src/replica/ordering/batch-intake.ts'
+import type { Ingress } from '../../src/replica/peering/ingress.ts'
+import { testBatch } from '../consensus/cluster.ts'
 
 const FULL = 512
 const FULL_BYTES = 256 * 1_024

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { decodeBatch, encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
-import { BatchStore } from '../../src/replica/execution/batch-store.js'
-import { CONTEXT, encodedTransaction } from '../protocol/codec/samples.js'
+import { decodeBatch, encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.ts'
+import { BatchStore } from '../../src/replica/execution/batch-store.ts'
+import { CONTEXT, encodedTransaction } from '../protocol/codec/samples.ts'
 
 it('N1a: the batch store keeps 16 full batches per lane in decoded form, and decodes further ones on demand', () => {
   const store = new BatchStore(CONTEXT)

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { sealHeader } from '../../src/protocol/codec/block.js'
-import { COMPARED_ITEMS_MAX } from '../../src/protocol/codec/compared-block.js'
-import type { StateChange } from '../../src/protocol/ports.js'
-import type { BlockHeader } from '../../src/protocol/types/index.js'
-import { differenceOf, type ExecutedBlock, summaryOf } from '../../src/replica/execution/block-difference.js'
-import { RECORD, sha256 } from '../protocol/codec/samples.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { sealHeader } from '../../src/protocol/codec/block.ts'
+import { COMPARED_ITEMS_MAX } from '../../src/protocol/codec/compared-block.ts'
+import type { StateChange } from '../../src/protocol/ports.ts'
+import type { BlockHeader } from '../../src/protocol/types/index.ts'
+import { differenceOf, type ExecutedBlock, summaryOf } from '../../src/replica/execution/block-difference.ts'
+import { RECORD, sha256 } from '../protocol/codec/samples.ts'
 
 /** Comparison of two executions of one block (rule N8). */
 

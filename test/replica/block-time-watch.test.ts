@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { runningFindings } from '../../src/apps/operations/running-checkup.js'
-import { DAY_MS } from '../../src/base/units.js'
-import { BlockTimeWatch } from '../../src/replica/status/block-time-watch.js'
-import { BLOCK_TIME_AHEAD_MS_MAX } from '../../src/replica/status/timing.js'
-import { stateOf } from '../cli/states.js'
+import { runningFindings } from '../../src/apps/operations/running-checkup.ts'
+import { DAY_MS } from '../../src/base/units.ts'
+import { BlockTimeWatch } from '../../src/replica/status/block-time-watch.ts'
+import { BLOCK_TIME_AHEAD_MS_MAX } from '../../src/replica/status/timing.ts'
+import { stateOf } from '../cli/states.ts'
 
 const NOW_MS = 1_800_000_000_000
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { Status, WitnessedMember } from '../../src/protocol/codec/peer-status.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { STATUS_MS_MAX } from '../../src/replica/peering/timing.js'
-import { Bridges } from '../../src/replica/status/bridges.js'
-import { networkView } from '../../src/replica/status/network-view.js'
-import { statusOf } from '../support/in-process.js'
+import type { Status, WitnessedMember } from '../../src/protocol/codec/peer-status.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import { STATUS_MS_MAX } from '../../src/replica/peering/timing.ts'
+import { Bridges } from '../../src/replica/status/bridges.ts'
+import { networkView } from '../../src/replica/status/network-view.ts'
+import { statusOf } from '../support/in-process.ts'
 
 const unheard = (...ids: number[]) => ({ links: { broken: ids.map((replica) => ({ replica, via: replica })) } })
 const member = (replica: number, changes: Partial<WitnessedMember> = {}): WitnessedMember => ({

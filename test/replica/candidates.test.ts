@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { PeerRoles } from '../../src/replica/ordering/peer-roles.js'
-import { type InProcessNetwork, testReplica, until } from '../support/in-process.js'
-import { isLevel, observableNetwork, observedNetwork, VOTERS } from '../support/observed-network.js'
-import { skippingClock } from '../support/skipping-clock.js'
+import { PeerRoles } from '../../src/replica/ordering/peer-roles.ts'
+import { type InProcessNetwork, testReplica, until } from '../support/in-process.ts'
+import { isLevel, observableNetwork, observedNetwork, VOTERS } from '../support/observed-network.ts'
+import { skippingClock } from '../support/skipping-clock.ts'
 
 const NEW = 4
 let network: InProcessNetwork

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { GuardedClock } from '../../src/replica/index.js'
-import { ClockWatch } from '../../src/replica/peering/clock-watch.js'
-import { silent } from '../support/in-process.js'
+import { GuardedClock } from '../../src/replica/index.ts'
+import { ClockWatch } from '../../src/replica/peering/clock-watch.ts'
+import { silent } from '../support/in-process.ts'
 
 const START_MS = 1_800_000_000_000
 

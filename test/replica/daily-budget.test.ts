@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.js'
-import { EtalonClient } from '../../src/entries/client.js'
-import { DailyBudget } from '../../src/replica/intake/daily-budget.js'
-import { DayCount } from '../../src/replica/intake/day-count.js'
-import { isExempt } from '../../src/replica/intake/exempt-calls.js'
-import { InProcessNetwork, PATIENT, silent, until } from '../support/in-process.js'
-import { avoidMidnight } from '../support/midnight.js'
+import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.ts'
+import { EtalonClient } from '../../src/entries/client.ts'
+import { DailyBudget } from '../../src/replica/intake/daily-budget.ts'
+import { DayCount } from '../../src/replica/intake/day-count.ts'
+import { isExempt } from '../../src/replica/intake/exempt-calls.ts'
+import { InProcessNetwork, PATIENT, silent, until } from '../support/in-process.ts'
+import { avoidMidnight } from '../support/midnight.ts'
 
 const MIDNIGHT = Date.UTC(2030, 2, 31)
 const NOON = MIDNIGHT - 12 * 3_600_000

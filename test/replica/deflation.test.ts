@@ -1,10 +1,10 @@
 import { deflateRawSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { Random } from '../../src/base/random.js'
-import { encodeFrame } from '../../src/protocol/codec/frame.js'
-import { INFLATED_BYTES_MAX } from '../../src/protocol/codec/packed-frames.js'
-import { Deflater, unpackFrame } from '../../src/replica/common/deflation.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { Random } from '../../src/base/random.ts'
+import { encodeFrame } from '../../src/protocol/codec/frame.ts'
+import { INFLATED_BYTES_MAX } from '../../src/protocol/codec/packed-frames.ts'
+import { Deflater, unpackFrame } from '../../src/replica/common/deflation.ts'
 
 const batchOf = (bytes) => encodeFrame({ kind: 'batch', bytes, sequence: 7 })
 const unpack = (bytes, max?) => unpackFrame(nativeSuite.sha256, bytes, max)

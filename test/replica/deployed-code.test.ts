@@ -1,10 +1,10 @@
 import { afterEach, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { uploadCalls } from '../../src/contracts/code/store.js'
-import { hashText } from '../../src/contracts/engine/text.js'
-import { foundingVersions } from '../../src/contracts/index.js'
-import { handWritten } from '../support/built-code.js'
-import { InProcessNetwork, PATIENT, until } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { uploadCalls } from '../../src/contracts/code/store.ts'
+import { hashText } from '../../src/contracts/engine/text.ts'
+import { foundingVersions } from '../../src/contracts/index.ts'
+import { handWritten } from '../support/built-code.ts'
+import { InProcessNetwork, PATIENT, until } from '../support/in-process.ts'
 
 let network: InProcessNetwork
 afterEach(() => network.close())

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DiskWatchdog } from '../../src/replica/host/disk-watchdog.js'
+import { DiskWatchdog } from '../../src/replica/host/disk-watchdog.ts'
 
 it('the disk watchdog logs a hung operation once, and logs a recovery when that operation ends, even with an error', async () => {
   const lines: unknown[] = []

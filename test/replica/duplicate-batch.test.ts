@@ -1,14 +1,14 @@
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { openWriteAheadLog } from '../../src/ledger/index.js'
-import { makeValue } from '../../src/protocol/codec/block.js'
-import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
-import { encodeLogRecord } from '../../src/protocol/codec/wal.js'
-import type { PreparedCertificate } from '../../src/protocol/types/index.js'
-import { replicaSigner } from '../support/byzantine.js'
-import { InProcessNetwork, until } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { openWriteAheadLog } from '../../src/ledger/index.ts'
+import { makeValue } from '../../src/protocol/codec/block.ts'
+import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.ts'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.ts'
+import { encodeLogRecord } from '../../src/protocol/codec/wal.ts'
+import type { PreparedCertificate } from '../../src/protocol/types/index.ts'
+import { replicaSigner } from '../support/byzantine.ts'
+import { InProcessNetwork, until } from '../support/in-process.ts'
 
 const { sha256 } = nativeSuite
 let network: InProcessNetwork | undefined

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { openWriteAheadLog } from '../../src/ledger/index.js'
-import { encodeLogRecord } from '../../src/protocol/codec/wal.js'
-import type { ReplicaContext } from '../../src/replica/context.js'
-import { BatchStore } from '../../src/replica/execution/batch-store.js'
-import { EffectRunner, type EffectRunnerModules, WAL_BYTES_MAX } from '../../src/replica/ordering/effect-runner.js'
-import { SimDisk } from '../../src/sim/adapters/disk.js'
-import { SimProcess } from '../../src/sim/process.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
+import { Random } from '../../src/base/random.ts'
+import { openWriteAheadLog } from '../../src/ledger/index.ts'
+import { encodeLogRecord } from '../../src/protocol/codec/wal.ts'
+import type { ReplicaContext } from '../../src/replica/context.ts'
+import { BatchStore } from '../../src/replica/execution/batch-store.ts'
+import { EffectRunner, type EffectRunnerModules, WAL_BYTES_MAX } from '../../src/replica/ordering/effect-runner.ts'
+import { SimDisk } from '../../src/sim/adapters/disk.ts'
+import { SimProcess } from '../../src/sim/process.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
 
 it('D2: a record that is logged just before the consensus core is replaced survives a power cut', async () => {
   const scheduler = new Scheduler()

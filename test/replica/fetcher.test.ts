@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
 import {
   backfillFrame,
   manifestFrame,
@@ -9,15 +9,15 @@ import {
   type RequestFrame,
   repairFrame,
   snapshotFrame,
-} from '../../src/protocol/codec/download.js'
-import { decodeFrame, type SnapshotReply } from '../../src/protocol/codec/frame.js'
-import type { BlockRecord, ReplicaId } from '../../src/protocol/types/index.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import type { Demand, Failure, Verdict, Wanted } from '../../src/replica/sync/fetch-job.js'
-import { Fetcher } from '../../src/replica/sync/fetcher.js'
-import { LATE_MS_MIN, LOST_MS } from '../../src/replica/sync/timing.js'
-import { PeerSpeeds } from '../../src/replica/sync/transfer/peer-speeds.js'
-import { ManualClock } from '../support/manual-clock.js'
+} from '../../src/protocol/codec/download.ts'
+import { decodeFrame, type SnapshotReply } from '../../src/protocol/codec/frame.ts'
+import type { BlockRecord, ReplicaId } from '../../src/protocol/types/index.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import type { Demand, Failure, Verdict, Wanted } from '../../src/replica/sync/fetch-job.ts'
+import { Fetcher } from '../../src/replica/sync/fetcher.ts'
+import { LATE_MS_MIN, LOST_MS } from '../../src/replica/sync/timing.ts'
+import { PeerSpeeds } from '../../src/replica/sync/transfer/peer-speeds.ts'
+import { ManualClock } from '../support/manual-clock.ts'
 
 const BLOCKS = { fromHeight: 1, toHeight: 4 }
 const FRAMES: Readonly<Record<Purpose, RequestFrame>> = {

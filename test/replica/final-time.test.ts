@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { MINUTE_MS } from '../../src/base/units.js'
-import { InProcessNetwork } from '../support/in-process.js'
+import { MINUTE_MS } from '../../src/base/units.ts'
+import { InProcessNetwork } from '../support/in-process.ts'
 
 const network = new InProcessNetwork(1)
 afterEach(() => network.close())

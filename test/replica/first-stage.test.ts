@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { Transaction } from '../../src/protocol/types/index.js'
-import { FirstStage } from '../../src/replica/execution/first-stage.js'
+import type { Transaction } from '../../src/protocol/types/index.ts'
+import { FirstStage } from '../../src/replica/execution/first-stage.ts'
 
 it('N4: execution waits at most 250 ms per block for slow workers', async () => {
   vi.useFakeTimers()

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { decodeFrame } from '../../src/protocol/codec/frame.js'
-import { FreshReads, READ_ROUNDS_PER_SECOND_MAX } from '../../src/replica/intake/fresh-reads.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
-import { InProcessNetwork, until } from '../support/in-process.js'
-import { addObserver, observableNetwork, VOTERS } from '../support/observed-network.js'
+import { decodeFrame } from '../../src/protocol/codec/frame.ts'
+import { FreshReads, READ_ROUNDS_PER_SECOND_MAX } from '../../src/replica/intake/fresh-reads.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
+import { InProcessNetwork, until } from '../support/in-process.ts'
+import { addObserver, observableNetwork, VOTERS } from '../support/observed-network.ts'
 
 const INSTANCE = 77
 const viewOf = (id: number, ids: number[]) => ({ id, replicas: ids.map((member) => ({ id: member })) })

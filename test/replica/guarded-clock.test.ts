@@ -1,8 +1,8 @@
 import os from 'node:os'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/base/units.js'
-import { systemClock } from '../../src/node/machine/system-clock.js'
-import { GuardedClock } from '../../src/replica/host/guarded-clock.js'
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/base/units.ts'
+import { systemClock } from '../../src/node/machine/system-clock.ts'
+import { GuardedClock } from '../../src/replica/host/guarded-clock.ts'
 
 const START_MS = Date.UTC(2030, 0)
 const YEAR_MS = 365 * DAY_MS

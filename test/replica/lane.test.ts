@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { Batch, LanePlace, Transaction } from '../../src/protocol/types/index.js'
-import type { ReplicaContext } from '../../src/replica/context.js'
-import { LANES } from '../../src/replica/execution/lane-heads.js'
-import { Lane, type LaneModules } from '../../src/replica/intake/lane.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import type { Batch, LanePlace, Transaction } from '../../src/protocol/types/index.ts'
+import type { ReplicaContext } from '../../src/replica/context.ts'
+import { LANES } from '../../src/replica/execution/lane-heads.ts'
+import { Lane, type LaneModules } from '../../src/replica/intake/lane.ts'
 
 const { sha256 } = nativeSuite
 const OPTIONS = { gatherMs: 20, gatheredMax: 100, batchesInFlightMax: 4 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Latencies } from '../../src/replica/intake/latencies.js'
+import { Latencies } from '../../src/replica/intake/latencies.ts'
 
 it('a replica reports the median and 99th percentile latency over the last minute', () => {
   let nowMs = 100_000

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import type { Status } from '../../src/protocol/codec/peer-status.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { LinkWatch } from '../../src/replica/status/link-watch.js'
-import { silent, statusOf, testGenesis } from '../support/in-process.js'
+import type { Status } from '../../src/protocol/codec/peer-status.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import { LinkWatch } from '../../src/replica/status/link-watch.ts'
+import { silent, statusOf, testGenesis } from '../support/in-process.ts'
 
 const VIEW = { id: 0, replicas: testGenesis(4).replicas }
 const broken = (...ids: number[]) => ({ links: { broken: ids.map((replica) => ({ replica, via: replica })) } })

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { EPOCH_MS } from '../../src/sim/process.js'
-import { type Call, TransactionMaker } from '../../src/sim/transactions.js'
-import { World } from '../../src/sim/world.js'
+import { Random } from '../../src/base/random.ts'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { EPOCH_MS } from '../../src/sim/process.ts'
+import { type Call, TransactionMaker } from '../../src/sim/transactions.ts'
+import { World } from '../../src/sim/world.ts'
 
 const args = { category: 'c', subject: 's', payload: 'long' }
 const CALL: Call = { organization: 0, who: 'vouched', contract: 'logbook', method: 'append', args }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { Clock } from '../../src/protocol/ports.js'
-import { Measures } from '../../src/replica/peering/measures.js'
+import type { Clock } from '../../src/protocol/ports.ts'
+import { Measures } from '../../src/replica/peering/measures.ts'
 
 it('a replica publishes round-trip times only for peers that responded recently', () => {
   let nowMs = 1_000

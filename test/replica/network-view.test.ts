@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Status } from '../../src/protocol/codec/peer-status.js'
-import type { Abstention, ReplicaInfo } from '../../src/protocol/types/index.js'
-import { type Heard, networkView, type OwnState } from '../../src/replica/status/network-view.js'
+import type { Status } from '../../src/protocol/codec/peer-status.ts'
+import type { Abstention, ReplicaInfo } from '../../src/protocol/types/index.ts'
+import { type Heard, networkView, type OwnState } from '../../src/replica/status/network-view.ts'
 
 const NOW_MS = 100_000
 const MEMBERS = ['nmi', 'notified', 'maker', 'utility']

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { SignatureChecks } from '../../src/replica/intake/signature-checks.js'
-import { InProcessNetwork, PATIENT, until } from '../support/in-process.js'
+import { SignatureChecks } from '../../src/replica/intake/signature-checks.ts'
+import { InProcessNetwork, PATIENT, until } from '../support/in-process.ts'
 
 const VOUCHED = { organization: 'org0', client: 'program' }
 const entry = { category: 'test', subject: 'subject', payload: '' }

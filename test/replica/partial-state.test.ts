@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { stateRootOf } from '../../src/ledger/state/state-tree.js'
-import { PartialState } from '../../src/replica/execution/audit/partial-state.js'
-import { appendBlocks, memoryDatabase, openWith } from '../ledger/support.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { stateRootOf } from '../../src/ledger/state/state-tree.ts'
+import { PartialState } from '../../src/replica/execution/audit/partial-state.ts'
+import { appendBlocks, memoryDatabase, openWith } from '../ledger/support.ts'
 
 const { sha256 } = nativeSuite
 

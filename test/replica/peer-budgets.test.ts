@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { defaultBudgets, PeerBudgets } from '../../src/replica/peering/peer-budgets.js'
-import { silent } from '../support/in-process.js'
+import { defaultBudgets, PeerBudgets } from '../../src/replica/peering/peer-budgets.ts'
+import { silent } from '../support/in-process.ts'
 
 it.each(['checks', 'bytes'] as const)(
   "P1: a peer's unused budget of %s accumulates only up to the burst limit",

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { HighWaterMark, ServedParts } from '../../src/replica/peering/first-times.js'
-import { PeerTime } from '../../src/replica/peering/peer-time.js'
-import { testBatch } from '../consensus/cluster.js'
-import { silent } from '../support/in-process.js'
+import { HighWaterMark, ServedParts } from '../../src/replica/peering/first-times.ts'
+import { PeerTime } from '../../src/replica/peering/peer-time.ts'
+import { testBatch } from '../consensus/cluster.ts'
+import { silent } from '../support/in-process.ts'
 
 it("P3: a batch's tasks run ahead of time only within its author's CPU budget, and their cost is refunded at most once", () => {
   const clock = { monotonicMs: () => 0, after: () => () => undefined }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { ReplicaInfo } from '../../src/protocol/types/index.js'
-import type { NetworkView } from '../../src/replica/common/status-types.js'
-import { networkView } from '../../src/replica/status/network-view.js'
-import { QuorumWatch } from '../../src/replica/status/quorum-watch.js'
-import { FIRST_STATUSES_MS } from '../../src/replica/status/timing.js'
-import { silent } from '../support/in-process.js'
+import type { ReplicaInfo } from '../../src/protocol/types/index.ts'
+import type { NetworkView } from '../../src/replica/common/status-types.ts'
+import { networkView } from '../../src/replica/status/network-view.ts'
+import { QuorumWatch } from '../../src/replica/status/quorum-watch.ts'
+import { FIRST_STATUSES_MS } from '../../src/replica/status/timing.ts'
+import { silent } from '../support/in-process.ts'
 
 const at = (quorum: NetworkView['quorum']): NetworkView => ({ voting: 1, needed: 3, silent: [], quorum })
 

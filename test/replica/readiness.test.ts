@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { Status } from '../../src/protocol/codec/peer-status.js'
-import { contextOf } from '../../src/replica/index.js'
-import { Readiness, type ReadinessModules } from '../../src/replica/intake/governance/readiness.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { RECORD } from '../protocol/codec/samples.js'
-import { testGenesis } from '../support/in-process.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import type { Status } from '../../src/protocol/codec/peer-status.ts'
+import { contextOf } from '../../src/replica/index.ts'
+import { Readiness, type ReadinessModules } from '../../src/replica/intake/governance/readiness.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import { RECORD } from '../protocol/codec/samples.ts'
+import { testGenesis } from '../support/in-process.ts'
 
 function candidate() {
   const cores = { isLostCandidate: false, noteReady: () => undefined }

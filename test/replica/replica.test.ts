@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { REPLICA_CLIENT } from '../../src/protocol/types/index.js'
-import { ByzantineMember } from '../support/byzantine.js'
-import { InProcessNetwork, testSigner, until } from '../support/in-process.js'
+import { REPLICA_CLIENT } from '../../src/protocol/types/index.ts'
+import { ByzantineMember } from '../support/byzantine.ts'
+import { InProcessNetwork, testSigner, until } from '../support/in-process.ts'
 
 let network: InProcessNetwork
 afterEach(() => network.close())

@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { MIB } from '../../src/base/units.js'
-import type { ReplicaId } from '../../src/protocol/types/index.js'
-import { contextOf } from '../../src/replica/index.js'
-import { ReplyPacer } from '../../src/replica/sync/transfer/reply-pacer.js'
-import { silent, testGenesis } from '../support/in-process.js'
-import { ManualClock } from '../support/manual-clock.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { MIB } from '../../src/base/units.ts'
+import type { ReplicaId } from '../../src/protocol/types/index.ts'
+import { contextOf } from '../../src/replica/index.ts'
+import { ReplyPacer } from '../../src/replica/sync/transfer/reply-pacer.ts'
+import { silent, testGenesis } from '../support/in-process.ts'
+import { ManualClock } from '../support/manual-clock.ts'
 
 const genesis = testGenesis(4)
 const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)

@@ -1,11 +1,11 @@
 import { Registry } from 'prom-client'
 import { expect, it } from 'vitest'
-import { DAY_MS } from '../../src/base/units.js'
-import { scrubLines } from '../../src/cli/status/scrub-text.js'
-import { scrubGauges } from '../../src/node/api/scrub-metrics.js'
-import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { Scrub } from '../../src/replica/sync/history/scrub.js'
-import { silent } from '../support/in-process.js'
+import { DAY_MS } from '../../src/base/units.ts'
+import { scrubLines } from '../../src/cli/status/scrub-text.ts'
+import { scrubGauges } from '../../src/node/api/scrub-metrics.ts'
+import { CounterMap } from '../../src/node/monitoring/counters.ts'
+import { Scrub } from '../../src/replica/sync/history/scrub.ts'
+import { silent } from '../support/in-process.ts'
 
 const RUN_MS = 200_000
 

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../../src/replica/sync/timing.js'
-import { SnapshotLeases } from '../../src/replica/sync/transfer/snapshot-leases.js'
-import { silent, statusOf } from '../support/in-process.js'
+import { CounterMap } from '../../src/node/monitoring/counters.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../../src/replica/sync/timing.ts'
+import { SnapshotLeases } from '../../src/replica/sync/transfer/snapshot-leases.ts'
+import { silent, statusOf } from '../support/in-process.ts'
 
 /** Height of the older of the two current snapshots. */
 const CURRENT = 100

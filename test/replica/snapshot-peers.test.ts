@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { Ledger } from '../../src/protocol/ports.js'
-import { contextOf } from '../../src/replica/index.js'
-import { PeerStatuses } from '../../src/replica/peering/peer-statuses.js'
-import { SnapshotPeers } from '../../src/replica/sync/transfer/snapshot-peers.js'
-import { statusOf, testGenesis } from '../support/in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import type { Ledger } from '../../src/protocol/ports.ts'
+import { contextOf } from '../../src/replica/index.ts'
+import { PeerStatuses } from '../../src/replica/peering/peer-statuses.ts'
+import { SnapshotPeers } from '../../src/replica/sync/transfer/snapshot-peers.ts'
+import { statusOf, testGenesis } from '../support/in-process.ts'
 
 const genesis = testGenesis(4)
 const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)

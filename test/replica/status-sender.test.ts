@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { decodeFrame } from '../../src/protocol/codec/frame.js'
-import { StatusSender } from '../../src/replica/status/status-sender.js'
-import { statusOf } from '../consensus/specification/one-replica.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { decodeFrame } from '../../src/protocol/codec/frame.ts'
+import { StatusSender } from '../../src/replica/status/status-sender.ts'
+import { statusOf } from '../consensus/specification/one-replica.ts'
 
 it('T2: a status sent as a ping reports the current final height and requested regency, not those of the previous status', () => {
   const sent = []

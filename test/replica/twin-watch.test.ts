@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
-import { DEAD_LINK_MS } from '../../src/replica/peering/timing.js'
-import { TwinWatch } from '../../src/replica/peering/twin-watch.js'
-import { silent } from '../support/in-process.js'
+import { CounterMap } from '../../src/node/monitoring/counters.ts'
+import { DEFAULT_LIMITS } from '../../src/p2p/limits.ts'
+import { DEAD_LINK_MS } from '../../src/replica/peering/timing.ts'
+import { TwinWatch } from '../../src/replica/peering/twin-watch.ts'
+import { silent } from '../support/in-process.ts'
 
 /** Returns whether a process that hears nobody suspects a second one within a minute. */
 function suspects(isConnectedAt: (second: number) => boolean, isHeardAt = (_second: number) => false): boolean {

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { governanceKeys, type ViewRecord } from '../../src/contracts/index.js'
-import { sealHeader } from '../../src/protocol/codec/block.js'
-import { genesisBounds } from '../../src/protocol/types/proposal-bounds.js'
-import { ViewSchedule } from '../../src/replica/common/view-schedule.js'
-import { certificateOf } from '../ledger/support.js'
-import { NETWORK_ID, RECORD } from '../protocol/codec/samples.js'
-import { testGenesis, testReplica } from '../support/in-process.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { governanceKeys, type ViewRecord } from '../../src/contracts/index.ts'
+import { sealHeader } from '../../src/protocol/codec/block.ts'
+import { genesisBounds } from '../../src/protocol/types/proposal-bounds.ts'
+import { ViewSchedule } from '../../src/replica/common/view-schedule.ts'
+import { certificateOf } from '../ledger/support.ts'
+import { NETWORK_ID, RECORD } from '../protocol/codec/samples.ts'
+import { testGenesis, testReplica } from '../support/in-process.ts'
 
 const genesis = testGenesis(4, {}, 6)
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan, SCENARIO_SEEDS } from '../../src/sim/search/plan.js'
-import { runSeed } from '../../src/sim/search/run-seed.js'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { makePlan, SCENARIO_SEEDS } from '../../src/sim/search/plan.ts'
+import { runSeed } from '../../src/sim/search/run-seed.ts'
 
 const HOURS = 0.02
 const ambush = (at: number, target: number, accept: 0 | 1) =>

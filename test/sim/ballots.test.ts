@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { servedBlocksMax, serviceMsMax } from '../../src/sim/checks/liveness-check.js'
-import { Ballots } from '../../src/sim/clients/ballots.js'
+import { servedBlocksMax, serviceMsMax } from '../../src/sim/checks/liveness-check.ts'
+import { Ballots } from '../../src/sim/clients/ballots.ts'
 
 const accept = (height: number, regency: number, header: string) =>
   ({ kind: 'accept', height, regency, digest: 'value', header }) as const

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { MIB } from '../../src/base/units.js'
-import { DEFAULT_LIMITS, OUTBOX_FRAME_OVERHEAD_BYTES } from '../../src/p2p/limits.js'
-import type { TrafficClass } from '../../src/protocol/ports.js'
-import type { LineSpeed } from '../../src/sim/adapters/bandwidth.js'
-import { GOOD_LINK, SimNetwork } from '../../src/sim/network.js'
-import { SimProcess } from '../../src/sim/process.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
+import { Random } from '../../src/base/random.ts'
+import { MIB } from '../../src/base/units.ts'
+import { DEFAULT_LIMITS, OUTBOX_FRAME_OVERHEAD_BYTES } from '../../src/p2p/limits.ts'
+import type { TrafficClass } from '../../src/protocol/ports.ts'
+import type { LineSpeed } from '../../src/sim/adapters/bandwidth.ts'
+import { GOOD_LINK, SimNetwork } from '../../src/sim/network.ts'
+import { SimProcess } from '../../src/sim/process.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
 
 const START_MS = 1_000
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../src/base/bytes.js'
-import { governanceKeys } from '../../src/contracts/index.js'
-import type { Batch, Transaction } from '../../src/protocol/types/index.js'
-import { ProposalBoundsCheck } from '../../src/sim/checks/bounds-check.js'
+import { utf8 } from '../../src/base/bytes.ts'
+import { governanceKeys } from '../../src/contracts/index.ts'
+import type { Batch, Transaction } from '../../src/protocol/types/index.ts'
+import { ProposalBoundsCheck } from '../../src/sim/checks/bounds-check.ts'
 
 /** Rule N1, as the simulator checks it. */
 

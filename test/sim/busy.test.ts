@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import type { Runtime } from '../../src/contracts/index.js'
-import { busyRuntime } from '../../src/sim/adapters/busy-runtime.js'
-import type { Fault } from '../../src/sim/faults/fault.js'
-import { History } from '../../src/sim/history.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { SimProcess } from '../../src/sim/process.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
+import type { Runtime } from '../../src/contracts/index.ts'
+import { busyRuntime } from '../../src/sim/adapters/busy-runtime.ts'
+import type { Fault } from '../../src/sim/faults/fault.ts'
+import { History } from '../../src/sim/history.ts'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { SimProcess } from '../../src/sim/process.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
 
 const newProcess = (scheduler: Scheduler) =>
   new SimProcess(

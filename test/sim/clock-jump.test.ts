@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/base/units.js'
-import { Workload } from '../../src/sim/clients/workload.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { EPOCH_MS } from '../../src/sim/process.js'
-import { World } from '../../src/sim/world.js'
+import { Random } from '../../src/base/random.ts'
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/base/units.ts'
+import { Workload } from '../../src/sim/clients/workload.ts'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { EPOCH_MS } from '../../src/sim/process.ts'
+import { World } from '../../src/sim/world.ts'
 
 const YEAR_MS = 365 * DAY_MS
 

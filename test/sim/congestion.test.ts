@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { Workload } from '../../src/sim/clients/workload.js'
-import { Congestion } from '../../src/sim/faults/congestion.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan, type PlanOptions } from '../../src/sim/search/plan.js'
-import { World } from '../../src/sim/world.js'
+import { Random } from '../../src/base/random.ts'
+import { Workload } from '../../src/sim/clients/workload.ts'
+import { Congestion } from '../../src/sim/faults/congestion.ts'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { makePlan, type PlanOptions } from '../../src/sim/search/plan.ts'
+import { World } from '../../src/sim/world.ts'
 
 it('some ordinary fault plans limit bandwidth, but `--dense` plans do so only with `--limited-links`', () => {
   const limited = (options: PlanOptions): number =>

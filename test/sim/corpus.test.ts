@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { LASTING } from '../../src/sim/faults/fault.js'
-import { Corpus, mutatePlan } from '../../src/sim/search/corpus.js'
-import { makePlan, type Plan } from '../../src/sim/search/plan.js'
+import { Random } from '../../src/base/random.ts'
+import { LASTING } from '../../src/sim/faults/fault.ts'
+import { Corpus, mutatePlan } from '../../src/sim/search/corpus.ts'
+import { makePlan, type Plan } from '../../src/sim/search/plan.ts'
 
 const lastingOf = ({ rounds }: Plan): readonly string[] =>
   rounds

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { benchDelays } from '../../bench/delays.js'
+import { benchDelays } from '../../bench/delays.ts'
 
 it('a transaction becomes final after three one-way delays at the leader, and after four at other replicas', async () => {
   const { leader, follower } = await benchDelays({ replicas: 4, delayMs: 100, transactions: 16 })

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { toHex, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { makeValue } from '../../src/protocol/codec/block.js'
-import type { Lock, Message, Signed, StopData } from '../../src/protocol/types/index.js'
-import { Promises, viewProblem } from '../../src/sim/checks/promises.js'
+import { toHex, utf8 } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { makeValue } from '../../src/protocol/codec/block.ts'
+import type { Lock, Message, Signed, StopData } from '../../src/protocol/types/index.ts'
+import { Promises, viewProblem } from '../../src/sim/checks/promises.ts'
 
 const { sha256 } = nativeSuite
 const WINDOW = 4

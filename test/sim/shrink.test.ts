@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { FAULT_KINDS, LASTING } from '../../src/sim/faults/fault.js'
-import { makePlan, type Plan } from '../../src/sim/search/plan.js'
-import { ddmin, SHRINK_RUNS_MAX, shrinkPlan } from '../../src/sim/search/shrink.js'
+import { FAULT_KINDS, LASTING } from '../../src/sim/faults/fault.ts'
+import { makePlan, type Plan } from '../../src/sim/search/plan.ts'
+import { ddmin, SHRINK_RUNS_MAX, shrinkPlan } from '../../src/sim/search/shrink.ts'
 
 it('delta debugging (ddmin) keeps only the elements that are needed to reproduce a failure', async () => {
   const items = Array.from({ length: 40 }, (_, i) => i)

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { checkBlame } from '../../src/sim/checks/blame-check.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan } from '../../src/sim/search/plan.js'
-import { runSeed } from '../../src/sim/search/run-seed.js'
-import { World } from '../../src/sim/world.js'
+import { Random } from '../../src/base/random.ts'
+import { checkBlame } from '../../src/sim/checks/blame-check.ts'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { makePlan } from '../../src/sim/search/plan.ts'
+import { runSeed } from '../../src/sim/search/run-seed.ts'
+import { World } from '../../src/sim/world.ts'
 
 it('L11: a random history with an upload compresses and spreads, although a forwarder lies', async () => {
   const { result } = await runSeed(5, 0.003, makePlan(5, 0.003, { dense: true, strategy: 'false-pieces' }))

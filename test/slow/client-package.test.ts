@@ -7,12 +7,12 @@ import { promisify } from 'node:util'
 import { gzipSync } from 'node:zlib'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.js'
-import { ERRORS } from '../../src/base/error-catalogue.js'
-import { p256Signer } from '../../src/entries/client.js'
-import { contentsOf, packagesLicensedIn, readBom } from '../support/bill-of-materials.js'
-import { installPackage } from '../support/install-package.js'
-import { soleNode } from '../support/real-network.js'
+import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.ts'
+import { ERRORS } from '../../src/base/error-catalogue.ts'
+import { p256Signer } from '../../src/entries/client.ts'
+import { contentsOf, packagesLicensedIn, readBom } from '../support/bill-of-materials.ts'
+import { installPackage } from '../support/install-package.ts'
+import { soleNode } from '../support/real-network.ts'
 
 const run = promisify(execFile)
 /** A quarter above its size, to notice an accident. */
@@ -124,7 +124,7 @@ describe('the package etalon-client', () => {
   })
 
   it('has a browser build that verifies the receipts of a channel', async () => {
-    const browser: typeof import('../../src/entries/browser.js') = await import(
+    const browser: typeof import('../../src/entries/browser.ts') = await import(
       pathToFileURL(join(built, 'browser.js')).href
     )
     const replica = await node
@@ -144,7 +144,7 @@ describe('the package etalon-client', () => {
     const code = readFileSync(path, 'utf8')
     expect(ts.preProcessFile(code, true, true).importedFiles).toEqual([])
     expect(gzipSync(code).length).toBeLessThan(BROWSER_BYTES_MAX)
-    const { parseGenesis } = (await import(pathToFileURL(path).href)) as typeof import('../../src/entries/browser.js')
+    const { parseGenesis } = (await import(pathToFileURL(path).href)) as typeof import('../../src/entries/browser.ts')
     const { remedy } = ERRORS['genesis/invalid']
     expect(() => parseGenesis('[]')).toThrow(expect.objectContaining({ code: 'genesis/invalid', remedy }))
   })

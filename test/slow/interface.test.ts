@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { compare, hasPython } from '../support/compare-interface.js'
-import { ALL_PLANTS } from '../support/interface-plants.js'
+import { compare, hasPython } from '../support/compare-interface.ts'
+import { ALL_PLANTS } from '../support/interface-plants.ts'
 
 if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 

@@ -3,10 +3,10 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { PDF } from '@libpdf/core'
 import { zipSync } from 'fflate'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { inProcess, type Outcome, spawned, temporaryFolder } from '../cli/support.js'
-import { BEGIN, END, key, stationRecord } from '../contracts/pki-station.js'
-import { contentsOf, packagesNamedIn, readBom } from '../support/bill-of-materials.js'
-import { installPackage } from '../support/install-package.js'
+import { inProcess, type Outcome, spawned, temporaryFolder } from '../cli/support.ts'
+import { BEGIN, END, key, stationRecord } from '../contracts/pki-station.ts'
+import { contentsOf, packagesNamedIn, readBom } from '../support/bill-of-materials.ts'
+import { installPackage } from '../support/install-package.ts'
 
 const at = temporaryFolder()
 const read = (path: string): string => readFileSync(path, 'utf8')

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../scripts/releases.mjs'
-import { RELEASE } from '../../src/base/release.js'
-import { spawned } from '../cli/support.js'
-import { isLong } from '../support/search.js'
-import { changeJson, describeFolder, etalon, fixtureCopies, jsonOf, type Place, textOf } from './support.js'
+import { releasesSince } from '../../scripts/release/releases.mjs'
+import { RELEASE } from '../../src/base/release.ts'
+import { spawned } from '../cli/support.ts'
+import { isLong } from '../support/search.ts'
+import { changeJson, describeFolder, etalon, fixtureCopies, jsonOf, type Place, textOf } from './support.ts'
 
 const copy = fixtureCopies()
 const SWEEP = 'bench run --replicas 1,4 --rate 20,40 --warm-up 1s --for 2s --out /benchmark'

@@ -1,9 +1,9 @@
 import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../scripts/releases.mjs'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { isLong } from '../support/search.js'
-import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
+import { releasesSince } from '../../scripts/release/releases.mjs'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { isLong } from '../support/search.ts'
+import { etalon, fixtureCopies, jsonOf, textOf } from './support.ts'
 
 const copy = fixtureCopies()
 

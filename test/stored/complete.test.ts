@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { RELEASES, releasesSince } from '../../scripts/releases.mjs'
+import { RELEASES, releasesSince } from '../../scripts/release/releases.mjs'
 
 /**
  * What every release must have recorded, by the first release that has it. A new kind of stored file gets a line
@@ -153,7 +153,7 @@ describe('every release', () => {
     expect(paths.filter((path) => !existsSync(path))).toEqual([])
   })
 
-  it('listed on the compatibility page is in scripts/releases.mjs', () => {
+  it('listed on the compatibility page is in scripts/release/releases.mjs', () => {
     const page = readFileSync('docs/reference/compatibility.md', 'utf8')
     const named = [...page.matchAll(/^\| \d+\.\d+\.\d+ \| ([0-9a-f]{7}) \|/gm)].map(([, commit]) => commit)
     expect(named).toContain(RELEASES[0])

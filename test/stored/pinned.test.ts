@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { RELEASES } from '../../scripts/releases.mjs'
-import { pathsIn, sha256Of } from './support.js'
+import { RELEASES } from '../../scripts/release/releases.mjs'
+import { pathsIn, sha256Of } from './support.ts'
 
 /**
  * These files stand for the data of users. If a build cannot read them, fix the build. To compute a hash, run this in the
@@ -35,7 +35,7 @@ describe.each([...RELEASES, 'upgrades'])('the fixture of %s', (release) => {
 
 describe.each(RELEASES)('the fixture of %s', (release) => {
   it('cannot be overwritten by the recording script', () => {
-    const { status, stderr } = spawnSync(process.execPath, ['scripts/record-fixtures.mjs', release], {
+    const { status, stderr } = spawnSync(process.execPath, ['scripts/release/record-fixtures.mjs', release], {
       encoding: 'utf8',
     })
     expect([status, stderr]).toEqual([1, expect.stringContaining('are never recorded again')])

@@ -1,7 +1,7 @@
 import { expect, vi } from 'vitest'
-import type { EtalonClient } from '../../src/entries/client.js'
-import { RealNetwork } from '../support/real-network.js'
-import type { Place } from './support.js'
+import type { EtalonClient } from '../../src/entries/client.ts'
+import { RealNetwork } from '../support/real-network.ts'
+import type { Place } from './support.ts'
 
 /** Starts the four replicas, finalizes a transaction, runs a task, and stops them. Returns the height of the transaction. */
 export async function resume(

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import { chmodSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { Level } from 'level'
-import { metaKey } from '../../src/ledger/keyspaces.js'
-import { sealRow } from '../../src/ledger/level/rows.js'
-import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
+import { metaKey } from '../../src/ledger/keyspaces.ts'
+import { sealRow } from '../../src/ledger/level/rows.ts'
+import { inProcess, lastJson, temporaryFolder } from '../cli/support.ts'
 
 export const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility'] as const
 

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { expect, onTestFinished } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import type { LocalCluster } from '../../src/node/cluster/local-cluster.js'
-import { type ChangingNetwork, foundChanging, loseDisk, move, via } from './changing-network.js'
-import type { RealNode } from './real-node.js'
+import { Random } from '../../src/base/random.ts'
+import type { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
+import { type ChangingNetwork, foundChanging, loseDisk, move, via } from './changing-network.ts'
+import type { RealNode } from './real-node.ts'
 
 /** Short, so that blocks can be pruned early. */
 const DEDUP_WINDOW_MS = 4_000

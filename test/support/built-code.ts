@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { type BuiltCode, buildCode } from '../../src/apps/code/build.js'
-import { type ContractDeclaration, formatCodeFile } from '../../src/contracts/code/code-file.js'
+import { type BuiltCode, buildCode } from '../../src/apps/code/build.ts'
+import { type ContractDeclaration, formatCodeFile } from '../../src/contracts/code/code-file.ts'
 
 const IMPORTS = "import { Count, cell, defineContract, Name, Type, table } from 'etalon/contracts'\n"
 

@@ -1,12 +1,12 @@
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type FetchReply, type Frame } from '../../src/protocol/codec/frame.js'
-import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
-import type { Signer, TrafficClass, Transport } from '../../src/protocol/ports.js'
-import type { Certificate, Digest, LanePlace, Message, ReplicaId, Signed } from '../../src/protocol/types/index.js'
-import { contextOf } from '../../src/replica/index.js'
-import { type InProcessNetwork, testSigner } from './in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/protocol/codec/consensus.ts'
+import { decodeFrame, encodeFrame, type FetchReply, type Frame } from '../../src/protocol/codec/frame.ts'
+import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.ts'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.ts'
+import type { Signer, TrafficClass, Transport } from '../../src/protocol/ports.ts'
+import type { Certificate, Digest, LanePlace, Message, ReplicaId, Signed } from '../../src/protocol/types/index.ts'
+import { contextOf } from '../../src/replica/index.ts'
+import { type InProcessNetwork, testSigner } from './in-process.ts'
 
 const { sha256 } = nativeSuite
 

@@ -11,7 +11,7 @@ import {
   POINTS,
   SCOPE,
   USAGE,
-} from './chains.js'
+} from './chains.ts'
 import {
   bits,
   type CertificatePlan,
@@ -26,7 +26,7 @@ import {
   oid,
   point,
   sequence,
-} from './x509.js'
+} from './x509.ts'
 
 /** Changes to a valid chain and its lists, with the verdict that each one must get. */
 

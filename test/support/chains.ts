@@ -11,7 +11,7 @@ import {
   point,
   revocationList,
   sequence,
-} from './x509.js'
+} from './x509.ts'
 
 /** Generates valid chains with their revocation lists, which a case then changes. All keys are made for one run. */
 

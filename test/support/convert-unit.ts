@@ -1,5 +1,5 @@
-import { divideRounded, parseDecimal, type Rounding, tenTo } from '../../src/metrology/formats/frozen/decimal.js'
-import type { Unit } from '../../src/metrology/formats/frozen/units.js'
+import { divideRounded, parseDecimal, type Rounding, tenTo } from '../../src/metrology/formats/frozen/decimal.ts'
+import type { Unit } from '../../src/metrology/formats/frozen/units.ts'
 
 /** Uses the dimensions and factors of parsed units, so that tests can compare them with known conversions. */
 

@@ -1,9 +1,9 @@
 import { expect } from 'vitest'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { type ContractDeclaration, readCodeFile } from '../../src/contracts/code/code-file.js'
-import { uploadCalls } from '../../src/contracts/code/store.js'
-import { hashText } from '../../src/contracts/engine/text.js'
-import type { EtalonClient } from '../../src/entries/client.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { type ContractDeclaration, readCodeFile } from '../../src/contracts/code/code-file.ts'
+import { uploadCalls } from '../../src/contracts/code/store.ts'
+import { hashText } from '../../src/contracts/engine/text.ts'
+import type { EtalonClient } from '../../src/entries/client.ts'
 
 /** Uploads a contract, and returns the change that deploys it. */
 export async function uploaded(admin: EtalonClient, file: string): Promise<object> {

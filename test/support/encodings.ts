@@ -1,4 +1,4 @@
-import { multikeyOf, type PublicKey } from '../../src/metrology/formats/frozen/public-key.js'
+import { multikeyOf, type PublicKey } from '../../src/metrology/formats/frozen/public-key.ts'
 
 /** Writes forms that the product only reads. */
 

@@ -1,4 +1,4 @@
-import { backoff } from './backoff.js'
+import { backoff } from './backoff.ts'
 
 /** Shorter than the timeout of a test, so that a test reports what it waited for. */
 export const WAIT_MS_MAX = 200_000

@@ -1,6 +1,6 @@
-import { toHex } from '../../src/base/bytes.js'
-import type { TestKey } from '../contracts/pki-support.js'
-import { bytesOf } from './meter-records.js'
+import { toHex } from '../../src/base/bytes.ts'
+import type { TestKey } from '../contracts/pki-support.ts'
+import { bytesOf } from './meter-records.ts'
 
 /** Returns the SubjectPublicKeyInfo of a key of P-256 in hexadecimal. */
 export const spkiOf = ({ key }: TestKey): string => `3059301306072a8648ce3d020106082a8648ce3d030107034200${key}`

@@ -1,4 +1,4 @@
-import { commandPrinting, wordsAt } from './wat.js'
+import { commandPrinting, wordsAt } from './wat.ts'
 
 /** Generates programs that apply random floating-point expressions to awkward operands, and print hashes of the bits. */
 

@@ -1,6 +1,6 @@
-import { until } from './in-process.js'
-import { LONG_VALIDITY, RealNetwork } from './real-network.js'
-import type { RealNode } from './real-node.js'
+import { until } from './in-process.ts'
+import { LONG_VALIDITY, RealNetwork } from './real-network.ts'
+import type { RealNode } from './real-node.ts'
 
 /** Starts four voters, and returns an admitted observer that has not started. */
 export async function admittedObserver(): Promise<RealNode> {

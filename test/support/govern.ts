@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import { governanceKeys, type ProposalRecord } from '../../src/contracts/index.js'
-import { eventually } from './eventually.js'
-import type { RealNetwork } from './real-network.js'
+import { governanceKeys, type ProposalRecord } from '../../src/contracts/index.ts'
+import { eventually } from './eventually.ts'
+import type { RealNetwork } from './real-network.ts'
 
 /** Proposes a change as organization 0, and lets the organizations of the given replicas vote until it is approved. */
 export async function changeView(

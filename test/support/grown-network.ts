@@ -1,4 +1,4 @@
-import { InProcessNetwork, PATIENT, testReplica, until } from './in-process.js'
+import { InProcessNetwork, PATIENT, testReplica, until } from './in-process.ts'
 
 /** Starts a network with one founder, and three more organizations that have no replica yet. */
 export async function foundAlone(): Promise<InProcessNetwork> {

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import { type ClientSigner, LightClient } from '../../src/entries/client.js'
-import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
-import type { Genesis } from '../../src/protocol/types/index.js'
+import { type ClientSigner, LightClient } from '../../src/entries/client.ts'
+import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.ts'
+import type { Genesis } from '../../src/protocol/types/index.ts'
 
 /** One message of GET /v1/events. */
 export interface BlockEvent {

@@ -1,4 +1,4 @@
-import type { Ledger } from '../../src/protocol/ports.js'
+import type { Ledger } from '../../src/protocol/ports.ts'
 
 /** Holds back all block writes, as a hung disk does. Returns a function that lets them through. */
 export function hangWrites(ledger: Ledger): () => void {

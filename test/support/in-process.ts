@@ -3,37 +3,37 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MemoryLevel } from 'memory-level'
-import { fromHex, toHex } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
-import { type CoreTimings, DEFAULT_TIMINGS } from '../../src/consensus/index.js'
+import { fromHex, toHex } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.ts'
+import { type CoreTimings, DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
 import {
   BUILT_IN_CONTRACTS,
   createRuntime,
   governanceKeys,
   type ProposalRecord,
   type Runtime,
-} from '../../src/contracts/index.js'
+} from '../../src/contracts/index.ts'
 import {
   type ClientSigner,
   type EncodedTransaction,
   EtalonClient,
   encodeCall,
   type Identity,
-} from '../../src/entries/client.js'
-import { type Database, openLedger, openWriteAheadLog } from '../../src/ledger/index.js'
-import { type Api, type ApiOptions, createApi } from '../../src/node/api/index.js'
-import { createSigner } from '../../src/node/keys/signer.js'
-import { CounterMap } from '../../src/node/monitoring/counters.js'
-import { genesisBlock } from '../../src/node/storage/genesis-block.js'
-import { inlineVerifier } from '../../src/node/workers/inline-verifier.js'
-import { decodeReceipt } from '../../src/protocol/codec/block.js'
-import { DEFAULT_PARAMETERS, networkIdOf, validityMs } from '../../src/protocol/codec/genesis.js'
-import type { Status } from '../../src/protocol/codec/peer-status.js'
-import { decodeLogRecord } from '../../src/protocol/codec/wal.js'
-import type { KeyRing, Ledger, Logger, Signer, Transport, WriteAheadLog } from '../../src/protocol/ports.js'
-import { type Genesis, ROLES } from '../../src/protocol/types/index.js'
-import { observerId } from '../../src/protocol/types/observer.js'
+} from '../../src/entries/client.ts'
+import { type Database, openLedger, openWriteAheadLog } from '../../src/ledger/index.ts'
+import { type Api, type ApiOptions, createApi } from '../../src/node/api/index.ts'
+import { createSigner } from '../../src/node/keys/signer.ts'
+import { CounterMap } from '../../src/node/monitoring/counters.ts'
+import { genesisBlock } from '../../src/node/storage/genesis-block.ts'
+import { inlineVerifier } from '../../src/node/workers/inline-verifier.ts'
+import { decodeReceipt } from '../../src/protocol/codec/block.ts'
+import { DEFAULT_PARAMETERS, networkIdOf, validityMs } from '../../src/protocol/codec/genesis.ts'
+import type { Status } from '../../src/protocol/codec/peer-status.ts'
+import { decodeLogRecord } from '../../src/protocol/codec/wal.ts'
+import type { KeyRing, Ledger, Logger, Signer, Transport, WriteAheadLog } from '../../src/protocol/ports.ts'
+import { type Genesis, ROLES } from '../../src/protocol/types/index.ts'
+import { observerId } from '../../src/protocol/types/observer.ts'
 import {
   type CheckpointSource,
   contextOf,
@@ -45,12 +45,12 @@ import {
   Replica,
   type ReplicaEvent,
   type SnapshotOptions,
-} from '../../src/replica/index.js'
-import type { LogHolds } from '../../src/replica/sync/history/log-holds.js'
-import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.js'
-import { remembered } from './remembered.js'
-import { pause, skippingClock } from './skipping-clock.js'
-import { claimsOf } from './status-claims.js'
+} from '../../src/replica/index.ts'
+import type { LogHolds } from '../../src/replica/sync/history/log-holds.ts'
+import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.ts'
+import { remembered } from './remembered.ts'
+import { pause, skippingClock } from './skipping-clock.ts'
+import { claimsOf } from './status-claims.ts'
 
 export const silent: Logger = {
   debug: () => undefined,

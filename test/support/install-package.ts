@@ -8,7 +8,7 @@ const run = promisify(execFile)
 /** Builds a package in `built` of an empty project, and installs it as its users do, but without a registry. */
 export async function installPackage(name: 'client' | 'verify', project: string): Promise<void> {
   const built = join(project, 'built')
-  await run(process.execPath, ['scripts/pack.mjs', name, built])
+  await run(process.execPath, ['scripts/build/pack.mjs', name, built])
   const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', project, built])
   const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }]
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }')

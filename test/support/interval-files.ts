@@ -1,6 +1,6 @@
-import type { IntervalOptions } from '../../src/apps/meters/readers/intervals/options.js'
-import { Random } from '../../src/base/random.js'
-import { LANGUAGES } from './interval-languages.js'
+import type { IntervalOptions } from '../../src/apps/meters/readers/intervals/options.ts'
+import { Random } from '../../src/base/random.ts'
+import { LANGUAGES } from './interval-languages.ts'
 
 /** Writes known intervals in a random layout, with and without damage. */
 

@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect } from 'vitest'
-import { freePorts } from '../../src/node/cluster/local-ports.js'
-import { type Step, stepsOf } from './console.js'
-import { followPage, replacePorts, settled } from './pages.js'
-import { Terminal } from './terminal.js'
+import { freePorts } from '../../src/node/cluster/local-ports.ts'
+import { type Step, stepsOf } from './console.ts'
+import { followPage, replacePorts, settled } from './pages.ts'
+import { Terminal } from './terminal.ts'
 
 const PAGES = 'docs/how-to'
 const LOG_TAIL_LENGTH = 4_000

@@ -1,5 +1,5 @@
-import { joinParts, type Parts } from '../../src/base/parts.js'
-import type { ReceiveEnd, SendEnd } from '../../src/p2p/stream-ends.js'
+import { joinParts, type Parts } from '../../src/base/parts.ts'
+import type { ReceiveEnd, SendEnd } from '../../src/p2p/stream-ends.ts'
 
 const INITIAL_WINDOW_BYTES = 256 * 1024
 

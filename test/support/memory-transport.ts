@@ -1,12 +1,12 @@
-import { assert } from '../../src/base/assert.js'
-import { TransportCounters } from '../../src/p2p/counters.js'
-import { FrameReader } from '../../src/p2p/frame-reader.js'
-import { DEFAULT_LIMITS, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from '../../src/p2p/limits.js'
-import { OutgoingLink } from '../../src/p2p/outgoing-link.js'
-import { PeerSet } from '../../src/p2p/peer-set.js'
-import type { FrameHandler, TrafficClass, Transport } from '../../src/protocol/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../../src/protocol/types/index.js'
-import { MemoryPipe } from './memory-pipe.js'
+import { assert } from '../../src/base/assert.ts'
+import { TransportCounters } from '../../src/p2p/counters.ts'
+import { FrameReader } from '../../src/p2p/frame-reader.ts'
+import { DEFAULT_LIMITS, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from '../../src/p2p/limits.ts'
+import { OutgoingLink } from '../../src/p2p/outgoing-link.ts'
+import { PeerSet } from '../../src/p2p/peer-set.ts'
+import type { FrameHandler, TrafficClass, Transport } from '../../src/protocol/ports.ts'
+import type { ReplicaId, ReplicaInfo } from '../../src/protocol/types/index.ts'
+import { MemoryPipe } from './memory-pipe.ts'
 
 export interface MemoryTransportOptions {
   readonly self: ReplicaId

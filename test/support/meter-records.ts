@@ -1,6 +1,6 @@
 import { base32, base32nopad } from '@scure/base'
-import { concatBytes, fromBase64, fromHex, toHex, utf8 } from '../../src/base/bytes.js'
-import type { TestKey } from '../contracts/pki-support.js'
+import { concatBytes, fromBase64, fromHex, toHex, utf8 } from '../../src/base/bytes.ts'
+import type { TestKey } from '../contracts/pki-support.ts'
 
 /**
  * Signed records as meters and charging stations write them, with values and keys of our own. Layouts are written here

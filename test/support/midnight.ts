@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { endOfDay } from '../../src/replica/intake/day-count.js'
+import { endOfDay } from '../../src/replica/intake/day-count.ts'
 
 const MARGIN_MS = 180_000
 

@@ -1,6 +1,6 @@
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.js'
-import { observerId } from '../../src/protocol/types/observer.js'
-import { InProcessNetwork, PATIENT, testReplica, until } from './in-process.js'
+import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import { observerId } from '../../src/protocol/types/observer.ts'
+import { InProcessNetwork, PATIENT, testReplica, until } from './in-process.ts'
 
 export const VOTERS = [0, 1, 2, 3]
 

@@ -1,4 +1,4 @@
-import { suiteOf } from '../../src/base/crypto/native.js'
+import { suiteOf } from '../../src/base/crypto/native.ts'
 
 /** The suite of a node on a platform without libsodium. */
 export const openSslSuite = suiteOf(undefined)

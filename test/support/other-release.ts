@@ -1,4 +1,4 @@
-import type { Runtime } from '../../src/contracts/index.js'
+import type { Runtime } from '../../src/contracts/index.ts'
 
 /** State key that only the other release writes. */
 export const OTHER_RELEASE_KEY = 'logbook/other-release'

@@ -1,4 +1,4 @@
-import { isProgress, masked } from './page-masks.js'
+import { isProgress, masked } from './page-masks.ts'
 
 /** Alone in a line of a page, this stands for any number of output lines. */
 export const ELISION = '…'

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect } from 'vitest'
-import { backoff } from './backoff.js'
-import { type Outcome, type Shell, type Step, stepsOf } from './console.js'
-import { matches, refreshed } from './page-output.js'
+import { backoff } from './backoff.ts'
+import { type Outcome, type Shell, type Step, stepsOf } from './console.ts'
+import { matches, refreshed } from './page-output.ts'
 
 /** Set by `npm run docs:refresh`. A page that differs from the real output is then rewritten, instead of failing. */
 const IS_REFRESH = process.env.ETALON_DOCS_REFRESH === '1'

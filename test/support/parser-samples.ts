@@ -1,22 +1,22 @@
-import { toBase64, utf8 } from '../../src/base/bytes.js'
-import { readContainer } from '../../src/metrology/formats/containers/container.js'
-import { parseKeyText } from '../../src/metrology/formats/containers/key-text.js'
-import { fromBase58, toBase58 } from '../../src/metrology/formats/frozen/base58.js'
-import { fromBase64Url } from '../../src/metrology/formats/frozen/base64url.js'
-import { fromBase32, fromBinaryText } from '../../src/metrology/formats/frozen/binary-text.js'
-import { parseOcmfTime } from '../../src/metrology/formats/frozen/civil-time.js'
-import { parseDecimal } from '../../src/metrology/formats/frozen/decimal.js'
-import { parseJsonText } from '../../src/metrology/formats/frozen/json-text.js'
-import { parseJws } from '../../src/metrology/formats/frozen/jws.js'
-import { parseObis } from '../../src/metrology/formats/frozen/obis.js'
-import { parseQuantity } from '../../src/metrology/formats/frozen/quantity.js'
-import { parseIsoTime, parseShortTime } from '../../src/metrology/formats/frozen/record-time.js'
-import { readMeterRecord } from '../../src/metrology/formats/frozen/records/formats.js'
-import type { MeterFormatName } from '../../src/metrology/formats/frozen/records/record.js'
-import { parseUnit } from '../../src/metrology/formats/frozen/units.js'
-import { parseXmlText } from '../../src/metrology/formats/frozen/xml-text.js'
-import { jwsOf, ocmfOf, testKey } from '../contracts/pki-support.js'
-import { chargeItValue, spkiOf } from './field-files.js'
+import { toBase64, utf8 } from '../../src/base/bytes.ts'
+import { readContainer } from '../../src/metrology/formats/containers/container.ts'
+import { parseKeyText } from '../../src/metrology/formats/containers/key-text.ts'
+import { fromBase58, toBase58 } from '../../src/metrology/formats/frozen/base58.ts'
+import { fromBase64Url } from '../../src/metrology/formats/frozen/base64url.ts'
+import { fromBase32, fromBinaryText } from '../../src/metrology/formats/frozen/binary-text.ts'
+import { parseOcmfTime } from '../../src/metrology/formats/frozen/civil-time.ts'
+import { parseDecimal } from '../../src/metrology/formats/frozen/decimal.ts'
+import { parseJsonText } from '../../src/metrology/formats/frozen/json-text.ts'
+import { parseJws } from '../../src/metrology/formats/frozen/jws.ts'
+import { parseObis } from '../../src/metrology/formats/frozen/obis.ts'
+import { parseQuantity } from '../../src/metrology/formats/frozen/quantity.ts'
+import { parseIsoTime, parseShortTime } from '../../src/metrology/formats/frozen/record-time.ts'
+import { readMeterRecord } from '../../src/metrology/formats/frozen/records/formats.ts'
+import type { MeterFormatName } from '../../src/metrology/formats/frozen/records/record.ts'
+import { parseUnit } from '../../src/metrology/formats/frozen/units.ts'
+import { parseXmlText } from '../../src/metrology/formats/frozen/xml-text.ts'
+import { jwsOf, ocmfOf, testKey } from '../contracts/pki-support.ts'
+import { chargeItValue, spkiOf } from './field-files.ts'
 import {
   alfenRecord,
   bytesOf,
@@ -26,7 +26,7 @@ import {
   mennekesXml,
   pcdfRecord,
   signedMeterValue,
-} from './meter-records.js'
+} from './meter-records.ts'
 
 /** A parser of src/metrology/formats with valid inputs. It rejects an input with a problem or with `undefined`. */
 export interface Parser {

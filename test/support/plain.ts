@@ -1,4 +1,4 @@
-import { toHex } from '../../src/base/bytes.js'
+import { toHex } from '../../src/base/bytes.ts'
 
 /**
  * Returns the value with its bytes in hexadecimal. Decoded bytes are Buffers while those of the inputs are not, so they

@@ -1,4 +1,4 @@
-import { blockAt, LINKS } from './recorded.js'
+import { blockAt, LINKS } from './recorded.ts'
 
 export const problem = (code: string, status: number): Response => Response.json({ code, detail: code }, { status })
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { parseGenesis } from '../../src/protocol/codec/genesis.js'
-import type { ProvenBlockDocument } from '../../src/protocol/codec/proven-block.js'
+import { parseGenesis } from '../../src/protocol/codec/genesis.ts'
+import type { ProvenBlockDocument } from '../../src/protocol/codec/proven-block.ts'
 
 /** Real blocks and proofs for tests that need no network. They are those of test/fixtures/33160e8. */
 

@@ -1,13 +1,13 @@
-import { toHex } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { createSigner } from '../../src/node/keys/signer.js'
-import { administratorsOf } from '../../src/node/storage/administrators.js'
-import type { RecoveryLink } from '../../src/protocol/chain/index.js'
-import { viewHash } from '../../src/protocol/codec/block.js'
-import { recoveryBytes, recoveryDigest } from '../../src/protocol/codec/recovery.js'
-import type { Ledger } from '../../src/protocol/ports.js'
-import type { FinalityCertificate, RecoverySignature, View } from '../../src/protocol/types/index.js'
-import { testSeed } from './in-process.js'
+import { toHex } from '../../src/base/bytes.ts'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { createSigner } from '../../src/node/keys/signer.ts'
+import { administratorsOf } from '../../src/node/storage/administrators.ts'
+import type { RecoveryLink } from '../../src/protocol/chain/index.ts'
+import { viewHash } from '../../src/protocol/codec/block.ts'
+import { recoveryBytes, recoveryDigest } from '../../src/protocol/codec/recovery.ts'
+import type { Ledger } from '../../src/protocol/ports.ts'
+import type { FinalityCertificate, RecoverySignature, View } from '../../src/protocol/types/index.ts'
+import { testSeed } from './in-process.ts'
 
 const { sha256 } = nativeSuite
 

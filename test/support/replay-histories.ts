@@ -1,6 +1,6 @@
-import { codeHashes, THIS_BUILD } from '../history/build.js'
-import { readHistory } from '../history/files.js'
-import { replay } from '../history/replay.js'
+import { codeHashes, THIS_BUILD } from '../history/build.ts'
+import { readHistory } from '../history/files.ts'
+import { replay } from '../history/replay.ts'
 
 /** A program for bundles. Its arguments are a folder and names of histories. Prints a difference, or the hashes. */
 

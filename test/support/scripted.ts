@@ -1,26 +1,26 @@
 import { expect } from 'vitest'
-import { Random } from '../../src/base/random.js'
-import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { batchStatement } from '../../src/protocol/chain/index.js'
+import { Random } from '../../src/base/random.ts'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.ts'
+import { batchStatement } from '../../src/protocol/chain/index.ts'
 import {
   decodeEnvelope,
   encodeEnvelope,
   encodeMessageBody,
   messageStatement,
-} from '../../src/protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame } from '../../src/protocol/codec/frame.js'
-import type { Status } from '../../src/protocol/codec/peer-status.js'
-import { batchDigest } from '../../src/protocol/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
-import type { Transport } from '../../src/protocol/ports.js'
-import type { Message, ReplicaId } from '../../src/protocol/types/index.js'
-import { replicaKeyName } from '../../src/sim/genesis.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
-import { EPOCH_MS, SimProcess } from '../../src/sim/process.js'
-import { TransactionMaker } from '../../src/sim/transactions.js'
-import { World } from '../../src/sim/world.js'
-import { statusOf } from '../consensus/specification/one-replica.js'
-import { claimsOf } from './status-claims.js'
+} from '../../src/protocol/codec/consensus.ts'
+import { decodeFrame, encodeFrame, type Frame } from '../../src/protocol/codec/frame.ts'
+import type { Status } from '../../src/protocol/codec/peer-status.ts'
+import { batchDigest } from '../../src/protocol/codec/statements.ts'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.ts'
+import type { Transport } from '../../src/protocol/ports.ts'
+import type { Message, ReplicaId } from '../../src/protocol/types/index.ts'
+import { replicaKeyName } from '../../src/sim/genesis.ts'
+import { GOOD_LINK } from '../../src/sim/network.ts'
+import { EPOCH_MS, SimProcess } from '../../src/sim/process.ts'
+import { TransactionMaker } from '../../src/sim/transactions.ts'
+import { World } from '../../src/sim/world.ts'
+import { statusOf } from '../consensus/specification/one-replica.ts'
+import { claimsOf } from './status-claims.ts'
 
 /**
  * Three production replicas in simulated time, and a Byzantine fourth one that sends only what the test tells it to.

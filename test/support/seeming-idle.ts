@@ -1,6 +1,6 @@
 import { vi } from 'vitest'
-import { RECENT_BLOCK_MS_MAX } from '../../src/node/api/recent-block.js'
-import type { RealNode } from './real-node.js'
+import { RECENT_BLOCK_MS_MAX } from '../../src/node/api/recent-block.ts'
+import type { RealNode } from './real-node.ts'
 
 /** Makes a node's newest block look old to its API, until there is another. Spies on its requests for a block. */
 export function seemingIdle({ parts: { replica, ledger } }: RealNode) {

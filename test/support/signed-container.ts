@@ -17,7 +17,7 @@ import {
 } from '@peculiar/asn1-cms'
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
 import { Certificate, Time } from '@peculiar/asn1-x509'
-import type { Signer } from './signed-dcc.js'
+import type { Signer } from './signed-dcc.ts'
 
 const DATA = '1.2.840.113549.1.7.1'
 const ECDSA_PLAIN = '0.4.0.127.0.7.1.1.4.1.3'

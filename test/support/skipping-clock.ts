@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { systemClock } from '../../src/node/machine/system-clock.js'
-import type { Clock } from '../../src/protocol/ports.js'
-import { Scheduler } from '../../src/sim/scheduler.js'
+import { systemClock } from '../../src/node/machine/system-clock.ts'
+import type { Clock } from '../../src/protocol/ports.ts'
+import { Scheduler } from '../../src/sim/scheduler.ts'
 
 /**
  * The clock of replicas in this process. Its timers are in the scheduler of the simulator, so that a test which waits

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
-import { stateFile } from '../apps/bills/series/ledger.js'
+import { stateFile } from '../apps/bills/series/ledger.ts'
 
 /** Exports of an invented German smart meter gateway, written from docs/reference/formats.md. */
 

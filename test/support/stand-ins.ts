@@ -1,7 +1,7 @@
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { HEIGHT_KEY } from '../../src/client/reads/quorum-read.js'
-import { type ClientOptions, EtalonClient } from '../../src/entries/client.js'
-import { type InProcessNetwork, testSigner } from './in-process.js'
+import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { HEIGHT_KEY } from '../../src/client/reads/quorum-read.ts'
+import { type ClientOptions, EtalonClient } from '../../src/entries/client.ts'
+import { type InProcessNetwork, testSigner } from './in-process.ts'
 
 /** What a client finds behind its addresses: real replicas, or stand-ins that replay their earlier, signed answers. */
 

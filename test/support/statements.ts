@@ -1,5 +1,5 @@
-import { type InventedFleet, inventStations, statementLines } from '../../src/apps/fuel/invented/statements.js'
-import { Random } from '../../src/base/random.js'
+import { type InventedFleet, inventStations, statementLines } from '../../src/apps/fuel/invented/statements.ts'
+import { Random } from '../../src/base/random.ts'
 
 export const STATIONS = inventStations(new Random(1), 16, 0.003)
 /** The station that delivers too little. */

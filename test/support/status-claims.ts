@@ -1,6 +1,6 @@
-import { RELEASE } from '../../src/base/release.js'
-import type { Status } from '../../src/protocol/codec/peer-status.js'
-import { heightsFrom } from '../../src/protocol/types/index.js'
+import { RELEASE } from '../../src/base/release.ts'
+import type { Status } from '../../src/protocol/codec/peer-status.ts'
+import { heightsFrom } from '../../src/protocol/types/index.ts'
 
 /** Returns what every status must claim, for a replica of this release that holds these blocks and hears every peer. */
 export const claimsOf = (written = 0, oldest = 1): Pick<Status, 'history' | 'links' | 'release'> => ({

@@ -1,5 +1,5 @@
-import type { ReportedPump, ReportedResult } from '../../src/contracts/index.js'
-import type { EtalonClient } from '../../src/entries/client.js'
+import type { ReportedPump, ReportedResult } from '../../src/contracts/index.ts'
+import type { EtalonClient } from '../../src/entries/client.ts'
 
 /** A name that a page, a terminal or a spreadsheet could take for code. The contract refuses control characters. */
 export const ODD_NAME = `=1+1 <img src=x onerror=alert(1)> "Zé's" \u202e\u2028;--`

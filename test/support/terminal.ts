@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { vi } from 'vitest'
-import { run } from '../../src/cli/program.js'
-import { Shell } from './console.js'
-import { MAIN } from './real-node.js'
+import { run } from '../../src/cli/program.ts'
+import { Shell } from './console.ts'
+import { MAIN } from './real-node.ts'
 
 /** Variables of the shell that commands read. */
 const VARIABLES = [

@@ -1,8 +1,8 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { TlsFiles } from '../../src/node/api/tls-certificate.js'
-import { certificate } from './x509.js'
+import type { TlsFiles } from '../../src/node/api/tls-certificate.ts'
+import { certificate } from './x509.ts'
 
 const DAY_MS = 86_400_000
 

@@ -1,7 +1,7 @@
-import { normal, uniform } from '../../src/apps/fuel/invented/statements.js'
-import { Random } from '../../src/base/random.js'
-import { DAY_MS, HOUR_MS } from '../../src/base/units.js'
-import { SHORT, STATIONS } from './statements.js'
+import { normal, uniform } from '../../src/apps/fuel/invented/statements.ts'
+import { Random } from '../../src/base/random.ts'
+import { DAY_MS, HOUR_MS } from '../../src/base/units.ts'
+import { SHORT, STATIONS } from './statements.ts'
 
 /** Trucks that always fill up, and the files that their cards and their telematics produce. */
 

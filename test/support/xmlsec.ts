@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import type { Signer } from './signed-dcc.js'
+import type { Signer } from './signed-dcc.ts'
 
 /** xmlsec1, the reference for XML signatures. */
 

@@ -1,4 +1,4 @@
-import { offline, PAST, REPLICA, reading, SEVERAL, submitting, type Way } from './way.js'
+import { offline, PAST, REPLICA, reading, SEVERAL, submitting, type Way } from './way.ts'
 
 /**
  * Every command, with arguments that world.ts makes valid. A submitting one must send a transaction each time that it

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, request, type Server, type ServerRe
 import { createServer as createTlsServer } from 'node:https'
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import type { TlsFiles } from '../../src/node/api/tls-certificate.js'
+import type { TlsFiles } from '../../src/node/api/tls-certificate.ts'
 
 export interface FrontOptions {
   /** Passes these requests on, and then answers with a redirect instead of the response. */

@@ -1,4 +1,4 @@
-import { offline, PAST, REPLICA, reading, submitting, type Way } from './way.js'
+import { offline, PAST, REPLICA, reading, submitting, type Way } from './way.ts'
 
 /** Every route of a replica, as its name in the OpenAPI document, and the path and body of a request. */
 export const ROUTES: readonly Way[] = [

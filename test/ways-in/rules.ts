@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import type { Outcome } from './run.js'
-import { type Setting, SURROUNDINGS, type Surrounding, type SurroundingName } from './surroundings.js'
-import type { Way } from './way.js'
+import type { Outcome } from './run.ts'
+import { type Setting, SURROUNDINGS, type Surrounding, type SurroundingName } from './surroundings.ts'
+import type { Way } from './way.ts'
 
 /** What every way in must do in each surrounding. */
 

@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { WAIT_MS_MAX } from '../support/eventually.js'
-import { MAIN } from '../support/real-node.js'
-import type { Setting } from './surroundings.js'
-import type { Way } from './way.js'
-import type { World } from './world.js'
+import { WAIT_MS_MAX } from '../support/eventually.ts'
+import { MAIN } from '../support/real-node.ts'
+import type { Setting } from './surroundings.ts'
+import type { Way } from './way.ts'
+import type { World } from './world.ts'
 
 /** Runs one way in, in a process and a folder of its own. */
 

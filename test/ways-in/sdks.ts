@@ -1,4 +1,4 @@
-import { offline, PAST, REPLICA, reading, SEVERAL, submitting, type Way } from './way.js'
+import { offline, PAST, REPLICA, reading, SEVERAL, submitting, type Way } from './way.ts'
 
 /** The methods of both SDKs, and the TypeScript functions that take a client. sdk-call.mjs and sdk_call.py call them. */
 

@@ -1,6 +1,6 @@
-import { Front, type FrontOptions, isSubmission } from './front.js'
-import type { Way } from './way.js'
-import type { World } from './world.js'
+import { Front, type FrontOptions, isSubmission } from './front.ts'
+import type { Way } from './way.ts'
+import type { World } from './world.ts'
 
 /** The surroundings through which every reading and submitting way is driven. */
 

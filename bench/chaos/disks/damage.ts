@@ -11,10 +11,10 @@ import {
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import type { Random } from '../../../src/base/random.js'
-import { type DatabaseFolder, tablesOf } from '../../../src/ledger/tables/table-list.js'
-import { findDamage } from '../../../src/ledger/tables/table-loss.js'
-import { type HeightRanges, intersection, union } from '../../../src/protocol/types/index.js'
+import type { Random } from '../../../src/base/random.ts'
+import { type DatabaseFolder, tablesOf } from '../../../src/ledger/tables/table-list.ts'
+import { findDamage } from '../../../src/ledger/tables/table-loss.ts'
+import { type HeightRanges, intersection, union } from '../../../src/protocol/types/index.ts'
 
 const SECTOR_BYTES = 4096
 const KINDS = ['flipped bit', 'zeroed sector', 'truncated', 'missing'] as const

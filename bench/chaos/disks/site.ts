@@ -1,10 +1,11 @@
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { readMemberKey } from '../../../src/entries/client.js'
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { type ClusterReplica, LocalCluster } from '../../../src/node/cluster/local-cluster.js'
-import { Load } from '../clients.js'
+import { compiledFile } from '../../../src/base/compiled-file.ts'
+import { readMemberKey } from '../../../src/entries/client.ts'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import { type ClusterReplica, LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { Load } from '../clients.ts'
 
 export const IDS = [0, 1, 2, 3] as const
 /** Short, so that the history has blocks inside and outside of it, ms. */
@@ -36,7 +37,7 @@ export class Site {
       replicas: IDS.length,
       logTo: log,
       parameters: { dedupWindowMs: DEDUP_WINDOW_MS },
-      program: () => ({ path: new URL('replica.js', import.meta.url), args: ['start'] }),
+      program: () => ({ path: compiledFile('bench/chaos/disks/replica.js'), args: ['start'] }),
       config: { logLevel: 'info', verifyWorkers: 0 },
     })
     return new Site(cluster, log)

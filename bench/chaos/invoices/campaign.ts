@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { Random } from '../../../src/base/random.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
-import contract from './contract.js'
-import { Invoice, VALIDITY_MS } from './invoice.js'
-import { type Access, PAYER_KINDS, PayerProcess } from './payer-process.js'
+import { compiledFile } from '../../../src/base/compiled-file.ts'
+import { Random } from '../../../src/base/random.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import contract from './contract.ts'
+import { Invoice, VALIDITY_MS } from './invoice.ts'
+import { type Access, PAYER_KINDS, PayerProcess } from './payer-process.ts'
 
 export interface InvoiceOptions {
   readonly count: number
@@ -51,7 +52,7 @@ export async function runInvoices(options: InvoiceOptions, say: Say): Promise<In
   const cluster = await LocalCluster.prepare({
     folder,
     replicas: 4,
-    modules: [fileURLToPath(new URL('contract.js', import.meta.url))],
+    modules: [fileURLToPath(compiledFile('bench/chaos/invoices/contract.js'))],
     parameters: { dedupWindowMs: DEDUP_WINDOW_MS },
     config: { verifyWorkers: 0 },
   })

@@ -1,4 +1,4 @@
-import { Count, defineContract, Name, table } from '../../../src/contracts/index.js'
+import { Count, defineContract, Name, table } from '../../../src/contracts/index.ts'
 
 const payments = table<number>('payments')
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { PayerProcess, Reply } from './payer-process.js'
+import type { PayerProcess, Reply } from './payer-process.ts'
 
 /** Long enough for a killed process to restart and retry. */
 export const VALIDITY_MS = 30_000

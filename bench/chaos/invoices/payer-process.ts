@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { compiledFile } from '../../../src/base/compiled-file.ts'
 
 export const PAYER_KINDS = ['node', 'client', 'python', 'http'] as const
 export type PayerKind = (typeof PAYER_KINDS)[number]
@@ -26,8 +27,7 @@ export interface Order {
 /** The id in the receipt, or the code of the error. */
 export type Reply = { readonly transaction: string } | { readonly code: string }
 
-const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url))
-const ROOT = '../../../..'
+const pathOf = (path: string): string => fileURLToPath(compiledFile(path))
 const KILLED: Reply = { code: 'killed' }
 
 /** A paying program. It keeps nothing across a restart, and exits when its input closes. */
@@ -45,8 +45,8 @@ export class PayerProcess {
   async start(): Promise<void> {
     const [command, ...args]: readonly [string, ...string[]] =
       this.kind === 'python'
-        ? [process.env.PYTHON ?? 'python3', pathOf(`${ROOT}/bench/chaos/invoices/payer.py`)]
-        : [process.execPath, pathOf('payer.js'), this.kind]
+        ? [process.env.PYTHON ?? 'python3', pathOf('../bench/chaos/invoices/payer.py')]
+        : [process.execPath, pathOf('bench/chaos/invoices/payer.js'), this.kind]
     const child = spawn(command, [...args, JSON.stringify(this.#access)], { stdio: ['pipe', 'pipe', 'inherit'] })
     // Writing to a killed process fails, and `close` then answers the order.
     child.stdin.on('error', () => {})

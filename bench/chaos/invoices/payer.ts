@@ -1,8 +1,8 @@
 // Pays the orders on its standard input through a node, a client or plain HTTP, and prints each reply.
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import invoices from './contract.js'
-import type { Access, Order, Reply } from './payer-process.js'
+import invoices from './contract.ts'
+import type { Access, Order, Reply } from './payer-process.ts'
 
 type Pay = (order: Order) => Promise<Reply>
 
@@ -10,13 +10,13 @@ const [kind, accessJson = ''] = process.argv.slice(2)
 const { configFile, genesisFile, keyFile, urls, token }: Access = JSON.parse(accessJson)
 
 async function throughNode(): Promise<Pay> {
-  const { createLogger, createNode, readConfig } = await import('../../../src/index.js')
+  const { createLogger, createNode, readConfig } = await import('../../../src/index.ts')
   const node = await createNode(readConfig(configFile), { logger: createLogger('silent') })
   return ({ args, options }) => node.contract(invoices).pay(args, options)
 }
 
 async function throughClient(): Promise<Pay> {
-  const { EtalonClient, parseGenesis, readMemberKey } = await import('../../../src/entries/client.js')
+  const { EtalonClient, parseGenesis, readMemberKey } = await import('../../../src/entries/client.ts')
   const genesis = parseGenesis(readFileSync(genesisFile, 'utf8'))
   const client = new EtalonClient({ genesis, urls, identity: readMemberKey(readFileSync(keyFile, 'utf8')) })
   return ({ args, options }) => client.contract(invoices).pay(args, options)

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { EtalonError, OutcomeUnknownError } from '../../../src/entries/client.js'
-import { type Completion, type Invocation, nowUs, type Recorder } from './history.js'
+import { EtalonError, OutcomeUnknownError } from '../../../src/entries/client.ts'
+import { type Completion, type Invocation, nowUs, type Recorder } from './history.ts'
 
 /** Shorter than many faults, so that calls are abandoned while their outcome is open, ms. */
 export const TIMEOUT_MS = 3_000

@@ -3,14 +3,15 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { machineClock } from '../../../src/client/transport/environment.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import type { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
-import type { LoadTarget } from '../clients.js'
-import { runningIn } from '../faults.js'
-import { Callers, type Store, TIMEOUT_MS } from './callers.js'
-import { type Operation, Recorder, readHistory } from './history.js'
+import { compiledFile } from '../../../src/base/compiled-file.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { machineClock } from '../../../src/client/transport/environment.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import type { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import type { LoadTarget } from '../clients.ts'
+import { runningIn } from '../faults.ts'
+import { Callers, type Store, TIMEOUT_MS } from './callers.ts'
+import { type Operation, Recorder, readHistory } from './history.ts'
 
 /** Porcupine must accept the first, and reject the others. */
 export const MODES = ['fresh', 'stale-reads', 'small-quorum'] as const
@@ -30,7 +31,7 @@ export interface Linearizability {
 }
 
 const CALLERS_PER_CLIENT = 4
-const inCheckout = (path: string): string => fileURLToPath(new URL(`../../../../${path}`, import.meta.url))
+const inCheckout = (path: string): string => fileURLToPath(compiledFile(`../${path}`))
 
 /** Builds the checker into a folder, and returns a function that runs it there. */
 export function buildChecker(

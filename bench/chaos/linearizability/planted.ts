@@ -1,6 +1,6 @@
 // A module hook that plants a bug while the replica loads: one confirmation ends a fresh read, even the node's own.
 import type { LoadHookSync } from 'node:module'
-import { variantsOf } from '../../../src/sim/planted/anchor.js'
+import { variantsOf } from '../../../src/sim/planted/anchor.ts'
 
 const SMALL_QUORUM = { in: 'FreshReads.check', find: 'quorumOf($N).votes', replace: '1' }
 

@@ -2,14 +2,14 @@
 import { registerHooks } from 'node:module'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { Callers, type Store, TIMEOUT_MS } from './callers.js'
-import { Recorder } from './history.js'
+import { Callers, type Store, TIMEOUT_MS } from './callers.ts'
+import { Recorder } from './history.ts'
 
 const CALLERS = 32
 
 const [folder = '', mode] = process.argv.splice(2, 2)
-if (mode === 'small-quorum') registerHooks(await import('./planted.js'))
-const { RestartingNode } = await import('../../../src/node/restarting-node.js')
+if (mode === 'small-quorum') registerHooks(await import('./planted.ts'))
+const { RestartingNode } = await import('../../../src/node/restarting-node.ts')
 const { store } = await import(pathToFileURL(join(folder, 'store.mjs')).href)
 
 const { start } = RestartingNode

@@ -1,9 +1,9 @@
-import { freePorts } from '../../../src/node/cluster/local-ports.js'
-import { GatewayEpisode } from './gateway.js'
-import { EPISODES, type Episode } from './history.js'
-import { REPLICAS } from './network.js'
-import { type Call, type Fault, INJECTIONS, type Injection } from './strace.js'
-import { survey, trial } from './trial.js'
+import { freePorts } from '../../../src/node/cluster/local-ports.ts'
+import { GatewayEpisode } from './gateway.ts'
+import { EPISODES, type Episode } from './history.ts'
+import { REPLICAS } from './network.ts'
+import { type Call, type Fault, INJECTIONS, type Injection } from './strace.ts'
+import { survey, trial } from './trial.ts'
 
 export const EPISODE_NAMES = [...(Object.keys(EPISODES) as Episode[]), 'gateway'] as const
 

@@ -12,12 +12,12 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
-import { enrol } from '../../gateway/archive.js'
-import { Households } from '../../gateway/meters.js'
-import { argumentsAs, type Health, operatorHeaders, until } from '../../gateway/processes.js'
-import { attach, type Call, type Fault } from './strace.js'
-import { Victim } from './victim.js'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { enrol } from '../../gateway/archive.ts'
+import { Households } from '../../gateway/meters.ts'
+import { argumentsAs, type Health, operatorHeaders, until } from '../../gateway/processes.ts'
+import { attach, type Call, type Fault } from './strace.ts'
+import { Victim } from './victim.ts'
 
 /** The first half of the records is in a table, and the second half in the log. */
 const RECORDS = 120

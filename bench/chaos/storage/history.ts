@@ -1,13 +1,13 @@
 import { ok } from 'node:assert/strict'
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { governanceKeys } from '../../../src/contracts/index.js'
-import { openCopy } from '../../../src/ledger/copy/linked-copy.js'
-import { PageJournal } from '../../../src/ledger/state/page-journal.js'
-import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
-import { heightsFrom } from '../../../src/protocol/types/index.js'
-import { FIRST_LEADER, PARAMETERS, SPARE, VICTIM, WITNESS } from './network.js'
-import type { Scene } from './scene.js'
+import { governanceKeys } from '../../../src/contracts/index.ts'
+import { openCopy } from '../../../src/ledger/copy/linked-copy.ts'
+import { PageJournal } from '../../../src/ledger/state/page-journal.ts'
+import { readReplicaKeys } from '../../../src/node/keys/keystore.ts'
+import { heightsFrom } from '../../../src/protocol/types/index.ts'
+import { FIRST_LEADER, PARAMETERS, SPARE, VICTIM, WITNESS } from './network.ts'
+import type { Scene } from './scene.ts'
 
 /** A run of this many entries changes enough pages of the state tree to begin a journal. */
 const JOURNAL_ENTRIES = 120

@@ -1,24 +1,24 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
-import { encodeCall } from '../../../src/client/calls/transaction.js'
-import { type NodeConfig, readConfig } from '../../../src/node/config/config.js'
+import { withLedger } from '../../../src/apps/operations/stopped-ledger.ts'
+import { encodeCall } from '../../../src/client/calls/transaction.ts'
+import { type NodeConfig, readConfig } from '../../../src/node/config/config.ts'
 import {
   createDevelopmentNetwork,
   type DevelopmentReplica,
   type MemberKeyFile,
-} from '../../../src/node/config/network-files.js'
-import { type NodeParts, startNode } from '../../../src/node/create-node.js'
-import { createSigner } from '../../../src/node/keys/signer.js'
-import type { Transport } from '../../../src/protocol/ports.js'
+} from '../../../src/node/config/network-files.ts'
+import { type NodeParts, startNode } from '../../../src/node/create-node.ts'
+import { createSigner } from '../../../src/node/keys/signer.ts'
+import type { Transport } from '../../../src/protocol/ports.ts'
 import {
   type Digest,
   type Height,
   type HeightRanges,
   heightsFrom,
   type Signed,
-} from '../../../src/protocol/types/index.js'
-import type { ReplicaContext } from '../../../src/replica/index.js'
-import { MessageTap } from '../../../src/sim/checks/message-tap.js'
+} from '../../../src/protocol/types/index.ts'
+import type { ReplicaContext } from '../../../src/replica/index.ts'
+import { MessageTap } from '../../../src/sim/checks/message-tap.ts'
 
 export const REPLICAS = 4
 /** It runs only while another one is away. */

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ReplicaStatus } from '../../../src/replica/interface.js'
-import { type Network, VICTIM } from './network.js'
-import { attach, type Fault, type Trace } from './strace.js'
-import { Victim } from './victim.js'
+import type { ReplicaStatus } from '../../../src/replica/interface.ts'
+import { type Network, VICTIM } from './network.ts'
+import { attach, type Fault, type Trace } from './strace.ts'
+import { Victim } from './victim.ts'
 
 /** Time after which a wait counts as stuck. Long, because a machine can be slow. */
 const WAIT_MS_MAX = 180_000

@@ -2,11 +2,11 @@ import { ok } from 'node:assert/strict'
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { checkBlocksKept, checkDurable, checkRecovered } from './checks.js'
-import { EPISODES, type Episode } from './history.js'
-import { FIRST_LEADER, Network, SPARE, VICTIM, WITNESS } from './network.js'
-import { Interrupted, Scene } from './scene.js'
-import type { Call, Fault } from './strace.js'
+import { checkBlocksKept, checkDurable, checkRecovered } from './checks.ts'
+import { EPISODES, type Episode } from './history.ts'
+import { FIRST_LEADER, Network, SPARE, VICTIM, WITNESS } from './network.ts'
+import { Interrupted, Scene } from './scene.ts'
+import type { Call, Fault } from './strace.ts'
 
 export interface Setting {
   readonly episode: Episode

@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
+import { compiledFile } from '../../../src/base/compiled-file.ts'
 
 /** The replica or gateway process whose system calls fail. */
 export class Victim {
@@ -15,7 +16,7 @@ export class Victim {
   /** @param args the arguments of `etalon` */
   constructor(args: readonly string[], planted: boolean) {
     this.#planted = planted
-    this.process = fork(new URL('replica.js', import.meta.url), args, {
+    this.process = fork(compiledFile('bench/chaos/storage/replica.js'), args, {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // The process ends before optimized code pays off.
       execArgv: ['--no-opt', '--no-maglev'],

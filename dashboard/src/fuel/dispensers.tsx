@@ -1,11 +1,11 @@
-import { formatPpm, withFuelCoverage } from '../format.js'
-import { percentField, stateColumn, Time } from '../parts/cells.js'
-import { Moment } from '../parts/links.js'
-import { Mark } from '../parts/mark.js'
-import { Organization } from '../parts/organization.js'
-import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
-import { t } from '../texts.js'
-import type { Dispenser } from './region.js'
+import { formatPpm, withFuelCoverage } from '../format.ts'
+import { percentField, stateColumn, Time } from '../parts/cells.tsx'
+import { Moment } from '../parts/links.tsx'
+import { Mark } from '../parts/mark.tsx'
+import { Organization } from '../parts/organization.tsx'
+import { type Column, FIRST_ROWS, Table } from '../parts/table.tsx'
+import { t } from '../texts.ts'
+import type { Dispenser } from './region.ts'
 
 const COLUMNS: readonly Column<Dispenser>[] = [
   { title: t('station'), cell: ({ station }) => station },

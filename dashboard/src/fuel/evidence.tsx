@@ -1,10 +1,10 @@
 import { useMemo } from 'preact/hooks'
-import { formatNumber, formatOdds } from '../format.js'
-import { Plot } from '../parts/plot.js'
-import { t } from '../texts.js'
-import { historyOf } from './history.js'
-import type { Series } from './readings.js'
-import type { RegionData } from './region.js'
+import { formatNumber, formatOdds } from '../format.ts'
+import { Plot } from '../parts/plot.tsx'
+import { t } from '../texts.ts'
+import { historyOf } from './history.ts'
+import type { Series } from './readings.ts'
+import type { RegionData } from './region.ts'
 
 const ONE_PPM = 1_000_000
 /** A factor of ten, expressed in thousandths of a natural logarithm. */

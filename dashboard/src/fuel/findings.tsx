@@ -1,17 +1,17 @@
 import type { ComponentChildren } from 'preact'
-import { deviationOf, ODDS_MAX, type ResultStatus, roundedOdds } from '../../../src/apps/fuel/browser.js'
+import { deviationOf, ODDS_MAX, type ResultStatus, roundedOdds } from '../../../src/apps/fuel/browser.ts'
 import type {
   StationFinding,
   StationInspection,
   StationVerdict,
   SurveyResult,
-} from '../../../src/contracts/fuel/v1-1/records.js'
-import { formatDate, formatNumber, formatPpm, withFuelCoverage } from '../format.js'
-import { nameOf } from '../names.js'
-import { Mark } from '../parts/mark.js'
-import { Organization } from '../parts/organization.js'
-import type { Column } from '../parts/table.js'
-import { t } from '../texts.js'
+} from '../../../src/contracts/fuel/v1-1/records.ts'
+import { formatDate, formatNumber, formatPpm, withFuelCoverage } from '../format.ts'
+import { nameOf } from '../names.ts'
+import { Mark } from '../parts/mark.tsx'
+import { Organization } from '../parts/organization.tsx'
+import type { Column } from '../parts/table.tsx'
+import { t } from '../texts.ts'
 
 /** Displays findings, inspections and results, which look the same for a station and for a pump. */
 

@@ -1,8 +1,8 @@
-import type { DispenserFinding } from '../../../src/contracts/fuel/records.js'
-import { formatPpm, withFuelCoverage } from '../format.js'
-import { Plot } from '../parts/plot.js'
-import { t } from '../texts.js'
-import type { RegionData } from './region.js'
+import type { DispenserFinding } from '../../../src/contracts/fuel/records.ts'
+import { formatPpm, withFuelCoverage } from '../format.ts'
+import { Plot } from '../parts/plot.tsx'
+import { t } from '../texts.ts'
+import type { RegionData } from './region.ts'
 
 /** Normal quantile: 95 % of the estimates of a correct dispenser lie within this number of standard uncertainties. */
 const QUANTILE = 1.96

@@ -1,5 +1,5 @@
-import { judgeReadings, type Series } from './readings.js'
-import type { RegionData } from './region.js'
+import { judgeReadings, type Series } from './readings.ts'
+import type { RegionData } from './region.ts'
 
 /** The maximum number of analyses that the browser reruns. Regions with many readings get fewer. */
 const STEPS_MAX = 24

@@ -1,13 +1,13 @@
-import { type PumpInstrument, pumpInstruments } from '../../../src/apps/fuel/browser.js'
-import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
-import { InstrumentLink, legalColumn } from '../instrument/columns.js'
-import { readRegister } from '../instrument/register.js'
-import { RECOUNT_MS, useCurrent } from '../live.js'
-import { Card } from '../parts/card.js'
-import { Loaded } from '../parts/loaded.js'
-import { type Column, Table } from '../parts/table.js'
-import { t } from '../texts.js'
-import { PumpMark } from './pumps.js'
+import { type PumpInstrument, pumpInstruments } from '../../../src/apps/fuel/browser.ts'
+import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.ts'
+import { InstrumentLink, legalColumn } from '../instrument/columns.tsx'
+import { readRegister } from '../instrument/register.ts'
+import { RECOUNT_MS, useCurrent } from '../live.ts'
+import { Card } from '../parts/card.tsx'
+import { Loaded } from '../parts/loaded.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { t } from '../texts.ts'
+import { PumpMark } from './pumps.tsx'
 
 const COLUMNS: readonly Column<PumpInstrument>[] = [
   {

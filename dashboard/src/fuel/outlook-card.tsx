@@ -1,12 +1,12 @@
 import { useMemo } from 'preact/hooks'
-import { setFilters, useAddress } from '../address.js'
-import { formatNumber, formatPpm, withFuelCoverage } from '../format.js'
-import { type Column, PlainTable } from '../parts/table.js'
-import { t } from '../texts.js'
-import { type AfterInspection, type AfterRefuels, MORE_REFUELS_MAX, outlookOf, verdictOf } from './outlook.js'
-import { errorText, Verdict } from './ranking.js'
-import type { Series } from './readings.js'
-import type { RegionData } from './region.js'
+import { setFilters, useAddress } from '../address.ts'
+import { formatNumber, formatPpm, withFuelCoverage } from '../format.ts'
+import { type Column, PlainTable } from '../parts/table.tsx'
+import { t } from '../texts.ts'
+import { type AfterInspection, type AfterRefuels, MORE_REFUELS_MAX, outlookOf, verdictOf } from './outlook.ts'
+import { errorText, Verdict } from './ranking.tsx'
+import type { Series } from './readings.ts'
+import type { RegionData } from './region.ts'
 
 const COLUMNS: readonly Column<AfterRefuels>[] = [
   {

@@ -1,6 +1,6 @@
-import type { DispenserFinding, DispenserVerdict } from '../../../src/contracts/fuel/records.js'
-import { type Effects, effectsOf, judgeReadings, type Reading, type Series, type Vehicle } from './readings.js'
-import type { RegionData } from './region.js'
+import type { DispenserFinding, DispenserVerdict } from '../../../src/contracts/fuel/records.ts'
+import { type Effects, effectsOf, judgeReadings, type Reading, type Series, type Vehicle } from './readings.ts'
+import type { RegionData } from './region.ts'
 
 export const MORE_REFUELS_MAX = 50
 /** Numbers of refuels to try until the verdict changes. */

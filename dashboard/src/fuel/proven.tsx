@@ -1,7 +1,7 @@
-import type { FuelEvidence } from '../../../src/apps/fuel/browser.js'
-import { Card } from '../parts/card.js'
-import { Value } from '../parts/value.js'
-import { Station } from './station.js'
+import type { FuelEvidence } from '../../../src/apps/fuel/browser.ts'
+import { Card } from '../parts/card.tsx'
+import { Value } from '../parts/value.tsx'
+import { Station } from './station.tsx'
 
 /** Shows the station or dispenser that a state proof covers, as `etalon verify` does. */
 export function ProvenFuel({ of }: { readonly of: FuelEvidence | undefined }) {

@@ -1,12 +1,12 @@
 import { Fragment } from 'preact'
-import type { StationWithResults } from '../../../src/apps/fuel/browser.js'
-import { flaggedPumps, flaggedResults, hiddenPumps, type PumpResultWithStatus } from '../../../src/apps/fuel/browser.js'
-import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
-import type { JudgedPump } from '../../../src/contracts/fuel/v1-1/records.js'
-import { formatDate, withFuelCoverage } from '../format.js'
-import { Mark } from '../parts/mark.js'
-import { type Column, PlainTable } from '../parts/table.js'
-import { t } from '../texts.js'
+import type { StationWithResults } from '../../../src/apps/fuel/browser.ts'
+import { flaggedPumps, flaggedResults, hiddenPumps, type PumpResultWithStatus } from '../../../src/apps/fuel/browser.ts'
+import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.ts'
+import type { JudgedPump } from '../../../src/contracts/fuel/v1-1/records.ts'
+import { formatDate, withFuelCoverage } from '../format.ts'
+import { Mark } from '../parts/mark.tsx'
+import { type Column, PlainTable } from '../parts/table.tsx'
+import { t } from '../texts.ts'
 import {
   accuserText,
   Deviation,
@@ -19,7 +19,7 @@ import {
   resultColumns,
   uncreditedText,
   VerdictMark,
-} from './findings.js'
+} from './findings.tsx'
 
 /** Displays the verdicts on a station's pumps. Before fuel 1.3.0, a station has none. */
 

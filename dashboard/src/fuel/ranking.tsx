@@ -1,12 +1,12 @@
-import { type DispenserFinding, type DispenserVerdict, findingGroups } from '../../../src/contracts/fuel/records.js'
-import { useAddress } from '../address.js'
-import { formatOdds, formatPpm, withFuelCoverage } from '../format.js'
-import { percentField, stateColumn } from '../parts/cells.js'
-import { Choice, contains, TextFilter } from '../parts/filters.js'
-import { Mark } from '../parts/mark.js'
-import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
-import { type TextKey, t } from '../texts.js'
-import type { RankedDispenser, RegionData } from './region.js'
+import { type DispenserFinding, type DispenserVerdict, findingGroups } from '../../../src/contracts/fuel/records.ts'
+import { useAddress } from '../address.ts'
+import { formatOdds, formatPpm, withFuelCoverage } from '../format.ts'
+import { percentField, stateColumn } from '../parts/cells.tsx'
+import { Choice, contains, TextFilter } from '../parts/filters.tsx'
+import { Mark } from '../parts/mark.tsx'
+import { type Column, FIRST_ROWS, Table } from '../parts/table.tsx'
+import { type TextKey, t } from '../texts.ts'
+import type { RankedDispenser, RegionData } from './region.ts'
 
 const VERDICTS = ['suspect', 'inconclusive', 'conforming'] as const satisfies readonly TextKey[]
 

@@ -1,12 +1,12 @@
-import { type Judgement, judge } from '../../../src/contracts/fuel/judge.js'
-import { readingsOf } from '../../../src/contracts/fuel/reading.js'
-import { type HeadRecord, heads, pages, READING_WIDTH } from '../../../src/contracts/fuel/records.js'
-import { fitEffects } from '../../../src/contracts/fuel/statistics/fit.js'
-import { lnRatioPpm } from '../../../src/contracts/fuel/statistics/integers.js'
-import type { Anchor } from '../../../src/contracts/fuel/statistics/level.js'
-import type { Readings } from '../../../src/contracts/fuel/statistics/readings.js'
-import { entries } from '../replica.js'
-import type { Dispenser, RegionData } from './region.js'
+import { type Judgement, judge } from '../../../src/contracts/fuel/judge.ts'
+import { readingsOf } from '../../../src/contracts/fuel/reading.ts'
+import { type HeadRecord, heads, pages, READING_WIDTH } from '../../../src/contracts/fuel/records.ts'
+import { fitEffects } from '../../../src/contracts/fuel/statistics/fit.ts'
+import { lnRatioPpm } from '../../../src/contracts/fuel/statistics/integers.ts'
+import type { Anchor } from '../../../src/contracts/fuel/statistics/level.ts'
+import type { Readings } from '../../../src/contracts/fuel/statistics/readings.ts'
+import { entries } from '../replica.ts'
+import type { Dispenser, RegionData } from './region.ts'
 
 const ONE_PPM = 1_000_000
 

@@ -1,12 +1,12 @@
-import type { QueryResult } from '../../../src/client/calls/typed.js'
+import type { QueryResult } from '../../../src/client/calls/typed.ts'
 import type {
   AnalysisRecord,
   DispenserFinding,
   DispenserRecord,
   FindingsRecord,
   RegionRecord,
-} from '../../../src/contracts/fuel/records.js'
-import { allValues, entries, query } from '../replica.js'
+} from '../../../src/contracts/fuel/records.ts'
+import { allValues, entries, query } from '../replica.ts'
 
 export interface RegionRow {
   readonly region: RegionRecord

@@ -1,4 +1,4 @@
-import type { StationWithResults } from '../../../src/apps/fuel/browser.js'
+import type { StationWithResults } from '../../../src/apps/fuel/browser.ts'
 import {
   asOf,
   deviationOf,
@@ -7,14 +7,14 @@ import {
   holdsUntilMs,
   statusOf,
   worseLately,
-} from '../../../src/apps/fuel/browser.js'
-import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
-import { formatDate, formatPpm, formatTime, withFuelCoverage } from '../format.js'
-import { Card } from '../parts/card.js'
-import { Fields } from '../parts/fields.js'
-import { Mark } from '../parts/mark.js'
-import { PlainTable } from '../parts/table.js'
-import { t } from '../texts.js'
+} from '../../../src/apps/fuel/browser.ts'
+import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.ts'
+import { formatDate, formatPpm, formatTime, withFuelCoverage } from '../format.ts'
+import { Card } from '../parts/card.tsx'
+import { Fields } from '../parts/fields.tsx'
+import { Mark } from '../parts/mark.tsx'
+import { PlainTable } from '../parts/table.tsx'
+import { t } from '../texts.ts'
 import {
   accuserText,
   deviationText,
@@ -26,8 +26,8 @@ import {
   resultColumns,
   uncreditedText,
   VerdictMark,
-} from './findings.js'
-import { Pumps, PumpVerdicts } from './pumps.js'
+} from './findings.tsx'
+import { Pumps, PumpVerdicts } from './pumps.tsx'
 
 /** Displays the verdict on a listed station. The fuel page and the verification page share it. */
 

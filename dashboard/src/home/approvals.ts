@@ -1,10 +1,10 @@
-import { approvalStatus } from '../../../src/apps/meters/browser.js'
-import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
-import { APPROVALS, byWithdrawal } from '../instrument/approvals.js'
-import { approvalText } from '../parts/approval.js'
-import { entries } from '../replica.js'
-import { t } from '../texts.js'
-import type { Found } from './topic.js'
+import { approvalStatus } from '../../../src/apps/meters/browser.ts'
+import type { ApprovalRecord } from '../../../src/contracts/pki/records.ts'
+import { APPROVALS, byWithdrawal } from '../instrument/approvals.tsx'
+import { approvalText } from '../parts/approval.tsx'
+import { entries } from '../replica.ts'
+import { t } from '../texts.ts'
+import type { Found } from './topic.tsx'
 
 /** Finds the type approvals that were withdrawn. */
 

@@ -1,13 +1,13 @@
-import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
-import { isoTime } from '../csv.js'
-import { formatTime } from '../format.js'
-import { instrumentAddress } from '../instrument/columns.js'
-import { blocksBetween } from '../live.js'
-import { findingSentence } from '../parts/findings.js'
-import { get } from '../replica.js'
-import { t } from '../texts.js'
-import type { Listed } from './list.js'
-import type { Found } from './topic.js'
+import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.ts'
+import { isoTime } from '../csv.ts'
+import { formatTime } from '../format.ts'
+import { instrumentAddress } from '../instrument/columns.tsx'
+import { blocksBetween } from '../live.ts'
+import { findingSentence } from '../parts/findings.tsx'
+import { get } from '../replica.ts'
+import { t } from '../texts.ts'
+import type { Listed } from './list.tsx'
+import type { Found } from './topic.tsx'
 
 /** Finds the instruments whose records have findings. No query lists them, so this reads blocks, each only once. */
 

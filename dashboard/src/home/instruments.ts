@@ -1,12 +1,12 @@
-import type { RegisterRow } from '../../../src/metrology/rules/pki/register-row.js'
-import { withFilters } from '../address.js'
-import { instrumentAddress } from '../instrument/columns.js'
-import { dueIn, monthAhead, monthName } from '../instrument/months.js'
-import { isSelected, judgedRecords, readRegister, readRows, type Selection } from '../instrument/register.js'
-import { statusText } from '../instrument/status.js'
-import { nameOf } from '../names.js'
-import { t } from '../texts.js'
-import { type Found, ITEMS_SHOWN, type Item } from './topic.js'
+import type { RegisterRow } from '../../../src/metrology/rules/pki/register-row.ts'
+import { withFilters } from '../address.ts'
+import { instrumentAddress } from '../instrument/columns.tsx'
+import { dueIn, monthAhead, monthName } from '../instrument/months.ts'
+import { isSelected, judgedRecords, readRegister, readRows, type Selection } from '../instrument/register.ts'
+import { statusText } from '../instrument/status.tsx'
+import { nameOf } from '../names.ts'
+import { t } from '../texts.ts'
+import { type Found, ITEMS_SHOWN, type Item } from './topic.tsx'
 
 /** Counts the instruments that need attention, as `etalon meter list --status` and `--due` do. */
 

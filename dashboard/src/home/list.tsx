@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact'
-import { useAddress } from '../address.js'
-import type { CsvFields } from '../csv.js'
-import type { Loading } from '../loads.js'
-import { Card } from '../parts/card.js'
-import { contains, TextFilter } from '../parts/filters.js'
-import { Loaded } from '../parts/loaded.js'
-import { type Column, Table } from '../parts/table.js'
-import { t } from '../texts.js'
-import { countText, type Found, type Item } from './topic.js'
+import { useAddress } from '../address.ts'
+import type { CsvFields } from '../csv.ts'
+import type { Loading } from '../loads.ts'
+import { Card } from '../parts/card.tsx'
+import { contains, TextFilter } from '../parts/filters.tsx'
+import { Loaded } from '../parts/loaded.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { t } from '../texts.ts'
+import { countText, type Found, type Item } from './topic.tsx'
 
 /** An item that a list can filter and save. */
 export interface Listed extends Item {

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact'
-import { formatNumber } from '../format.js'
-import type { Loading } from '../loads.js'
-import { LoadError } from '../parts/loaded.js'
-import { Mark } from '../parts/mark.js'
-import { t } from '../texts.js'
+import { formatNumber } from '../format.ts'
+import type { Loading } from '../loads.ts'
+import { LoadError } from '../parts/loaded.tsx'
+import { Mark } from '../parts/mark.tsx'
+import { t } from '../texts.ts'
 
 /** One thing that needs attention, with a link to its page. */
 export interface Item {

@@ -1,9 +1,9 @@
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { formatTime } from '../format.js'
-import { ProposalSummary, proposalAddress } from '../parts/proposal.js'
-import { VoteCommands } from '../parts/vote-commands.js'
-import { t } from '../texts.js'
-import type { Found } from './topic.js'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import { formatTime } from '../format.ts'
+import { ProposalSummary, proposalAddress } from '../parts/proposal.tsx'
+import { VoteCommands } from '../parts/vote-commands.tsx'
+import { t } from '../texts.ts'
+import type { Found } from './topic.tsx'
 
 /** The proposals on which this replica's organization has not voted: what each changes, and how to vote. */
 export const awaitedVotes = ({ awaitingVote }: NodeStatus): Found => ({

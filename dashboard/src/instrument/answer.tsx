@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'preact/hooks'
-import { entitlementOf, instrumentStateKey } from '../../../src/apps/records/index.js'
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { type LegalStanding, legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.js'
-import { formatLastDay, formatTime, isForeignMidnight } from '../format.js'
-import { useEvery } from '../live.js'
-import { approvalText } from '../parts/approval.js'
-import { t } from '../texts.js'
-import { PROOF_AGE_MS_MAX, type Proven } from './proven.js'
-import { keyStatusText, sinceText, statusText } from './status.js'
+import { entitlementOf, instrumentStateKey } from '../../../src/apps/records/index.ts'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import { type LegalStanding, legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { formatLastDay, formatTime, isForeignMidnight } from '../format.ts'
+import { useEvery } from '../live.ts'
+import { approvalText } from '../parts/approval.tsx'
+import { t } from '../texts.ts'
+import { PROOF_AGE_MS_MAX, type Proven } from './proven.ts'
+import { keyStatusText, sinceText, statusText } from './status.tsx'
 
 const TICK_MS = 1_000
 

@@ -1,7 +1,7 @@
-import type { LegalStanding } from '../../../src/metrology/rules/pki/legal-status.js'
-import type { Column } from '../parts/table.js'
-import { t } from '../texts.js'
-import { StatusMark } from './status.js'
+import type { LegalStanding } from '../../../src/metrology/rules/pki/legal-status.ts'
+import type { Column } from '../parts/table.tsx'
+import { t } from '../texts.ts'
+import { StatusMark } from './status.tsx'
 
 /** How lists show instruments. */
 

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks'
-import { type InstrumentRecord, NOW_KNOWN, standingOf } from '../../../src/metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.js'
-import { Card } from '../parts/card.js'
-import { Time } from '../parts/cells.js'
-import { Table } from '../parts/table.js'
-import { Timeline } from '../parts/timeline.js'
-import { t } from '../texts.js'
-import { keyStatusOf, keyStatusText } from './status.js'
+import { type InstrumentRecord, NOW_KNOWN, standingOf } from '../../../src/metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { Card } from '../parts/card.tsx'
+import { Time } from '../parts/cells.tsx'
+import { Table } from '../parts/table.tsx'
+import { Timeline } from '../parts/timeline.tsx'
+import { t } from '../texts.ts'
+import { keyStatusOf, keyStatusText } from './status.tsx'
 
 /** An instrument's keys, and their status over time. */
 

@@ -1,13 +1,13 @@
-import type { RegisterRow } from '../../../src/metrology/rules/pki/register-row.js'
-import { isoTime } from '../csv.js'
-import { useData } from '../live.js'
-import { Organization } from '../parts/organization.js'
-import { Pages } from '../parts/pages.js'
-import { type Column, Table } from '../parts/table.js'
-import { t } from '../texts.js'
-import { InstrumentLink } from './columns.js'
-import { isImpossible, readRegister, readRows, type Selection } from './register.js'
-import { keyStatusOf, keyStatusText, StatusMark } from './status.js'
+import type { RegisterRow } from '../../../src/metrology/rules/pki/register-row.ts'
+import { isoTime } from '../csv.ts'
+import { useData } from '../live.ts'
+import { Organization } from '../parts/organization.tsx'
+import { Pages } from '../parts/pages.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { t } from '../texts.ts'
+import { InstrumentLink } from './columns.tsx'
+import { isImpossible, readRegister, readRows, type Selection } from './register.ts'
+import { keyStatusOf, keyStatusText, StatusMark } from './status.tsx'
 
 /** Rows per request of a download. They fit in one answer. */
 const DOWNLOAD_ROWS = 2_000

@@ -1,6 +1,6 @@
-import { parseDue } from '../../../src/apps/meters/browser.js'
-import { currentLanguage } from '../texts.js'
-import type { Selection } from './register.js'
+import { parseDue } from '../../../src/apps/meters/browser.ts'
+import { currentLanguage } from '../texts.ts'
+import type { Selection } from './register.ts'
 
 /** The months by which instruments are due, written as `etalon meter list --due` takes them. */
 

@@ -1,13 +1,13 @@
 import { useRef } from 'preact/hooks'
-import { type ApprovalStatus, readApproval } from '../../../src/apps/meters/browser.js'
-import { CLOCK_MARGIN_MS, instrumentStateKey } from '../../../src/apps/records/index.js'
-import { fromBase64, fromUtf8 } from '../../../src/base/bytes.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { decodeHeader } from '../../../src/protocol/codec/block.js'
-import { useCurrent } from '../live.js'
-import { verifyingClient } from '../proofs.js'
-import { get } from '../replica.js'
+import { type ApprovalStatus, readApproval } from '../../../src/apps/meters/browser.ts'
+import { CLOCK_MARGIN_MS, instrumentStateKey } from '../../../src/apps/records/index.ts'
+import { fromBase64, fromUtf8 } from '../../../src/base/bytes.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import { decodeHeader } from '../../../src/protocol/codec/block.ts'
+import { useCurrent } from '../live.ts'
+import { verifyingClient } from '../proofs.ts'
+import { get } from '../replica.ts'
 
 /** Keeps an instrument's record current, and verifies its proof in the browser. */
 

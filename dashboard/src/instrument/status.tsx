@@ -1,8 +1,8 @@
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import type { LegalStanding, LegalStatus } from '../../../src/metrology/rules/pki/legal-status.js'
-import { formatDayFrom, formatLastDay, formatTime } from '../format.js'
-import { Mark } from '../parts/mark.js'
-import { TEXTS, type TextKey, t } from '../texts.js'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import type { LegalStanding, LegalStatus } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { formatDayFrom, formatLastDay, formatTime } from '../format.ts'
+import { Mark } from '../parts/mark.tsx'
+import { TEXTS, type TextKey, t } from '../texts.ts'
 
 /** Words an instrument's legal status, for its own page and for lists. */
 

@@ -1,8 +1,8 @@
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { Code } from '../parts/codes.js'
-import { BASE } from '../session.js'
-import { t } from '../texts.js'
-import { instrumentAddress } from './columns.js'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import { Code } from '../parts/codes.tsx'
+import { BASE } from '../session.ts'
+import { t } from '../texts.ts'
+import { instrumentAddress } from './columns.tsx'
 
 /** A sticker that leads to an instrument's page. It shows nothing that can change, such as the status or the place. */
 export function Sticker(properties: { readonly record: InstrumentRecord; readonly isMembersOnly: boolean }) {

@@ -1,13 +1,13 @@
-import { urlArgument } from '../command.js'
-import { useData } from '../live.js'
-import { Card } from '../parts/card.js'
-import { Loaded } from '../parts/loaded.js'
-import { Prose } from '../parts/prose.js'
-import { Scroll } from '../parts/scroll.js'
-import { Table } from '../parts/table.js'
-import { request } from '../request.js'
-import { READER } from '../session.js'
-import { t } from '../texts.js'
+import { urlArgument } from '../command.ts'
+import { useData } from '../live.ts'
+import { Card } from '../parts/card.tsx'
+import { Loaded } from '../parts/loaded.tsx'
+import { Prose } from '../parts/prose.tsx'
+import { Scroll } from '../parts/scroll.tsx'
+import { Table } from '../parts/table.tsx'
+import { request } from '../request.ts'
+import { READER } from '../session.ts'
+import { t } from '../texts.ts'
 
 /** The parts of an OpenAPI 3.1 document that the page shows. */
 interface Parameter {

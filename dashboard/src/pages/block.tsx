@@ -1,12 +1,12 @@
-import type { BlockSummary } from '../../../src/node/api/responses.js'
-import { formatTime, short } from '../format.js'
-import { loadBlocks, useData } from '../live.js'
-import { Card } from '../parts/card.js'
-import { Loaded } from '../parts/loaded.js'
-import { SubjectLink, Submitter, subjectOf, type Transaction } from '../parts/parties.js'
-import { type Column, Table } from '../parts/table.js'
-import { get } from '../replica.js'
-import { t } from '../texts.js'
+import type { BlockSummary } from '../../../src/node/api/responses.ts'
+import { formatTime, short } from '../format.ts'
+import { loadBlocks, useData } from '../live.ts'
+import { Card } from '../parts/card.tsx'
+import { Loaded } from '../parts/loaded.tsx'
+import { SubjectLink, Submitter, subjectOf, type Transaction } from '../parts/parties.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { get } from '../replica.ts'
+import { t } from '../texts.ts'
 
 export function BlockPage({ height }: { readonly height: string }) {
   const block = useData(() => get<BlockSummary>(`blocks/${height}`), height)

@@ -1,12 +1,12 @@
 import type { JSX } from 'preact'
-import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
-import { useAddress, withFilters } from '../address.js'
-import { Refuels } from '../fuel/refuels.js'
-import { Stations } from '../fuel/stations.js'
-import { useCurrent } from '../live.js'
-import { Loaded } from '../parts/loaded.js'
-import { entries } from '../replica.js'
-import { t } from '../texts.js'
+import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.ts'
+import { useAddress, withFilters } from '../address.ts'
+import { Refuels } from '../fuel/refuels.tsx'
+import { Stations } from '../fuel/stations.tsx'
+import { useCurrent } from '../live.ts'
+import { Loaded } from '../parts/loaded.tsx'
+import { entries } from '../replica.ts'
+import { t } from '../texts.ts'
 
 const VIEWS = ['stations', 'refuels'] as const
 

@@ -1,10 +1,10 @@
-import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
-import { isoTime } from '../csv.js'
-import { formatTime } from '../format.js'
-import { Card } from '../parts/card.js'
-import { Pages, pagesOf } from '../parts/pages.js'
-import { type Column, Table } from '../parts/table.js'
-import { t } from '../texts.js'
+import type { OrganizationRecord } from '../../../src/contracts/identity/records.ts'
+import { isoTime } from '../csv.ts'
+import { formatTime } from '../format.ts'
+import { Card } from '../parts/card.tsx'
+import { Pages, pagesOf } from '../parts/pages.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { t } from '../texts.ts'
 
 const COLUMNS: readonly Column<OrganizationRecord>[] = [
   { title: t('organization'), cell: ({ name }) => name },

@@ -1,12 +1,12 @@
-import { governanceKeys } from '../../../src/contracts/governance/records.js'
-import { formatTime } from '../format.js'
-import { type Live, useCurrent } from '../live.js'
-import { nameOf } from '../names.js'
-import { Card } from '../parts/card.js'
-import { Loaded } from '../parts/loaded.js'
-import { ProvenProposal, YourVote } from '../parts/proposal.js'
-import { loadProposals, statusOf, Tally } from '../parts/tally.js'
-import { t } from '../texts.js'
+import { governanceKeys } from '../../../src/contracts/governance/records.ts'
+import { formatTime } from '../format.ts'
+import { type Live, useCurrent } from '../live.ts'
+import { nameOf } from '../names.ts'
+import { Card } from '../parts/card.tsx'
+import { Loaded } from '../parts/loaded.tsx'
+import { ProvenProposal, YourVote } from '../parts/proposal.tsx'
+import { loadProposals, statusOf, Tally } from '../parts/tally.tsx'
+import { t } from '../texts.ts'
 
 /** One proposal: what it changes, who has voted, and how to vote. */
 export function ProposalPage({ id, live: { status } }: { readonly id: string; readonly live: Live }) {

@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'preact/hooks'
-import { stateAddress } from '../address.js'
-import { Card } from '../parts/card.js'
-import { KINDS, mayBeStateKey } from '../search/kinds.js'
-import type { Findings } from '../search/match.js'
-import { Matches } from '../search/matches.js'
-import { type TextKey, t } from '../texts.js'
+import { stateAddress } from '../address.ts'
+import { Card } from '../parts/card.tsx'
+import { KINDS, mayBeStateKey } from '../search/kinds.ts'
+import type { Findings } from '../search/match.ts'
+import { Matches } from '../search/matches.tsx'
+import { type TextKey, t } from '../texts.ts'
 
 type Results = Readonly<Partial<Record<TextKey, Findings>>>
 

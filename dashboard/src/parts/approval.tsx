@@ -1,8 +1,8 @@
-import type { ApprovalStatus, CheckedApproval } from '../../../src/apps/meters/browser.js'
-import { formatTime } from '../format.js'
-import { nameOf } from '../names.js'
-import { t } from '../texts.js'
-import { Mark } from './mark.js'
+import type { ApprovalStatus, CheckedApproval } from '../../../src/apps/meters/browser.ts'
+import { formatTime } from '../format.ts'
+import { nameOf } from '../names.ts'
+import { t } from '../texts.ts'
+import { Mark } from './mark.tsx'
 
 /** Displays the status of a type approval. It is only a notice, because installed instruments stay valid. */
 

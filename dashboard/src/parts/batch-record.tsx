@@ -1,26 +1,26 @@
-import type { FleetRecordVerdict } from '../../../src/apps/records/index.js'
+import type { FleetRecordVerdict } from '../../../src/apps/records/index.ts'
 import {
   type BatchRecordVerdict,
   outcomeOf,
   readCorrectedRecord,
   signedTimeOfRecord,
-} from '../../../src/apps/records/index.js'
-import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
-import { formatTime } from '../format.js'
-import { nameWithId } from '../names.js'
-import type { Origin } from '../origin.js'
-import { formatQuantity } from '../quantity.js'
-import { t } from '../verify-texts.js'
-import { approvalFields } from './approval.js'
-import { Card } from './card.js'
-import { Time } from './cells.js'
-import { Fields } from './fields.js'
-import { Findings } from './findings.js'
-import { KeyVerdict, statusText } from './key-verdict.js'
-import { Measured } from './measured.js'
-import { OriginFields, originText } from './origin.js'
-import { Prose } from './prose.js'
-import type { Sentence } from './verdict.js'
+} from '../../../src/apps/records/index.ts'
+import { isProblem } from '../../../src/metrology/formats/frozen/problem.ts'
+import { formatTime } from '../format.ts'
+import { nameWithId } from '../names.ts'
+import type { Origin } from '../origin.ts'
+import { formatQuantity } from '../quantity.ts'
+import { t } from '../verify-texts.ts'
+import { approvalFields } from './approval.tsx'
+import { Card } from './card.tsx'
+import { Time } from './cells.tsx'
+import { Fields } from './fields.tsx'
+import { Findings } from './findings.tsx'
+import { KeyVerdict, statusText } from './key-verdict.tsx'
+import { Measured } from './measured.tsx'
+import { OriginFields, originText } from './origin.tsx'
+import { Prose } from './prose.tsx'
+import type { Sentence } from './verdict.tsx'
 
 /** Returns the sentence that states whether a batch record is valid. */
 export function recordSentence(verdict: BatchRecordVerdict, origin: Origin): Sentence {

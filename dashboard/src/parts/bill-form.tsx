@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
-import type { Period, SeriesCharge, SeriesOptions, Wording } from '../../../src/apps/bills/index.js'
-import { parseBilled } from '../../../src/apps/bills/index.js'
-import { withDecimalPoint } from '../amount.js'
-import { t } from '../verify-texts.js'
+import type { Period, SeriesCharge, SeriesOptions, Wording } from '../../../src/apps/bills/index.ts'
+import { parseBilled } from '../../../src/apps/bills/index.ts'
+import { withDecimalPoint } from '../amount.ts'
+import { t } from '../verify-texts.ts'
 
 /** The bill details that the user wants to check against a series. */
 export type BillQuestion = Pick<

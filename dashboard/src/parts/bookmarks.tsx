@@ -1,6 +1,6 @@
-import { decoded } from '../address.js'
-import { store, stored } from '../stored.js'
-import { t } from '../texts.js'
+import { decoded } from '../address.ts'
+import { store, stored } from '../stored.ts'
+import { t } from '../texts.ts'
 
 interface Bookmark {
   readonly name: string

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { quotedCode } from '../chosen-files.js'
-import { watchCamera } from '../scan.js'
-import { t } from '../verify-texts.js'
+import { quotedCode } from '../chosen-files.ts'
+import { watchCamera } from '../scan.ts'
+import { t } from '../verify-texts.ts'
 
 /** A button that opens the camera. The camera closes as soon as a receipt is scanned. */
 export function Camera({ onReceipt }: { readonly onReceipt: (receipt: string) => void }) {

@@ -1,10 +1,10 @@
-import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
-import { unitSymbol } from '../../../src/metrology/formats/quantity-text.js'
-import { type CsvFields, decimalField, isoTime } from '../csv.js'
-import { formatNumber, formatTime } from '../format.js'
-import { t } from '../texts.js'
-import { StateProof } from './links.js'
-import type { Column } from './table.js'
+import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.ts'
+import { unitSymbol } from '../../../src/metrology/formats/quantity-text.ts'
+import { type CsvFields, decimalField, isoTime } from '../csv.ts'
+import { formatNumber, formatTime } from '../format.ts'
+import { t } from '../texts.ts'
+import { StateProof } from './links.tsx'
+import type { Column } from './table.tsx'
 
 /** Cells and columns that display a human-readable value, and export a machine-readable one to CSV. */
 

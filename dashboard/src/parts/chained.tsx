@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { CoreClient } from '../../../src/client/client.js'
-import type { ChainedEvent } from '../../../src/client/reads/event-chain.js'
-import { formatNumber } from '../format.js'
-import { verifyingClient } from '../proofs.js'
-import { t } from '../texts.js'
-import { type Column, Table } from './table.js'
+import type { CoreClient } from '../../../src/client/client.ts'
+import type { ChainedEvent } from '../../../src/client/reads/event-chain.ts'
+import { formatNumber } from '../format.ts'
+import { verifyingClient } from '../proofs.ts'
+import { t } from '../texts.ts'
+import { type Column, Table } from './table.tsx'
 
 const PAGE = 10
 /** A search displays its results so far each time it has verified this many events. */

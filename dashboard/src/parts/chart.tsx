@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { DAY_MS } from '../../../src/base/units.js'
-import { currentClock, formatClock, formatDate, formatTime, formatValue } from '../format.js'
-import { roundTicks, scale } from './plot.js'
+import { DAY_MS } from '../../../src/base/units.ts'
+import { currentClock, formatClock, formatDate, formatTime, formatValue } from '../format.ts'
+import { roundTicks, scale } from './plot.tsx'
 
 const HEIGHTS = { rate: 160, readings: 240 }
 /** The width of a time label on the axis, in pixels. */

@@ -1,9 +1,9 @@
 import { encodeQR } from 'qr'
-import { fromHex } from '../../../src/base/bytes.js'
-import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.js'
-import { formatReceiptCode } from '../../../src/protocol/codec/receipt-code.js'
-import { useData } from '../live.js'
-import { t } from '../texts.js'
+import { fromHex } from '../../../src/base/bytes.ts'
+import type { VerifiedReceipt } from '../../../src/client/calls/verified-receipt.ts'
+import { formatReceiptCode } from '../../../src/protocol/codec/receipt-code.ts'
+import { useData } from '../live.ts'
+import { t } from '../texts.ts'
 
 /** QR codes on the printed page. */
 

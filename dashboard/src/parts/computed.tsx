@@ -1,11 +1,11 @@
-import type { Computed } from '../../../src/sealed/contracts/measuring/algorithms/algorithm.js'
-import { type CsvFields, decimalField } from '../csv.js'
-import { demandText } from '../demand.js'
-import { formatDecimal } from '../format.js'
-import { formatQuantity } from '../quantity.js'
-import { t } from '../texts.js'
-import { quantityFields } from './cells.js'
-import { Mark } from './mark.js'
+import type { Computed } from '../../../src/sealed/contracts/measuring/algorithms/algorithm.ts'
+import { type CsvFields, decimalField } from '../csv.ts'
+import { demandText } from '../demand.ts'
+import { formatDecimal } from '../format.ts'
+import { formatQuantity } from '../quantity.ts'
+import { t } from '../texts.ts'
+import { quantityFields } from './cells.tsx'
+import { Mark } from './mark.tsx'
 
 /** The number of values that a table cell shows before it folds the rest away. */
 const FIRST_VALUES = 5

@@ -1,10 +1,10 @@
-import { type CodeFile, provenCode } from '../../../src/apps/code/browser.js'
-import type { DeclaredMethod } from '../../../src/contracts/code/code-file.js'
-import { formatNumber } from '../format.js'
-import { useData } from '../live.js'
-import { verifyingClient } from '../proofs.js'
-import { t } from '../texts.js'
-import { Loaded } from './loaded.js'
+import { type CodeFile, provenCode } from '../../../src/apps/code/browser.ts'
+import type { DeclaredMethod } from '../../../src/contracts/code/code-file.ts'
+import { formatNumber } from '../format.ts'
+import { useData } from '../live.ts'
+import { verifyingClient } from '../proofs.ts'
+import { t } from '../texts.ts'
+import { Loaded } from './loaded.tsx'
 
 /** Shows what a proposed or deployed file declares, and offers it for reading. It runs none of its code. */
 export function ContractCode({ hash }: { readonly hash: string }) {

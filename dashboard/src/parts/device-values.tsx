@@ -1,18 +1,18 @@
-import { measuringKeys, type SystemRecord } from '../../../src/contracts/measuring/records.js'
+import { measuringKeys, type SystemRecord } from '../../../src/contracts/measuring/records.ts'
 import {
   type Calibration,
   type CalibrationRecord,
   type DeviceValues,
   deviceValuesKey,
-} from '../../../src/contracts/measuring/v1-3/records.js'
-import { formatDecimal } from '../format.js'
-import { useCurrent } from '../live.js'
-import { verifyingClient } from '../proofs.js'
-import { t } from '../texts.js'
-import { Fields } from './fields.js'
-import { Moment, StateProof } from './links.js'
-import { Loaded } from './loaded.js'
-import { Organization } from './organization.js'
+} from '../../../src/contracts/measuring/v1-3/records.ts'
+import { formatDecimal } from '../format.ts'
+import { useCurrent } from '../live.ts'
+import { verifyingClient } from '../proofs.ts'
+import { t } from '../texts.ts'
+import { Fields } from './fields.tsx'
+import { Moment, StateProof } from './links.tsx'
+import { Loaded } from './loaded.tsx'
+import { Organization } from './organization.tsx'
 
 export const valuesText = (values: DeviceValues): string =>
   Object.entries(values)

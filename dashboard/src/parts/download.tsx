@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { csvLine } from '../../../src/metrology/formats/spreadsheet.js'
-import { CSV_LENGTH_MAX, CSV_ROWS_MAX, type CsvFields, collectRows, csvRows, type Shortfall } from '../csv.js'
-import { formatNumber } from '../format.js'
-import { t } from '../texts.js'
+import { csvLine } from '../../../src/metrology/formats/spreadsheet.ts'
+import { CSV_LENGTH_MAX, CSV_ROWS_MAX, type CsvFields, collectRows, csvRows, type Shortfall } from '../csv.ts'
+import { formatNumber } from '../format.ts'
+import { t } from '../texts.ts'
 
 type Collected = Awaited<ReturnType<typeof collectRows>>
 

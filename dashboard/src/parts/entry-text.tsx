@@ -1,4 +1,4 @@
-import { t } from '../texts.js'
+import { t } from '../texts.ts'
 
 /** Explains how to retrieve a logbook entry's text. The receipt has only its hash, because the text may name people. */
 export const EntryText = ({ hash, transaction }: { readonly hash: string; readonly transaction: string }) => (

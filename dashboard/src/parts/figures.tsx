@@ -1,8 +1,8 @@
-import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
-import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import { formatAge, formatAgo, formatBytes, formatNumber } from '../format.js'
-import { nameOf } from '../names.js'
-import { t } from '../texts.js'
+import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.ts'
+import type { OperatedReplica } from '../../../src/protocol/types/index.ts'
+import { formatAge, formatAgo, formatBytes, formatNumber } from '../format.ts'
+import { nameOf } from '../names.ts'
+import { t } from '../texts.ts'
 
 const MINUTE_MS = 60_000
 

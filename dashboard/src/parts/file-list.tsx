@@ -1,5 +1,5 @@
-import type { ChosenFile } from '../chosen-files.js'
-import { t } from '../verify-texts.js'
+import type { ChosenFile } from '../chosen-files.ts'
+import { t } from '../verify-texts.ts'
 
 export const nameOfFile = ({ name, isEmbedded }: ChosenFile): string =>
   name || t(isEmbedded ? 'inThisPage' : 'scannedCode')

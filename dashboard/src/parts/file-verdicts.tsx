@@ -1,11 +1,11 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Judged, Verdicts } from '../judge-files.js'
-import type { JudgedSeries, OnProgress } from '../judge-series.js'
-import { t } from '../verify-texts.js'
-import { type BillFields, BillForm, billedOf, isSameBill, questionOf, selects } from './bill-form.js'
-import { nameOfFile } from './file-list.js'
-import { KeyConfirmation } from './key-confirmation.js'
-import { type Sentence, Verdict } from './verdict.js'
+import type { Judged, Verdicts } from '../judge-files.tsx'
+import type { JudgedSeries, OnProgress } from '../judge-series.tsx'
+import { t } from '../verify-texts.ts'
+import { type BillFields, BillForm, billedOf, isSameBill, questionOf, selects } from './bill-form.tsx'
+import { nameOfFile } from './file-list.tsx'
+import { KeyConfirmation } from './key-confirmation.tsx'
+import { type Sentence, Verdict } from './verdict.tsx'
 
 /** What the user has entered beside the files. It outlasts any change of the files. */
 export interface Entered {

@@ -1,5 +1,5 @@
-import { RECORD_FINDINGS, type RecordFinding } from '../../../src/metrology/rules/pki/findings/findings.js'
-import { currentLanguage } from '../texts.js'
+import { RECORD_FINDINGS, type RecordFinding } from '../../../src/metrology/rules/pki/findings/findings.ts'
+import { currentLanguage } from '../texts.ts'
 
 /** Translations of the findings. The English sentences are shared with the CLI. */
 const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readonly pt: string }>> = {

@@ -1,7 +1,7 @@
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import type { Live } from '../live.js'
-import { t } from '../texts.js'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import type { OperatedReplica } from '../../../src/protocol/types/index.ts'
+import type { Live } from '../live.ts'
+import { t } from '../texts.ts'
 
 /** The time without a new block after which the network counts as idle, in ms. */
 const IDLE_MS = 30_000

@@ -1,9 +1,9 @@
-import type { HistoryStatus } from '../../../src/replica/sync/history/history-status.js'
-import { formatNumber } from '../format.js'
-import { nameOf } from '../names.js'
-import { t } from '../texts.js'
-import { Card } from './card.js'
-import { Mark } from './mark.js'
+import type { HistoryStatus } from '../../../src/replica/sync/history/history-status.ts'
+import { formatNumber } from '../format.ts'
+import { nameOf } from '../names.ts'
+import { t } from '../texts.ts'
+import { Card } from './card.tsx'
+import { Mark } from './mark.tsx'
 
 /** Shows who claims to hold every block, and which blocks this replica lacks. */
 export function WholeHistory({

@@ -1,5 +1,5 @@
-import { t } from '../verify-texts.js'
-import { Card } from './card.js'
+import { t } from '../verify-texts.ts'
+import { Card } from './card.tsx'
 
 /** Splits a key into groups of four digits, as meters print it. */
 const grouped = (key: string): string => key.toUpperCase().replaceAll(/.{4}(?=.)/g, '$& ')

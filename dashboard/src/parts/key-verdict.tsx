@@ -1,10 +1,10 @@
-import { keyReason } from '../../../src/apps/records/index.js'
-import type { BatchLegalVerdict } from '../../../src/metrology/rules/pki/batch-verdict.js'
-import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
-import { formatTime } from '../format.js'
-import { statusWord } from '../instrument/status.js'
-import { t } from '../texts.js'
-import { Mark } from './mark.js'
+import { keyReason } from '../../../src/apps/records/index.ts'
+import type { BatchLegalVerdict } from '../../../src/metrology/rules/pki/batch-verdict.ts'
+import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.ts'
+import { formatTime } from '../format.ts'
+import { statusWord } from '../instrument/status.tsx'
+import { t } from '../texts.ts'
+import { Mark } from './mark.tsx'
 
 /** Returns the status of a key that was not entitled, and since when it is revoked. */
 export const statusText = ({ status, invalidSinceMs }: Pick<LegalVerdict, 'status' | 'invalidSinceMs'>): string =>

@@ -1,10 +1,10 @@
-import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import type { LeaderChange } from '../../../src/replica/common/status-types.js'
-import { type TextKey, t } from '../texts.js'
-import { Card } from './card.js'
-import { Time } from './cells.js'
-import { Organization } from './organization.js'
-import { Table } from './table.js'
+import type { OperatedReplica } from '../../../src/protocol/types/index.ts'
+import type { LeaderChange } from '../../../src/replica/common/status-types.ts'
+import { type TextKey, t } from '../texts.ts'
+import { Card } from './card.tsx'
+import { Time } from './cells.tsx'
+import { Organization } from './organization.tsx'
+import { Table } from './table.tsx'
 
 const CAUSES: Readonly<Record<string, TextKey>> = {
   turn: 'causeTurn',

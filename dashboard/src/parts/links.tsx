@@ -1,7 +1,7 @@
-import { stateAddress } from '../address.js'
-import { isoTime } from '../csv.js'
-import { formatTime } from '../format.js'
-import { t } from '../texts.js'
+import { stateAddress } from '../address.ts'
+import { isoTime } from '../csv.ts'
+import { formatTime } from '../format.ts'
+import { t } from '../texts.ts'
 
 /** A block time, with a link to the block. */
 export function Moment({ at }: { readonly at: { readonly height: number; readonly timeMs: number } }) {

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
-import type { Loading } from '../loads.js'
-import { t } from '../texts.js'
+import type { Loading } from '../loads.ts'
+import { t } from '../texts.ts'
 
 /** Renders its children once the data has loaded. If a later load fails, they stay, under the error. */
 export function Loaded<T>(properties: { readonly of: Loading<T>; readonly children: (data: T) => ComponentChildren }) {

@@ -1,8 +1,8 @@
-import type { SignedTime } from '../../../src/apps/records/index.js'
-import { type CsvFields, isoTime } from '../csv.js'
-import { formatLocalTime } from '../format.js'
-import { t } from '../texts.js'
-import { Time } from './cells.js'
+import type { SignedTime } from '../../../src/apps/records/index.ts'
+import { type CsvFields, isoTime } from '../csv.ts'
+import { formatLocalTime } from '../format.ts'
+import { t } from '../texts.ts'
+import { Time } from './cells.tsx'
 
 const localIso = (localMs: number): string => isoTime(localMs).replace(/Z$/, '')
 

@@ -1,8 +1,8 @@
-import { useAddress } from '../address.js'
-import { useCurrent } from '../live.js'
-import { type Entry, entries } from '../replica.js'
-import { t } from '../texts.js'
-import { TextFilter } from './filters.js'
+import { useAddress } from '../address.ts'
+import { useCurrent } from '../live.ts'
+import { type Entry, entries } from '../replica.ts'
+import { t } from '../texts.ts'
+import { TextFilter } from './filters.tsx'
 
 const LISTED_MAX = 100
 

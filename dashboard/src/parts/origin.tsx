@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact'
-import { nameWithId } from '../names.js'
-import type { Origin } from '../origin.js'
-import { t } from '../texts.js'
-import { Fields } from './fields.js'
+import { nameWithId } from '../names.ts'
+import type { Origin } from '../origin.ts'
+import { t } from '../texts.ts'
+import { Fields } from './fields.tsx'
 
 /** Returns the sentence below each verdict, which names the network and the signers. */
 export const originText = ({ network, networkId, signers }: Origin): string =>

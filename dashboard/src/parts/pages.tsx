@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect } from 'preact/hooks'
-import { currentPath, kept } from '../kept.js'
-import { useRedraw } from '../live.js'
-import { query } from '../replica.js'
-import { t } from '../texts.js'
+import { currentPath, kept } from '../kept.ts'
+import { useRedraw } from '../live.ts'
+import { query } from '../replica.ts'
+import { t } from '../texts.ts'
 
 const PAGE = 100
 

@@ -1,5 +1,5 @@
-import type { BlockEvent } from '../../../src/node/api/responses.js'
-import { Organization } from './organization.js'
+import type { BlockEvent } from '../../../src/node/api/responses.ts'
+import { Organization } from './organization.tsx'
 
 /** Derives a transaction's submitter and subject from its events. */
 

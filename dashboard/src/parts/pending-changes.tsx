@@ -1,7 +1,7 @@
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { formatNumber, formatTime } from '../format.js'
-import { nameOf } from '../names.js'
-import { t } from '../texts.js'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import { formatNumber, formatTime } from '../format.ts'
+import { nameOf } from '../names.ts'
+import { t } from '../texts.ts'
 
 /**
  * Shows changes that were voted for but are not yet in effect, and warns about members that would halt when a version

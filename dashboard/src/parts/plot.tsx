@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact'
-import { Scroll } from './scroll.js'
+import { Scroll } from './scroll.tsx'
 
 const WIDTH = 960
 const HEIGHT = 340

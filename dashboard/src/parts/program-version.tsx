@@ -1,11 +1,11 @@
 import { useEffect, useRef } from 'preact/hooks'
-import { programKind } from '../../../src/contracts/measuring/v1-2/records.js'
-import type { ProfiledRecord } from '../../../src/contracts/measuring/v1-3/records.js'
-import { retiredParametersOf } from '../../../src/contracts/measuring/v1-5/records.js'
-import { t } from '../texts.js'
-import { computedFields } from './computed.js'
-import { valuesText } from './device-values.js'
-import { Fields } from './fields.js'
+import { programKind } from '../../../src/contracts/measuring/v1-2/records.ts'
+import type { ProfiledRecord } from '../../../src/contracts/measuring/v1-3/records.ts'
+import { retiredParametersOf } from '../../../src/contracts/measuring/v1-5/records.ts'
+import { t } from '../texts.ts'
+import { computedFields } from './computed.tsx'
+import { valuesText } from './device-values.tsx'
+import { Fields } from './fields.tsx'
 
 /**
  * Shows the details that a notified body approves for a program: full hashes, profile, device parameters and test

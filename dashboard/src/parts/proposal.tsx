@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { LANGUAGES } from '../../../src/apps/bills/index.js'
+import { LANGUAGES } from '../../../src/apps/bills/index.ts'
 import {
   describeProposal,
   PHRASES,
@@ -8,22 +8,22 @@ import {
   type ProposalDescription,
   ProvenProposals,
   phraseText,
-} from '../../../src/apps/proposals/index.js'
-import { escaped } from '../../../src/base/visible-text.js'
-import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../../src/contracts/governance/records.js'
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { formatTime } from '../format.js'
-import { useCurrent, useData } from '../live.js'
-import { nameOf, nameWithId } from '../names.js'
-import { verifyingClient } from '../proofs.js'
-import { TRANSLATED_PHRASES } from '../proposal-phrases.js'
-import { entries } from '../replica.js'
-import { currentLanguage, t } from '../texts.js'
-import { Card } from './card.js'
-import { ContractCode } from './contract-code.js'
-import { Loaded } from './loaded.js'
-import { Mark } from './mark.js'
-import { VoteCommands } from './vote-commands.js'
+} from '../../../src/apps/proposals/index.ts'
+import { escaped } from '../../../src/base/visible-text.ts'
+import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../../src/contracts/governance/records.ts'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import { formatTime } from '../format.ts'
+import { useCurrent, useData } from '../live.ts'
+import { nameOf, nameWithId } from '../names.ts'
+import { verifyingClient } from '../proofs.ts'
+import { TRANSLATED_PHRASES } from '../proposal-phrases.ts'
+import { entries } from '../replica.ts'
+import { currentLanguage, t } from '../texts.ts'
+import { Card } from './card.tsx'
+import { ContractCode } from './contract-code.tsx'
+import { Loaded } from './loaded.tsx'
+import { Mark } from './mark.tsx'
+import { VoteCommands } from './vote-commands.tsx'
 
 interface Described {
   readonly record: ProposalRecord

@@ -1,11 +1,11 @@
-import type { JudgedRecord } from '../../../src/apps/records/index.js'
-import { isDated, signedTimeOfReceipt } from '../../../src/apps/records/index.js'
-import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
-import { onChosenClock } from '../format.js'
-import { formatQuantity } from '../quantity.js'
-import { t } from '../texts.js'
-import { typesetUnit } from '../units.js'
-import { Chart } from './chart.js'
+import type { JudgedRecord } from '../../../src/apps/records/index.ts'
+import { isDated, signedTimeOfReceipt } from '../../../src/apps/records/index.ts'
+import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.ts'
+import { onChosenClock } from '../format.ts'
+import { formatQuantity } from '../quantity.ts'
+import { t } from '../texts.ts'
+import { typesetUnit } from '../units.ts'
+import { Chart } from './chart.tsx'
 
 interface Point {
   readonly timeMs: number

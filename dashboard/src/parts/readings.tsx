@@ -4,20 +4,20 @@ import {
   type JudgedRecord,
   judgedRecords,
   signedTimeOfReceipt,
-} from '../../../src/apps/records/index.js'
-import { useAddress } from '../address.js'
-import { isoTime } from '../csv.js'
-import { formatNumber, timeOnDay } from '../format.js'
-import { t } from '../texts.js'
-import { Card } from './card.js'
-import { quantityFields, Time, transactionColumn } from './cells.js'
-import { Chained } from './chained.js'
-import { TextFilter } from './filters.js'
-import { Findings } from './findings.js'
-import { KeyVerdict, reasonText, verdictText } from './key-verdict.js'
-import { Measured, measuredFields } from './measured.js'
-import { quantityOf, ReadingCharts, readingText } from './reading-charts.js'
-import type { Column } from './table.js'
+} from '../../../src/apps/records/index.ts'
+import { useAddress } from '../address.ts'
+import { isoTime } from '../csv.ts'
+import { formatNumber, timeOnDay } from '../format.ts'
+import { t } from '../texts.ts'
+import { Card } from './card.tsx'
+import { quantityFields, Time, transactionColumn } from './cells.tsx'
+import { Chained } from './chained.tsx'
+import { TextFilter } from './filters.tsx'
+import { Findings } from './findings.tsx'
+import { KeyVerdict, reasonText, verdictText } from './key-verdict.tsx'
+import { Measured, measuredFields } from './measured.tsx'
+import { quantityOf, ReadingCharts, readingText } from './reading-charts.tsx'
+import type { Column } from './table.tsx'
 
 const PAGE = 20
 /** The page size when a period is selected, so that the chart can cover it: five days of 15-minute readings. */

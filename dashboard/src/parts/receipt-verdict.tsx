@@ -1,11 +1,11 @@
-import { judgeReceipt } from '../../../src/apps/records/index.js'
-import { computationSentence, findingsText, measurementOf, remarksText } from '../attestation.js'
-import { nameWithId } from '../names.js'
-import { t } from '../texts.js'
-import { statusText } from './key-verdict.js'
-import { originText } from './origin.js'
-import type { CheckedReceipt } from './receipt.js'
-import type { Sentence } from './verdict.js'
+import { judgeReceipt } from '../../../src/apps/records/index.ts'
+import { computationSentence, findingsText, measurementOf, remarksText } from '../attestation.ts'
+import { nameWithId } from '../names.ts'
+import { t } from '../texts.ts'
+import { statusText } from './key-verdict.tsx'
+import { originText } from './origin.tsx'
+import type { CheckedReceipt } from './receipt.tsx'
+import type { Sentence } from './verdict.tsx'
 
 /** Returns the sentence that states whether a receipt and the reading in it are valid. */
 export function receiptSentence(checked: CheckedReceipt): Sentence {

@@ -1,7 +1,7 @@
-import type { ResultVerdicts } from '../../../src/apps/measuring/browser.js'
-import { t } from '../texts.js'
-import { Findings } from './findings.js'
-import { KeyVerdict } from './key-verdict.js'
+import type { ResultVerdicts } from '../../../src/apps/measuring/browser.ts'
+import { t } from '../texts.ts'
+import { Findings } from './findings.tsx'
+import { KeyVerdict } from './key-verdict.tsx'
 
 /** Returns the fields that judge the instrument behind a result, as they are shown for a signed record. */
 export function instrumentFields(verdicts: ResultVerdicts | undefined) {

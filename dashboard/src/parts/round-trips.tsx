@@ -1,10 +1,10 @@
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import { formatAgo, formatNumber } from '../format.js'
-import { nameOf } from '../names.js'
-import { t } from '../texts.js'
-import { isAway } from './health.js'
-import { Scroll } from './scroll.js'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import type { OperatedReplica } from '../../../src/protocol/types/index.ts'
+import { formatAgo, formatNumber } from '../format.ts'
+import { nameOf } from '../names.ts'
+import { t } from '../texts.ts'
+import { isAway } from './health.ts'
+import { Scroll } from './scroll.tsx'
 
 /**
  * A matrix of round-trip times between all members. This replica measures its own row, and its peers report the others.

@@ -1,9 +1,9 @@
 import type { ComponentChildren } from 'preact'
 import { useMemo } from 'preact/hooks'
-import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { t } from '../texts.js'
-import { AddressCode } from './codes.js'
+import { toHex, utf8 } from '../../../src/base/bytes.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import { t } from '../texts.ts'
+import { AddressCode } from './codes.tsx'
 
 /**
  * Offers to save a proof file, and to print the page with a QR code that links back to it. It also shows the command

@@ -1,11 +1,11 @@
-import type { LegalStanding } from '../../../src/metrology/rules/pki/legal-status.js'
-import { InstrumentLink, legalColumn } from '../instrument/columns.js'
-import { readStanding } from '../instrument/register.js'
-import { useData } from '../live.js'
-import { type FoundInstrument, findInstruments, isNamed } from '../search/instruments.js'
-import { t } from '../texts.js'
-import { Loaded } from './loaded.js'
-import { type Column, Table } from './table.js'
+import type { LegalStanding } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { InstrumentLink, legalColumn } from '../instrument/columns.tsx'
+import { readStanding } from '../instrument/register.ts'
+import { useData } from '../live.ts'
+import { type FoundInstrument, findInstruments, isNamed } from '../search/instruments.ts'
+import { t } from '../texts.ts'
+import { Loaded } from './loaded.tsx'
+import { type Column, Table } from './table.tsx'
 
 interface Row extends FoundInstrument {
   readonly standing: LegalStanding | undefined

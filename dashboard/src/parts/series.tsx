@@ -1,10 +1,10 @@
-import type { SeriesVerdict, Wording } from '../../../src/apps/bills/index.js'
-import { type BillReport, energyChart, seriesReport } from '../../../src/apps/bills/index.js'
-import type { Origin } from '../origin.js'
-import { t } from '../verify-texts.js'
-import { Card } from './card.js'
-import { Fields } from './fields.js'
-import { OriginFields } from './origin.js'
+import type { SeriesVerdict, Wording } from '../../../src/apps/bills/index.ts'
+import { type BillReport, energyChart, seriesReport } from '../../../src/apps/bills/index.ts'
+import type { Origin } from '../origin.ts'
+import { t } from '../verify-texts.ts'
+import { Card } from './card.tsx'
+import { Fields } from './fields.tsx'
+import { OriginFields } from './origin.tsx'
 
 /** Shows the verdict on one bill's series, in the same words as `etalon verify`. */
 export function Series(properties: {

@@ -1,7 +1,7 @@
-import type { LogsStatus } from '../../../src/node/api/service-status.js'
-import { t } from '../texts.js'
-import { Card } from './card.js'
-import { Mark } from './mark.js'
+import type { LogsStatus } from '../../../src/node/api/service-status.ts'
+import { t } from '../texts.ts'
+import { Card } from './card.tsx'
+import { Mark } from './mark.tsx'
 
 /** Shows this replica's replicated services, and the checkpoints of the logs. */
 export function Services({ of: { services = [], checkpoints = [] } }: { readonly of: LogsStatus }) {

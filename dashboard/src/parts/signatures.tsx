@@ -1,12 +1,12 @@
-import type { BlockEvent } from '../../../src/node/api/responses.js'
-import type { OperatedReplica } from '../../../src/protocol/types/index.js'
-import { formatNumber } from '../format.js'
-import { useData } from '../live.js'
-import { nameOf } from '../names.js'
-import { loadViews } from '../replica.js'
-import { leaderOf, shareOf, type Views } from '../signing.js'
-import { t } from '../texts.js'
-import { Scroll } from './scroll.js'
+import type { BlockEvent } from '../../../src/node/api/responses.ts'
+import type { OperatedReplica } from '../../../src/protocol/types/index.ts'
+import { formatNumber } from '../format.ts'
+import { useData } from '../live.ts'
+import { nameOf } from '../names.ts'
+import { loadViews } from '../replica.ts'
+import { leaderOf, shareOf, type Views } from '../signing.ts'
+import { t } from '../texts.ts'
+import { Scroll } from './scroll.tsx'
 
 const SHOWN = 200
 

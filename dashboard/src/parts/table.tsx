@@ -1,11 +1,11 @@
 import { type ComponentChildren, render } from 'preact'
-import type { CsvCell } from '../../../src/metrology/formats/spreadsheet.js'
-import type { CsvFields } from '../csv.js'
-import { currentPath, kept } from '../kept.js'
-import { useRedraw } from '../live.js'
-import { t } from '../texts.js'
-import { Download } from './download.js'
-import { Scroll } from './scroll.js'
+import type { CsvCell } from '../../../src/metrology/formats/spreadsheet.ts'
+import type { CsvFields } from '../csv.ts'
+import { currentPath, kept } from '../kept.ts'
+import { useRedraw } from '../live.ts'
+import { t } from '../texts.ts'
+import { Download } from './download.tsx'
+import { Scroll } from './scroll.tsx'
 
 export interface Column<T> {
   /** Also the header in a CSV file, where programs rely on it. */

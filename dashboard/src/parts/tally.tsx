@@ -1,11 +1,11 @@
-import type { AuditEntry } from '../../../src/contracts/engine/audit.js'
-import type { ProposalRecord, ViewRecord } from '../../../src/contracts/governance/records.js'
-import { quorumOf } from '../../../src/protocol/types/quorum.js'
-import { nameOf } from '../names.js'
-import { entries, query } from '../replica.js'
-import { t } from '../texts.js'
-import { Fields } from './fields.js'
-import { Mark } from './mark.js'
+import type { AuditEntry } from '../../../src/contracts/engine/audit.ts'
+import type { ProposalRecord, ViewRecord } from '../../../src/contracts/governance/records.ts'
+import { quorumOf } from '../../../src/protocol/types/quorum.ts'
+import { nameOf } from '../names.ts'
+import { entries, query } from '../replica.ts'
+import { t } from '../texts.ts'
+import { Fields } from './fields.tsx'
+import { Mark } from './mark.tsx'
 
 /** The votes on proposals and their outcome, as the replica reports them. */
 

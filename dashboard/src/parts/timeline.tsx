@@ -1,8 +1,8 @@
-import { type InstrumentRecord, statusAt } from '../../../src/metrology/rules/pki/key-status.js'
-import { standingsOf } from '../../../src/metrology/rules/pki/legal-status.js'
-import { formatTime } from '../format.js'
-import { keyStatusOf, statusWord } from '../instrument/status.js'
-import { t } from '../texts.js'
+import { type InstrumentRecord, statusAt } from '../../../src/metrology/rules/pki/key-status.ts'
+import { standingsOf } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { formatTime } from '../format.ts'
+import { keyStatusOf, statusWord } from '../instrument/status.tsx'
+import { t } from '../texts.ts'
 
 interface Period {
   readonly fromMs: number

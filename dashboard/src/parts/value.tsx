@@ -1,11 +1,11 @@
-import { isTooDeep, SHOWN_DEPTH_MAX } from '../../../src/base/json-limits.js'
-import { fieldWords, isBinary, numberText, stringText, unitOf } from '../field-values.js'
-import { short } from '../format.js'
-import { namesOrganization, nameWithId } from '../names.js'
-import { t } from '../texts.js'
-import { typesetUnit } from '../units.js'
-import { Scroll } from './scroll.js'
-import { PlainTable } from './table.js'
+import { isTooDeep, SHOWN_DEPTH_MAX } from '../../../src/base/json-limits.ts'
+import { fieldWords, isBinary, numberText, stringText, unitOf } from '../field-values.ts'
+import { short } from '../format.ts'
+import { namesOrganization, nameWithId } from '../names.ts'
+import { t } from '../texts.ts'
+import { typesetUnit } from '../units.ts'
+import { Scroll } from './scroll.tsx'
+import { PlainTable } from './table.tsx'
 
 interface Named {
   readonly name?: string

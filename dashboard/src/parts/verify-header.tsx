@@ -1,6 +1,6 @@
-import { LANGUAGES, type Language } from '../../../src/apps/bills/index.js'
-import { currentLanguage } from '../texts.js'
-import { t } from '../verify-texts.js'
+import { LANGUAGES, type Language } from '../../../src/apps/bills/index.ts'
+import { currentLanguage } from '../texts.ts'
+import { t } from '../verify-texts.ts'
 
 /** Each language is offered under its own name, because the reader may not understand the current one. */
 const NAMES: Readonly<Record<Language, string>> = { en: 'English', de: 'Deutsch', pt: 'Português' }

@@ -1,5 +1,5 @@
-import { voteCommand } from '../command.js'
-import { t } from '../texts.js'
+import { voteCommand } from '../command.ts'
+import { t } from '../texts.ts'
 
 /** The two commands to vote. A click selects one of them, so that nobody pastes both. */
 export const VoteCommands = ({ proposal }: { readonly proposal: number }) => (

@@ -1,9 +1,9 @@
-import { listRegister } from '../../../src/apps/meters/browser.js'
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { verifyingClient } from '../proofs.js'
-import { entries, query } from '../replica.js'
-import { t } from '../texts.js'
-import { hasWords, isSame } from './match.js'
+import { listRegister } from '../../../src/apps/meters/browser.ts'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import { verifyingClient } from '../proofs.ts'
+import { entries, query } from '../replica.ts'
+import { t } from '../texts.ts'
+import { hasWords, isSame } from './match.ts'
 
 /** Finds instruments by a part of their id or serial number, in any case. */
 

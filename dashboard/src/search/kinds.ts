@@ -1,11 +1,11 @@
-import type { ApprovalRecord } from '../../../src/contracts/pki/records.js'
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { stateAddress } from '../address.js'
-import { entries, get } from '../replica.js'
-import { type TextKey, t } from '../texts.js'
-import { findInstruments, isNamed } from './instruments.js'
-import { type Findings, hasWords, isSame } from './match.js'
-import { findStations } from './stations.js'
+import type { ApprovalRecord } from '../../../src/contracts/pki/records.ts'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import { stateAddress } from '../address.ts'
+import { entries, get } from '../replica.ts'
+import { type TextKey, t } from '../texts.ts'
+import { findInstruments, isNamed } from './instruments.ts'
+import { type Findings, hasWords, isSame } from './match.ts'
+import { findStations } from './stations.ts'
 
 /** The kinds of things that the search box finds. Every text is tried as each kind, because ids can look like anything. */
 

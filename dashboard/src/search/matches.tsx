@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
-import { useData } from '../live.js'
-import { Loaded } from '../parts/loaded.js'
-import { t } from '../texts.js'
-import type { Findings } from './match.js'
-import { findStationsIn } from './stations.js'
+import { useData } from '../live.ts'
+import { Loaded } from '../parts/loaded.tsx'
+import { t } from '../texts.ts'
+import type { Findings } from './match.ts'
+import { findStationsIn } from './stations.ts'
 
 /** The number of matches that are shown at first, and that each click adds. */
 const SHOWN = 10

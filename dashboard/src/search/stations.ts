@@ -1,9 +1,9 @@
-import type { QueryResult } from '../../../src/client/calls/typed.js'
-import type { StationListing, StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
-import { withFilters } from '../address.js'
-import { entries, query } from '../replica.js'
-import { t } from '../texts.js'
-import { type Findings, hasWords, isSame, type Match } from './match.js'
+import type { QueryResult } from '../../../src/client/calls/typed.ts'
+import type { StationListing, StationRegister } from '../../../src/contracts/fuel/v1-1/records.ts'
+import { withFilters } from '../address.ts'
+import { entries, query } from '../replica.ts'
+import { t } from '../texts.ts'
+import { type Findings, hasWords, isSame, type Match } from './match.ts'
 
 /** Finds listed stations. No query searches them, so the browser reads the lists. */
 

@@ -1,4 +1,4 @@
-import { KEY_REASONS } from '../../../src/apps/records/index.js'
+import { KEY_REASONS } from '../../../src/apps/records/index.ts'
 
 /** Texts of instruments, their keys and their readings. */
 export const INSTRUMENTS = {

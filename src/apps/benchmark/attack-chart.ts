@@ -1,8 +1,8 @@
-import { median } from '../../base/median.js'
-import type { Bar, BarChart } from './bars.js'
-import { marksOf } from './marks.js'
-import { type Figures, type Run, round, servedPercentOf } from './results.js'
-import { commonLabelOf, groupsOf, labelOf, varyingIn } from './sweep-plots.js'
+import { median } from '../../base/median.ts'
+import type { Bar, BarChart } from './bars.ts'
+import { marksOf } from './marks.ts'
+import { type Figures, type Run, round, servedPercentOf } from './results.ts'
+import { commonLabelOf, groupsOf, labelOf, varyingIn } from './sweep-plots.ts'
 
 /** The service that clients received over a whole attack, in a real or a simulated network. */
 export interface AttackOutcome extends Pick<Figures, 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs'> {

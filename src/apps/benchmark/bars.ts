@@ -1,4 +1,4 @@
-import { CHARACTER_WIDTH, COLOURS, NOTE_ROW, NOTE_ROWS, svgOf, text } from './plot.js'
+import { CHARACTER_WIDTH, COLOURS, NOTE_ROW, NOTE_ROWS, svgOf, text } from './plot.ts'
 
 export interface Bar {
   /** The bar's length as a fraction of the column's width, from 0 to 1. */

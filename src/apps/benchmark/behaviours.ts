@@ -1,4 +1,4 @@
-import { quorumOf } from '../../protocol/types/quorum.js'
+import { quorumOf } from '../../protocol/types/quorum.ts'
 
 /**
  * The attacks that a run's faulty replicas can perform. docs/how-to/benchmark.md describes them, and attacker/

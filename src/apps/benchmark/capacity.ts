@@ -1,7 +1,7 @@
-import { describeMachine, type Machine } from './agent.js'
-import { Host, type Place } from './host.js'
-import type { Settings } from './results.js'
-import type { Placement } from './run.js'
+import { describeMachine, type Machine } from './agent.ts'
+import { Host, type Place } from './host.ts'
+import type { Settings } from './results.ts'
+import type { Placement } from './run.ts'
 
 /**
  * Maximum number of replicas per core, and minimum memory per replica in GiB. Beyond these limits, the replicas starve

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { CatchUp, FaultReport, ScheduledFault, TimelineEvent } from './fault-schedule.js'
-import type { Host } from './host.js'
-import type { RunningReplica } from './network.js'
+import type { CatchUp, FaultReport, ScheduledFault, TimelineEvent } from './fault-schedule.ts'
+import type { Host } from './host.ts'
+import type { RunningReplica } from './network.ts'
 
 /** Interval at which a replica is sampled while it catches up. */
 const SAMPLE_MS = 500

@@ -1,9 +1,9 @@
 import { createECDH, type ECDH, hash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { toHex } from '../../base/bytes.js'
-import { CURVES } from '../../base/crypto/curves.js'
-import { possessionStatement, timedRecordStatement } from '../../metrology/rules/pki/statements.js'
-import { energyReading, ocmfRecord } from '../demo/index.js'
+import { toHex } from '../../base/bytes.ts'
+import { CURVES } from '../../base/crypto/curves.ts'
+import { possessionStatement, timedRecordStatement } from '../../metrology/rules/pki/statements.ts'
+import { energyReading, ocmfRecord } from '../demo/index.ts'
 
 /** The curves that real meters use, with their names in OpenSSL and in OCMF. */
 export const FLEET_CURVES = {

@@ -2,9 +2,9 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import { PROGRAM } from '../../base/compiled-file.js'
-import { EtalonError } from '../../base/errors.js'
-import { Agent } from './agent.js'
+import { PROGRAM } from '../../base/compiled-file.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { Agent } from './agent.ts'
 
 /**
  * The link between the benchmark command and an agent: lines of JSON on the agent's stdin and stdout, carried by ssh if

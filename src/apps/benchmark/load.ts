@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
-import type { Channel, CoreClient, EncodedTransaction, Submitted } from '../../client/index.js'
-import { pollUntil } from '../../platform/timers.js'
-import { type LoadResult, Measurement } from './measurement.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Channel, CoreClient, EncodedTransaction, Submitted } from '../../client/index.ts'
+import { pollUntil } from '../../platform/timers.ts'
+import { type LoadResult, Measurement } from './measurement.ts'
 
 /** A transaction, and the index of the replica to send it to. */
 export interface Next {

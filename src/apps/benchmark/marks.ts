@@ -1,4 +1,4 @@
-import type { Figures } from './results.js'
+import type { Figures } from './results.ts'
 
 /** A reason to distrust a run's figures. Tables show its text, and plots show its letter. */
 interface Mark {

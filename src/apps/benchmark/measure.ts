@@ -1,9 +1,9 @@
-import { FaultRunner } from './fault-runner.js'
-import { scheduleOf } from './fault-schedule.js'
-import type { Host } from './host.js'
-import type { RunningReplica } from './network.js'
-import type { Observed } from './results.js'
-import { correctOf, hostsOf, type Running, sampleCost, wait } from './running.js'
+import { FaultRunner } from './fault-runner.ts'
+import { scheduleOf } from './fault-schedule.ts'
+import type { Host } from './host.ts'
+import type { RunningReplica } from './network.ts'
+import type { Observed } from './results.ts'
+import { correctOf, hostsOf, type Running, sampleCost, wait } from './running.ts'
 
 /** Interval at which each observer is asked for its lag, ms. */
 const LAG_SAMPLE_MS = 500

@@ -1,5 +1,5 @@
 import { performance as hooks } from 'node:perf_hooks'
-import { Latencies } from './latencies.js'
+import { Latencies } from './latencies.ts'
 
 /** Length of an interval of the timeline, ms. */
 export const INTERVAL_MS = 250

@@ -1,26 +1,26 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
-import { hostAndPort } from '../../net/host-and-port.js'
-import { prepareObservers } from '../../node/cluster/local-observers.js'
-import type { NodeConfigFile } from '../../node/config/config.js'
+import { BUILT_IN_CONTRACTS } from '../../contracts/index.ts'
+import { hostAndPort } from '../../net/host-and-port.ts'
+import { prepareObservers } from '../../node/cluster/local-observers.ts'
+import type { NodeConfigFile } from '../../node/config/config.ts'
 import {
   createDevelopmentNetwork,
   type DevelopmentOptions,
   developmentOrganization,
-} from '../../node/config/network-files.js'
-import { parseGenesis } from '../../protocol/codec/genesis.js'
-import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
-import type { ReplicasOrder } from './agent.js'
-import { faultyOf } from './behaviours.js'
-import { scheduleOf } from './fault-schedule.js'
-import type { Host } from './host.js'
-import { multiaddrOf } from './links.js'
-import { USUAL_CLIENTS } from './load.js'
-import { delaysOf, loadedAmong, type Settings } from './results.js'
-import type { Site } from './sites.js'
-import { FLEET_MAKER, membersOf } from './workloads.js'
+} from '../../node/config/network-files.ts'
+import { parseGenesis } from '../../protocol/codec/genesis.ts'
+import { LIMITS, type NetworkParameters } from '../../protocol/types/index.ts'
+import type { ReplicasOrder } from './agent.ts'
+import { faultyOf } from './behaviours.ts'
+import { scheduleOf } from './fault-schedule.ts'
+import type { Host } from './host.ts'
+import { multiaddrOf } from './links.ts'
+import { USUAL_CLIENTS } from './load.ts'
+import { delaysOf, loadedAmong, type Settings } from './results.ts'
+import type { Site } from './sites.ts'
+import { FLEET_MAKER, membersOf } from './workloads.ts'
 
 export interface RunningReplica {
   readonly id: number

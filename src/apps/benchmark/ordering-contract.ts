@@ -1,6 +1,6 @@
-import { type Contract, defineMethod } from '../../contracts/engine/contract.js'
-import { object, Type } from '../../contracts/engine/type.js'
-import { LIMITS } from '../../protocol/types/index.js'
+import { type Contract, defineMethod } from '../../contracts/engine/contract.ts'
+import { object, Type } from '../../contracts/engine/type.ts'
+import { LIMITS } from '../../protocol/types/index.ts'
 
 /** A contract that does nothing, so that a benchmark measures only the ordering. Only benchmark networks load it. */
 export default {

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../base/errors.js'
-import { importModule } from '../../node/config/contract-modules.js'
-import type { MixedWorkload, NextQuery } from './load.js'
-import { type Call, type Senders, transactionOf } from './workloads.js'
+import { EtalonError } from '../../base/errors.ts'
+import { importModule } from '../../node/config/contract-modules.ts'
+import type { MixedWorkload, NextQuery } from './load.ts'
+import { type Call, type Senders, transactionOf } from './workloads.ts'
 
 type Query = Omit<NextQuery, 'home'>
 

@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, statfsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
-import { MIB } from '../../base/units.js'
-import type { NodeConfigFile } from '../../node/config/config.js'
-import { IS_LINUX } from '../../platform/system.js'
-import { type ProcessUsage, processUsage } from './process-usage.js'
+import { EtalonError } from '../../base/errors.ts'
+import { MIB } from '../../base/units.ts'
+import type { NodeConfigFile } from '../../node/config/config.ts'
+import { IS_LINUX } from '../../platform/system.ts'
+import { type ProcessUsage, processUsage } from './process-usage.ts'
 
 export const START_TIMEOUT_MS = 180_000
 const LAST_WORDS_BYTES = 1_000

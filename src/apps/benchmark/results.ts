@@ -1,10 +1,10 @@
-import type { Machine, Usage } from './agent.js'
-import { type Behaviour, type CONTROL, faultyOf } from './behaviours.js'
-import { type CostSample, costFall, isCold } from './cost.js'
-import type { FaultReport } from './fault-schedule.js'
-import { Latencies } from './latencies.js'
-import { INTERVAL_MS, type LoadResult } from './measurement.js'
-import type { Senders, WorkloadName } from './workloads.js'
+import type { Machine, Usage } from './agent.ts'
+import { type Behaviour, type CONTROL, faultyOf } from './behaviours.ts'
+import { type CostSample, costFall, isCold } from './cost.ts'
+import type { FaultReport } from './fault-schedule.ts'
+import { Latencies } from './latencies.ts'
+import { INTERVAL_MS, type LoadResult } from './measurement.ts'
+import type { Senders, WorkloadName } from './workloads.ts'
 
 /** The settings of one run. They are columns of results.csv, and docs/how-to/benchmark.md explains them. */
 export interface Settings {

@@ -1,12 +1,12 @@
-import type { Demand } from './agent.js'
-import { type CostSample, costFall, isCold } from './cost.js'
-import { Host, type Place, type SshOptions } from './host.js'
-import { USUAL_CLIENTS } from './load.js'
-import { measure } from './measure.js'
-import { startNetwork } from './network.js'
-import { correctCountOf, loadedAmong, type Observed, type Run, runOf, type Settings } from './results.js'
-import { correctOf, type Running, sampleCost, type Variation, wait } from './running.js'
-import { sitesAt } from './sites.js'
+import type { Demand } from './agent.ts'
+import { type CostSample, costFall, isCold } from './cost.ts'
+import { Host, type Place, type SshOptions } from './host.ts'
+import { USUAL_CLIENTS } from './load.ts'
+import { measure } from './measure.ts'
+import { startNetwork } from './network.ts'
+import { correctCountOf, loadedAmong, type Observed, type Run, runOf, type Settings } from './results.ts'
+import { correctOf, type Running, sampleCost, type Variation, wait } from './running.ts'
+import { sitesAt } from './sites.ts'
 
 /** Where the processes of a benchmark run. */
 export interface Placement extends SshOptions {

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { CostSample } from './cost.js'
-import type { Host } from './host.js'
-import type { Step } from './load.js'
-import { type Founding, type Network, type RunningReplica, unloadedOf } from './network.js'
-import { type Settings, sumOf } from './results.js'
+import type { CostSample } from './cost.ts'
+import type { Host } from './host.ts'
+import type { Step } from './load.ts'
+import { type Founding, type Network, type RunningReplica, unloadedOf } from './network.ts'
+import { type Settings, sumOf } from './results.ts'
 
 /** Options and hooks that let the benchmarks in a repository checkout customize a run and take extra measurements. */
 export interface Variation extends Founding {

@@ -1,8 +1,8 @@
-import { EtalonError } from '../../base/errors.js'
-import { RELEASE } from '../../base/release.js'
-import { DEFAULT_PARAMETERS } from '../../protocol/codec/genesis.js'
-import type { Machine } from './agent.js'
-import type { Host, Place } from './host.js'
+import { EtalonError } from '../../base/errors.ts'
+import { RELEASE } from '../../base/release.ts'
+import { DEFAULT_PARAMETERS } from '../../protocol/codec/genesis.ts'
+import type { Machine } from './agent.ts'
+import type { Host, Place } from './host.ts'
 
 /** An agent, and the address at which the other machines reach its machine. */
 export interface Site {

@@ -1,9 +1,9 @@
-import { median } from '../../base/median.js'
-import { CONTROL } from './behaviours.js'
-import { marksOf } from './marks.js'
-import { INTERVAL_MS } from './measurement.js'
-import type { Line, Plot } from './plot.js'
-import { type Figures, hasFaults, type Run, type Settings } from './results.js'
+import { median } from '../../base/median.ts'
+import { CONTROL } from './behaviours.ts'
+import { marksOf } from './marks.ts'
+import { INTERVAL_MS } from './measurement.ts'
+import type { Line, Plot } from './plot.ts'
+import { type Figures, hasFaults, type Run, type Settings } from './results.ts'
 
 /** The plots of a sweep. Each has a line for every combination of the settings that are not on its axes. */
 

@@ -1,7 +1,7 @@
-import { quorumOf } from '../../protocol/types/quorum.js'
-import type { ResultFolder } from './result-folder.js'
-import type { Run, Settings } from './results.js'
-import { type Placement, runOnce } from './run.js'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import type { ResultFolder } from './result-folder.ts'
+import type { Run, Settings } from './results.ts'
+import { type Placement, runOnce } from './run.ts'
 
 /** The values to try for each setting. A setting that is `undefined` is omitted from the runs. */
 export type Sweep = { readonly [Name in keyof Settings]: readonly Settings[Name][] | undefined }

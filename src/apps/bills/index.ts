@@ -1,12 +1,12 @@
 /** Verifies series of signed records and smart meter exports, judges bills by them, and words the verdicts. */
 
-export { type ChargeDetailVerdict, compareChargeDetails } from './reports/charge-details.js'
-export type { StatedTime } from './reports/charge-times.js'
-export { energyChart } from './reports/chart.js'
-export { findingText } from './reports/finding-text.js'
-export { LANGUAGES, type Language, LOCALES } from './reports/languages.js'
-export { seriesPage } from './reports/page.js'
-export { billOf, energiesIn, type RecordsBill, withoutMatch, withUnconfirmedKey } from './reports/records-bill.js'
+export { type ChargeDetailVerdict, compareChargeDetails } from './reports/charge-details.ts'
+export type { StatedTime } from './reports/charge-times.ts'
+export { energyChart } from './reports/chart.ts'
+export { findingText } from './reports/finding-text.ts'
+export { LANGUAGES, type Language, LOCALES } from './reports/languages.ts'
+export { seriesPage } from './reports/page.ts'
+export { billOf, energiesIn, type RecordsBill, withoutMatch, withUnconfirmedKey } from './reports/records-bill.ts'
 export {
   type BillReport,
   billRows,
@@ -16,11 +16,11 @@ export {
   registerText,
   seriesReport,
   sumReport,
-} from './reports/report.js'
-export { billText, rangeText } from './reports/sentence.js'
-export { ENGLISH, type LocalZone, ownZone, Wording } from './reports/wording.js'
-export { type BillVerdict, compareBill, parseBilled, total } from './series/bill.js'
-export { quantityOf } from './series/billed-register.js'
+} from './reports/report.ts'
+export { billText, rangeText } from './reports/sentence.ts'
+export { ENGLISH, type LocalZone, ownZone, Wording } from './reports/wording.ts'
+export { type BillVerdict, compareBill, parseBilled, total } from './series/bill.ts'
+export { quantityOf } from './series/billed-register.ts'
 export {
   archiveStateKey,
   chainTimeOf,
@@ -29,9 +29,9 @@ export {
   entryHash,
   hashBytes,
   nextLink,
-} from './series/chain.js'
-export { byCounter, isNextCharge } from './series/counters.js'
-export { chargeKey, type SeriesCharge } from './series/energy.js'
+} from './series/chain.ts'
+export { byCounter, isNextCharge } from './series/counters.ts'
+export { chargeKey, type SeriesCharge } from './series/energy.ts'
 export {
   bareRecordOf,
   parseSeries,
@@ -39,18 +39,18 @@ export {
   type SeriesClosing,
   type SeriesEntry,
   type SeriesFile,
-} from './series/file.js'
-export { isUndecided, makesIncomplete, type Period, type SeriesFinding } from './series/findings.js'
-export { fitsName, fitsOutlet, SESSION_APART_MS } from './series/line.js'
-export { cleanAmount, withPlaces } from './series/precision.js'
-export type { SignatureCheck } from './series/records.js'
-export { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX, tooLarge } from './series/size.js'
-export type { BillLine } from './series/sources.js'
-export { type SeriesSum, sumSeries } from './series/sum.js'
-export { isPlausible, statedTimeOf } from './series/uncertain-time.js'
-export { energyValuesOf, exactText } from './series/values.js'
-export { checkSession, readSeries, type SeriesOptions, type SeriesVerdict } from './series/verdict.js'
-export type { Proofs } from './smart-meter/attestation.js'
+} from './series/file.ts'
+export { isUndecided, makesIncomplete, type Period, type SeriesFinding } from './series/findings.ts'
+export { fitsName, fitsOutlet, SESSION_APART_MS } from './series/line.ts'
+export { cleanAmount, withPlaces } from './series/precision.ts'
+export type { SignatureCheck } from './series/records.ts'
+export { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX, tooLarge } from './series/size.ts'
+export type { BillLine } from './series/sources.ts'
+export { type SeriesSum, sumSeries } from './series/sum.ts'
+export { isPlausible, statedTimeOf } from './series/uncertain-time.ts'
+export { energyValuesOf, exactText } from './series/values.ts'
+export { checkSession, readSeries, type SeriesOptions, type SeriesVerdict } from './series/verdict.ts'
+export type { Proofs } from './smart-meter/attestation.ts'
 export {
   exportTooLarge,
   isSignedData,
@@ -59,8 +59,8 @@ export {
   profileText,
   ROOT_BYTES_MAX,
   SMART_METER_BYTES_MAX,
-} from './smart-meter/container.js'
-export { type Column, readProfiles } from './smart-meter/profile.js'
-export { isUnchecked, smartMeterReport } from './smart-meter/report.js'
-export { checkingWith, checkSeal, type SealChecker, type Sealed } from './smart-meter/seals.js'
-export { beginSmartMeter, type SmartMeterVerdict } from './smart-meter/verdict.js'
+} from './smart-meter/container.ts'
+export { type Column, readProfiles } from './smart-meter/profile.ts'
+export { isUnchecked, smartMeterReport } from './smart-meter/report.ts'
+export { checkingWith, checkSeal, type SealChecker, type Sealed } from './smart-meter/seals.ts'
+export { beginSmartMeter, type SmartMeterVerdict } from './smart-meter/verdict.ts'

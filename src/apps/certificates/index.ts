@@ -1,9 +1,9 @@
 /** Verifies digital calibration certificates, and keeps their registry. */
 
-export type { Certificate } from './dcc/certificate.js'
-export { readCertificateFile, reportSignature } from './dcc/file.js'
-export type { CertificateVerdict } from './dcc/interface.js'
-export { schemaProblem } from './dcc/schema.js'
-export { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './dcc/size.js'
-export { verifyCertificate } from './dcc/verdict.js'
-export { findRecord, fitting, flawOf, LISTS_FALL_SHORT } from './registry.js'
+export type { Certificate } from './dcc/certificate.ts'
+export { readCertificateFile, reportSignature } from './dcc/file.ts'
+export type { CertificateVerdict } from './dcc/interface.ts'
+export { schemaProblem } from './dcc/schema.ts'
+export { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './dcc/size.ts'
+export { verifyCertificate } from './dcc/verdict.ts'
+export { findRecord, fitting, flawOf, LISTS_FALL_SHORT } from './registry.ts'

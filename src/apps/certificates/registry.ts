@@ -1,8 +1,8 @@
-import type { CoreClient } from '../../client/index.js'
-import { DCC_ITEMS_MAX, type DccRecord, type DccStatus, dccStatus, logbookKeys } from '../../contracts/index.js'
-import type { Say } from '../common/progress.js'
-import type { SignatureReport } from '../common/x509/report.js'
-import type { Certificate } from './dcc/certificate.js'
+import type { CoreClient } from '../../client/index.ts'
+import { DCC_ITEMS_MAX, type DccRecord, type DccStatus, dccStatus, logbookKeys } from '../../contracts/index.ts'
+import type { Say } from '../common/progress.ts'
+import type { SignatureReport } from '../common/x509/report.ts'
+import type { Certificate } from './dcc/certificate.ts'
 
 /**
  * Maximum total length of the certificate items in one transaction, in characters of JSON. This leaves room for the

@@ -1,3 +1,3 @@
 /** What the dashboard uses of this application. Unlike `index.ts`, it loads no Node module. */
 
-export { type CodeFile, provenCode } from './proven-code.js'
+export { type CodeFile, provenCode } from './proven-code.ts'

@@ -1,13 +1,13 @@
 import { existsSync, statSync } from 'node:fs'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { type Declaration, isCodeFile, readCodeFile } from '../../contracts/code/code-file.js'
-import { hashText } from '../../contracts/engine/text.js'
-import { writePublicFile } from '../../node/files/new-file.js'
-import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import { checkLoads } from './build.js'
-import type { CodeFile } from './proven-code.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { type Declaration, isCodeFile, readCodeFile } from '../../contracts/code/code-file.ts'
+import { hashText } from '../../contracts/engine/text.ts'
+import { writePublicFile } from '../../node/files/new-file.ts'
+import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import { checkLoads } from './build.ts'
+import type { CodeFile } from './proven-code.ts'
 
 /**
  * Reads a built file, undoing what git or an editor may have changed: a byte order mark, line endings and trailing

@@ -3,8 +3,8 @@ import { createRequire, isBuiltin } from 'node:module'
 import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { Plugin, RolldownLog } from 'rolldown'
-import { encodingOf } from '../../base/file-text.js'
-import { portablePath } from '../../platform/files.js'
+import { encodingOf } from '../../base/file-text.ts'
+import { portablePath } from '../../platform/files.ts'
 
 /** Bundles modules into one script for the sandbox. The script is the same in any folder and on any machine. */
 

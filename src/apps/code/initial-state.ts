@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { GOVERNANCE } from '../../contracts/governance/records.js'
-import { assertInitialState, runsGenesis } from '../../contracts/initial-state-check.js'
-import { SandboxFailed } from '../../contracts/sandbox/faults.js'
-import { TestNetwork } from '../../contracts/test-network.js'
-import type { CodeFile } from './proven-code.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { GOVERNANCE } from '../../contracts/governance/records.ts'
+import { assertInitialState, runsGenesis } from '../../contracts/initial-state-check.ts'
+import { SandboxFailed } from '../../contracts/sandbox/faults.ts'
+import { TestNetwork } from '../../contracts/test-network.ts'
+import type { CodeFile } from './proven-code.ts'
 
 /** Test-runs a contract's `genesis` function before the replicas run it. */
 

@@ -1,10 +1,10 @@
-import { nobleSuite } from '../../base/crypto/noble.js'
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { type Declaration, readCodeFile } from '../../contracts/code/code-file.js'
-import { type CodeRecord, codeFiles, codeParts } from '../../contracts/code/store.js'
-import { hashText } from '../../contracts/engine/text.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { nobleSuite } from '../../base/crypto/noble.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { type Declaration, readCodeFile } from '../../contracts/code/code-file.ts'
+import { type CodeRecord, codeFiles, codeParts } from '../../contracts/code/store.ts'
+import { hashText } from '../../contracts/engine/text.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 /** Reads code from the state with proofs. The dashboard uses this module too. */
 

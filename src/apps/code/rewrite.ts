@@ -1,6 +1,6 @@
 import type { ESTree } from 'rolldown/utils'
-import { assert } from '../../base/assert.js'
-import { NotBundled } from './bundle.js'
+import { assert } from '../../base/assert.ts'
+import { NotBundled } from './bundle.ts'
 
 /** Rewrites the parts of a bundled script that would behave differently in the sandbox. Line numbers are preserved. */
 

@@ -1,13 +1,13 @@
-import { EtalonError } from '../../base/errors.js'
-import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
-import { runAlgorithm } from '../../contracts/debug/run-algorithm.js'
-import type { Json } from '../../contracts/engine/contract.js'
-import { parseObject } from '../../contracts/measuring/v1-1/run.js'
-import { SandboxFault } from '../../contracts/sandbox/faults.js'
-import { type TestCaller, TestNetwork, type TestReceipt } from '../../contracts/test-network.js'
-import { DEVELOPMENT_ORGANIZATIONS } from '../../metrology/rules/development-organizations.js'
-import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import type { CodeFile } from './proven-code.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.ts'
+import { runAlgorithm } from '../../contracts/debug/run-algorithm.ts'
+import type { Json } from '../../contracts/engine/contract.ts'
+import { parseObject } from '../../contracts/measuring/v1-1/run.ts'
+import { SandboxFault } from '../../contracts/sandbox/faults.ts'
+import { type TestCaller, TestNetwork, type TestReceipt } from '../../contracts/test-network.ts'
+import { DEVELOPMENT_ORGANIZATIONS } from '../../metrology/rules/development-organizations.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import type { CodeFile } from './proven-code.ts'
 
 /** Runs a code file offline, as a replica would. */
 

@@ -1,7 +1,7 @@
-import { fromUtf8, toHex } from '../../base/bytes.js'
-import { type SoleSigners, soleSigners } from '../../protocol/chain/index.js'
-import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
-import type { Genesis, ViewLink } from '../../protocol/types/index.js'
+import { fromUtf8, toHex } from '../../base/bytes.ts'
+import { type SoleSigners, soleSigners } from '../../protocol/chain/index.ts'
+import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.ts'
+import type { Genesis, ViewLink } from '../../protocol/types/index.ts'
 
 /** A machine-readable summary of a proven receipt. Field names are stable. */
 export interface ReceiptSummary extends SoleSigners {

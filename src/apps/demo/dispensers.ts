@@ -1,6 +1,6 @@
-import { registerId } from '../../metrology/rules/pki/register.js'
-import type { Scene } from './stage.js'
-import { DEMO_REGION, PUMPS, SHORT_PUMP } from './survey.js'
+import { registerId } from '../../metrology/rules/pki/register.ts'
+import type { Scene } from './stage.ts'
+import { DEMO_REGION, PUMPS, SHORT_PUMP } from './survey.ts'
 
 const DAY_MS = 86_400_000
 const AUTHORITY = 'nmi'

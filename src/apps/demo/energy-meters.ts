@@ -1,8 +1,8 @@
-import { timedRecordStatement } from '../../metrology/rules/pki/statements.js'
-import { anchoredRecords } from '../records/index.js'
-import { approveType, enrollMeter } from './enrollment.js'
-import { type Meter, signText } from './meter.js'
-import type { Stage } from './stage.js'
+import { timedRecordStatement } from '../../metrology/rules/pki/statements.ts'
+import { anchoredRecords } from '../records/index.ts'
+import { approveType, enrollMeter } from './enrollment.ts'
+import { type Meter, signText } from './meter.ts'
+import type { Stage } from './stage.ts'
 
 /** A simulated energy meter. */
 export interface EnergyMeter extends Meter {

@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey } from 'node:crypto'
-import type { MethodArgs } from '../../client/index.js'
-import { type Meter, makeMeter, newKey, proposal } from './meter.js'
-import type { Stage } from './stage.js'
+import type { MethodArgs } from '../../client/index.ts'
+import { type Meter, makeMeter, newKey, proposal } from './meter.ts'
+import type { Stage } from './stage.ts'
 
 /** How the demo's instruments enter legal service: type approval, registration, endorsement and verification. */
 

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
-import { toHex } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import type { Random } from '../../base/random.js'
-import type { MemberKey } from '../../client/index.js'
-import { createSigner } from '../../node/keys/signer.js'
-import { commitArguments, commitReading, revealArguments } from '../fuel/index.js'
-import type { Scene, Stage } from './stage.js'
+import { toHex } from '../../base/bytes.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import type { Random } from '../../base/random.ts'
+import type { MemberKey } from '../../client/index.ts'
+import { createSigner } from '../../node/keys/signer.ts'
+import { commitArguments, commitReading, revealArguments } from '../fuel/index.ts'
+import type { Scene, Stage } from './stage.ts'
 
 /** The stations of the analysed region, and those of a second region where an inspection found under-delivery. */
 const STATIONS = ['airport', 'bridge', 'harbour', 'market']

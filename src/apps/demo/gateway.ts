@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { destination, pino } from 'pino'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { DAY_MS } from '../../base/units.js'
-import { CoreClient } from '../../client/index.js'
-import type { LocalCluster } from '../../node/cluster/local-cluster.js'
-import { claimPorts } from '../../node/cluster/local-ports.js'
-import { type Gateway, startGateway } from '../gateway/index.js'
-import { HOUSEHOLD_OPERATOR as organization } from './households.js'
-import { adminIdentity } from './world.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { DAY_MS } from '../../base/units.ts'
+import { CoreClient } from '../../client/index.ts'
+import type { LocalCluster } from '../../node/cluster/local-cluster.ts'
+import { claimPorts } from '../../node/cluster/local-ports.ts'
+import { type Gateway, startGateway } from '../gateway/index.ts'
+import { HOUSEHOLD_OPERATOR as organization } from './households.ts'
+import { adminIdentity } from './world.ts'
 
 /**
  * The demo gateway's port. It differs from the default port of `etalon gateway`, which stays free for the user's own

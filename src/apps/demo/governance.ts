@@ -1,5 +1,5 @@
-import type { MethodArgs } from '../../client/index.js'
-import type { Scene, Stage } from './stage.js'
+import type { MethodArgs } from '../../client/index.ts'
+import type { Scene, Stage } from './stage.ts'
 
 const WEEK_MS = 7 * 24 * 3_600_000
 /** Shortest time between two analyses of a fuel region, so that the demo shows a verdict within a minute. */

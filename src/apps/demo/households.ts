@@ -1,13 +1,13 @@
 import { createPrivateKey, sign } from 'node:crypto'
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { DAY_MS } from '../../base/units.js'
-import { dial } from '../../client/transport/dial.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import { approveType, enroll } from './enrollment.js'
-import { type Meter, makeMeter, newKey, proposal } from './meter.js'
-import { energyReading, ocmfRecord } from './ocmf.js'
-import type { Stage } from './stage.js'
+import { EtalonError } from '../../base/errors.ts'
+import { DAY_MS } from '../../base/units.ts'
+import { dial } from '../../client/transport/dial.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import { approveType, enroll } from './enrollment.ts'
+import { type Meter, makeMeter, newKey, proposal } from './meter.ts'
+import { energyReading, ocmfRecord } from './ocmf.ts'
+import type { Stage } from './stage.ts'
 
 /** Households whose meters send a reading every 15 minutes to a gateway. The manufacturer operates them. */
 

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { replaceFile } from '../../platform/replace-file.js'
+import { replaceFile } from '../../platform/replace-file.ts'
 
 /** Records the demo's finished steps and their results in a file, so that a later run can resume the same demo. */
 export class Journal {

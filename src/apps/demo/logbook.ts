@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import type { MethodArgs } from '../../client/index.js'
-import type { Scene } from './stage.js'
+import type { MethodArgs } from '../../client/index.ts'
+import type { Scene } from './stage.ts'
 
 type Entry = MethodArgs<'logbook', 'record'>
 

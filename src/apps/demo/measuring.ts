@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Scene, Stage } from './stage.js'
+import type { Scene, Stage } from './stage.ts'
 
 const LIMITS = {
   brake: {

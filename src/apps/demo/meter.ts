@@ -1,5 +1,5 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
-import { possessionStatement } from '../../metrology/rules/pki/statements.js'
+import { possessionStatement } from '../../metrology/rules/pki/statements.ts'
 
 /** A meter with its own key. */
 export interface Meter {

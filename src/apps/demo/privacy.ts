@@ -1,10 +1,10 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { makePaillierSecret } from '../../base/crypto/native-paillier.js'
-import { contributionStatement } from '../../metrology/rules/privacy/statements.js'
-import { encryptReading, openProduct, paillierPublicPart } from '../privacy/index.js'
-import { approveType, enrollMeter } from './enrollment.js'
-import { type Meter, signText } from './meter.js'
-import type { Scene, Stage } from './stage.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { makePaillierSecret } from '../../base/crypto/native-paillier.ts'
+import { contributionStatement } from '../../metrology/rules/privacy/statements.ts'
+import { encryptReading, openProduct, paillierPublicPart } from '../privacy/index.ts'
+import { approveType, enrollMeter } from './enrollment.ts'
+import { type Meter, signText } from './meter.ts'
+import type { Scene, Stage } from './stage.ts'
 
 const HOUSES = 6
 /** Smallest cohort that the default settings permit. */

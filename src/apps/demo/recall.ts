@@ -1,5 +1,5 @@
-import { approveType, enrollMeter } from './enrollment.js'
-import type { Scene } from './stage.js'
+import { approveType, enrollMeter } from './enrollment.ts'
+import type { Scene } from './stage.ts'
 
 const APPROVAL = 'DE-26-MI004-0017'
 

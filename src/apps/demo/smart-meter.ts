@@ -1,11 +1,11 @@
 import { createPrivateKey, generateKeyPairSync, sign } from 'node:crypto'
 import { join } from 'node:path'
-import { DAY_MS } from '../../base/units.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import { instrumentStateKey } from '../records/index.js'
-import { approveType, enroll } from './enrollment.js'
-import { type Meter, makeMeter } from './meter.js'
-import type { Stage } from './stage.js'
+import { DAY_MS } from '../../base/units.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import { instrumentStateKey } from '../records/index.ts'
+import { approveType, enroll } from './enrollment.ts'
+import { type Meter, makeMeter } from './meter.ts'
+import type { Stage } from './stage.ts'
 
 /**
  * Name of the demo file with one day of readings, as a household would download it from its German smart meter gateway.

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.js'
-import type { CoreClient, MethodArgs, MethodResult } from '../../client/index.js'
+import type { Random } from '../../base/random.ts'
+import type { CoreClient, MethodArgs, MethodResult } from '../../client/index.ts'
 
 /**
  * Submits a call for an organization and returns its result.

@@ -1,12 +1,12 @@
 import { createPrivateKey, sign } from 'node:crypto'
 import { join } from 'node:path'
-import { DAY_MS, HOUR_MS } from '../../base/units.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import { approveType, enroll } from './enrollment.js'
-import { callDemoGateway } from './households.js'
-import { makeMeter, newKey, proposal } from './meter.js'
-import { ocmfRecord, ocmfTime } from './ocmf.js'
-import type { Stage } from './stage.js'
+import { DAY_MS, HOUR_MS } from '../../base/units.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import { approveType, enroll } from './enrollment.ts'
+import { callDemoGateway } from './households.ts'
+import { makeMeter, newKey, proposal } from './meter.ts'
+import { ocmfRecord, ocmfTime } from './ocmf.ts'
+import type { Stage } from './stage.ts'
 
 /** A charging station that signs each session as a single OCMF record, as many stations in Germany do. */
 

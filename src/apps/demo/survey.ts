@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Random } from '../../base/random.js'
-import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
+import { Random } from '../../base/random.ts'
+import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.ts'
 import {
   defaultPathOf,
   type InventedFleet,
@@ -17,8 +17,8 @@ import {
   statementLines,
   submitReport,
   writeDriver,
-} from '../fuel/index.js'
-import type { Scene } from './stage.js'
+} from '../fuel/index.ts'
+import type { Scene } from './stage.ts'
 
 export const DEMO_REGION = 'exampleton'
 /** File names. The register is in the network's folder, and each statement in its organization's folder. */

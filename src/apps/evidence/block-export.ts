@@ -1,18 +1,18 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { parseExactJson } from '../../base/exact-json.js'
-import { newerFormat, refuseNewer } from '../../base/file-formats.js'
-import { PROOF_JSON } from '../../base/file-json.js'
-import { withoutMark } from '../../base/file-text.js'
-import { jsonExcess } from '../../base/json-limits.js'
-import type { LightClient } from '../../client/index.js'
-import { blockProblem } from '../../client/reads/block-document.js'
-import { isFormat2 } from '../../protocol/codec/format-2.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
-import { readViewLinks } from '../../protocol/codec/view-links.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { ArchiveCheck, StateLine, UnprovenLine } from '../common/ledger-format-2/archive.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { parseExactJson } from '../../base/exact-json.ts'
+import { newerFormat, refuseNewer } from '../../base/file-formats.ts'
+import { PROOF_JSON } from '../../base/file-json.ts'
+import { withoutMark } from '../../base/file-text.ts'
+import { jsonExcess } from '../../base/json-limits.ts'
+import type { LightClient } from '../../client/index.ts'
+import { blockProblem } from '../../client/reads/block-document.ts'
+import { isFormat2 } from '../../protocol/codec/format-2.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import type { ViewLinkDocument } from '../../protocol/codec/view-links.ts'
+import { readViewLinks } from '../../protocol/codec/view-links.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { ArchiveCheck, StateLine, UnprovenLine } from '../common/ledger-format-2/archive.ts'
 
 /** Verifies the JSON lines of `etalon export`. */
 
@@ -79,7 +79,7 @@ export async function verifyExport(
       throw tooLarge(name, `more than ${SHORT_LINES_MAX} short or empty lines`)
   }
   const archive = isFormat2(light.genesis)
-    ? new (await import('../common/ledger-format-2/archive.js')).ArchiveCheck(light)
+    ? new (await import('../common/ledger-format-2/archive.ts')).ArchiveCheck(light)
     : undefined
   let range: { readonly from: Height; readonly to: Height } | undefined
   let transactions = 0

@@ -1,8 +1,8 @@
-import { fromHex } from '../../base/bytes.js'
-import { looseSignature, signatureFromDer } from '../../base/crypto/ecdsa.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { verifyRsa } from '../../base/crypto/rsa.js'
-import type { PublicKey } from '../../metrology/formats/frozen/public-key.js'
+import { fromHex } from '../../base/bytes.ts'
+import { looseSignature, signatureFromDer } from '../../base/crypto/ecdsa.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { verifyRsa } from '../../base/crypto/rsa.ts'
+import type { PublicKey } from '../../metrology/formats/frozen/public-key.ts'
 
 export const HASHES = ['sha256', 'sha384', 'sha512'] as const
 type Hash = (typeof HASHES)[number]

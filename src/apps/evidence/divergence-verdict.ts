@@ -1,4 +1,4 @@
-import type { Digest, Height, ReplicaId } from '../../protocol/types/index.js'
+import type { Digest, Height, ReplicaId } from '../../protocol/types/index.ts'
 
 /** The verdict on an observer's evidence. It relies only on signatures and on the verifier's own re-execution. */
 export interface DivergenceVerdict {

@@ -1,21 +1,21 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { defined } from '../../base/defined.js'
-import { EtalonError } from '../../base/errors.js'
-import { fileText, withoutMark } from '../../base/file-text.js'
-import { LightClient } from '../../client/index.js'
-import { parseKeyText } from '../../metrology/formats/containers/key-text.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import { beginSmartMeter, isSmartMeterExport, profileText, readProfiles } from '../bills/index.js'
-import { WRAPPER_BYTES_MAX } from '../common/unwrap/part.js'
-import { unwrap, type Wrapper } from '../common/unwrap/unwrap.js'
-import type { NamedBytes, TrustStore } from '../common/x509/trust.js'
-import { GivenKeys, type KeySource, parseKeyList } from '../records/index.js'
-import { type Age, badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
-import { type EvidenceKind, evidenceBytesMax, KINDS, kindOf } from './kind.js'
-import { checkOptions } from './options.js'
-import { verifyProven } from './proven.js'
-import { verifyRecords } from './record-file.js'
-import { RecordingClient } from './recording-client.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { defined } from '../../base/defined.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { fileText, withoutMark } from '../../base/file-text.ts'
+import { LightClient } from '../../client/index.ts'
+import { parseKeyText } from '../../metrology/formats/containers/key-text.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import { beginSmartMeter, isSmartMeterExport, profileText, readProfiles } from '../bills/index.ts'
+import { WRAPPER_BYTES_MAX } from '../common/unwrap/part.ts'
+import { unwrap, type Wrapper } from '../common/unwrap/unwrap.ts'
+import type { NamedBytes, TrustStore } from '../common/x509/trust.ts'
+import { GivenKeys, type KeySource, parseKeyList } from '../records/index.ts'
+import { type Age, badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.ts'
+import { type EvidenceKind, evidenceBytesMax, KINDS, kindOf } from './kind.ts'
+import { checkOptions } from './options.ts'
+import { verifyProven } from './proven.ts'
+import { verifyRecords } from './record-file.ts'
+import { RecordingClient } from './recording-client.ts'
 
 /**
  * Detects the type of an evidence file and verifies it offline. Rely on the file only if `valid` is true. Throws if the
@@ -70,7 +70,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKeys(options), options) }
   if (kind === 'certificate') {
     // Loaded on demand, because the XML and ASN.1 parsers are large and only certificates and time stamps need them.
-    const { verifyCertificate } = await import('../certificates/index.js')
+    const { verifyCertificate } = await import('../certificates/index.ts')
     return { kind, ...verifyCertificate(bytes, await trustOf('trust', options), trustFileKey) }
   }
   const { genesis, proof, timestamps, distrustAfterMs } = options
@@ -92,7 +92,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     throw badOption('the distrustAfterMs option is not a time in milliseconds')
   const light = new RecordingClient(genesis, nativeSuite)
   const verdict = await verifyProven(light, kind, fileText(bytes), options)
-  const { judgeAge } = await import('../timestamp/index.js')
+  const { judgeAge } = await import('../timestamp/index.ts')
   const trust = await trustOf('tsaTrust', options)
   const files = timestamps ?? {}
   const age = judgeAge({ genesis, headers: light.headers, files, trust, trustFileKey, distrustAfterMs })
@@ -103,7 +103,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
 }
 
 const trustOf = async (name: 'trust' | 'tsaTrust', options: EvidenceOptions): Promise<TrustStore | undefined> =>
-  (await import('../common/x509/trust.js')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
+  (await import('../common/x509/trust.ts')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
 
 function givenKeys({ publicKey, curve }: EvidenceOptions): GivenKeys | undefined {
   if (publicKey === undefined) return undefined

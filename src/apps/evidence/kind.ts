@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import { newerFormat, refuseNewer } from '../../base/file-formats.js'
-import { FILE_JSON, PROOF_JSON, refuseCostly } from '../../base/file-json.js'
-import { fileText, textLines } from '../../base/file-text.js'
-import { type JsonLimits, jsonExcess } from '../../base/json-limits.js'
-import { withoutList } from '../../base/json-parts.js'
-import { isSignedData, isSmartMeterExport, isTrudiExport, SMART_METER_BYTES_MAX } from '../bills/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { newerFormat, refuseNewer } from '../../base/file-formats.ts'
+import { FILE_JSON, PROOF_JSON, refuseCostly } from '../../base/file-json.ts'
+import { fileText, textLines } from '../../base/file-text.ts'
+import { type JsonLimits, jsonExcess } from '../../base/json-limits.ts'
+import { withoutList } from '../../base/json-parts.ts'
+import { isSignedData, isSmartMeterExport, isTrudiExport, SMART_METER_BYTES_MAX } from '../bills/index.ts'
 
 /** Detects a file's kind from its content, ignoring its name. Nothing is verified here. */
 
@@ -133,7 +133,7 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
   if (own !== undefined && own === document?.format) throw unknownKind(name, `it has the format ${own}`)
   if (text.trim() === '') throw unknownKind(name, 'it is empty')
   // Loaded on demand, because only these files need the parsers for all record formats.
-  const { recordsProblem } = await import('./record-file.js')
+  const { recordsProblem } = await import('./record-file.ts')
   const problem = recordsProblem(bytes, name)
   if (problem === undefined) return 'records'
   throw unknownKind(name, problem)

@@ -1,9 +1,9 @@
-import { toHex } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { EtalonError } from '../../base/errors.js'
-import { DeploymentHistory } from '../../contracts/governance/deployment-history.js'
-import { type ContractsInForce, type Runtime, StateUnreadable } from '../../contracts/index.js'
+import { toHex } from '../../base/bytes.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { DeploymentHistory } from '../../contracts/governance/deployment-history.ts'
+import { type ContractsInForce, type Runtime, StateUnreadable } from '../../contracts/index.ts'
 import {
   batchStatement,
   clientSignature,
@@ -19,11 +19,11 @@ import {
   selectTransactions,
   takeInOrder,
   transactionTree,
-} from '../../protocol/chain/index.js'
-import { decodeReceipt } from '../../protocol/codec/block.js'
-import { networkIdOf } from '../../protocol/codec/genesis.js'
-import type { CarriedBatch } from '../../protocol/codec/transaction.js'
-import type { StateReader } from '../../protocol/ports.js'
+} from '../../protocol/chain/index.ts'
+import { decodeReceipt } from '../../protocol/codec/block.ts'
+import { networkIdOf } from '../../protocol/codec/genesis.ts'
+import type { CarriedBatch } from '../../protocol/codec/transaction.ts'
+import type { StateReader } from '../../protocol/ports.ts'
 import type {
   BlockHeader,
   BlockRecord,
@@ -38,9 +38,9 @@ import type {
   Transaction,
   ViewId,
   ViewLink,
-} from '../../protocol/types/index.js'
-import { type FirstStage, ViewSchedule } from '../../replica/index.js'
-import { Replay, type SelectedBlock } from './replay.js'
+} from '../../protocol/types/index.ts'
+import { type FirstStage, ViewSchedule } from '../../replica/index.ts'
+import { Replay, type SelectedBlock } from './replay.ts'
 
 const { sha256 } = nativeSuite
 

@@ -1,7 +1,7 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import type { LightClient } from '../../client/index.js'
-import { type LogExport, readLogExport } from '../logbook/index.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { LightClient } from '../../client/index.ts'
+import { type LogExport, readLogExport } from '../logbook/index.ts'
 
 /** Verifies that an export of the logbook is authentic and complete. @throws EtalonError `log/not-proven` */
 export function verifyLogExport(light: LightClient, text: string): LogExport {

@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import { badOption } from './interface.js'
+import { EtalonError } from '../../base/errors.ts'
+import { badOption } from './interface.ts'
 
 const remedy = 'Add that option, or omit this one.'
 

@@ -1,18 +1,18 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { defined } from '../../base/defined.js'
-import { usage } from '../../base/errors.js'
-import { fileText, textLines } from '../../base/file-text.js'
-import type { LightClient } from '../../client/index.js'
-import type { Digest, Genesis, Height } from '../../protocol/types/index.js'
-import { readSeries } from '../bills/index.js'
-import { fuelEvidenceOf } from '../fuel/index.js'
-import { outcomeOf, readBatchRecord, readDatedState, readFleetRecord } from '../records/index.js'
-import { verifyExport } from './block-export.js'
-import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
-import type { EvidenceKind } from './kind.js'
-import { verifyLogExport } from './log-export.js'
-import { verifyReceipt } from './receipt.js'
-import { RecordingClient } from './recording-client.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { defined } from '../../base/defined.ts'
+import { usage } from '../../base/errors.ts'
+import { fileText, textLines } from '../../base/file-text.ts'
+import type { LightClient } from '../../client/index.ts'
+import type { Digest, Genesis, Height } from '../../protocol/types/index.ts'
+import { readSeries } from '../bills/index.ts'
+import { fuelEvidenceOf } from '../fuel/index.ts'
+import { outcomeOf, readBatchRecord, readDatedState, readFleetRecord } from '../records/index.ts'
+import { verifyExport } from './block-export.ts'
+import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.ts'
+import type { EvidenceKind } from './kind.ts'
+import { verifyLogExport } from './log-export.ts'
+import { verifyReceipt } from './receipt.ts'
+import { RecordingClient } from './recording-client.ts'
 
 /**
  * Verifies a file, and returns the headers on which its verdict rests.
@@ -75,7 +75,7 @@ export async function verifyProven(
       return { kind, valid: true, ...verifyLogExport(light, text) }
     case 'divergence':
       // Loaded on demand, because only this kind of file needs the contracts, which are large.
-      return { kind, ...(await (await import('./divergence.js')).verifyDivergence(light.genesis, text)) }
+      return { kind, ...(await (await import('./divergence.ts')).verifyDivergence(light.genesis, text)) }
     case 'block-export':
       return { kind, ...(await verifyExport(light, () => textLines(text), 'the file')) }
   }

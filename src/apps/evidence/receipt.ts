@@ -1,13 +1,13 @@
-import { toHex } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { PROOF_JSON, refuseCostly } from '../../base/file-json.js'
-import type { LightClient, ProvenState } from '../../client/index.js'
-import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
-import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
-import type { Height } from '../../protocol/types/index.js'
-import { type ReceiptSummary, summarize } from '../common/receipt-summary.js'
-import { judgeResult } from '../measuring/index.js'
+import { toHex } from '../../base/bytes.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { PROOF_JSON, refuseCostly } from '../../base/file-json.ts'
+import type { LightClient, ProvenState } from '../../client/index.ts'
+import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.ts'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { type ReceiptSummary, summarize } from '../common/receipt-summary.ts'
+import { judgeResult } from '../measuring/index.ts'
 import {
   type ApprovalNotice,
   approvalNotice,
@@ -16,7 +16,7 @@ import {
   judgeReceipt,
   readDatedState,
   resultSigner,
-} from '../records/index.js'
+} from '../records/index.ts'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {

@@ -1,10 +1,10 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import type { ChargeDetail } from '../../metrology/formats/containers/charge-detail.js'
-import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
-import { recordFileText } from '../../metrology/formats/containers/file-text.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import type { BillLine } from '../bills/index.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { ChargeDetail } from '../../metrology/formats/containers/charge-detail.ts'
+import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.ts'
+import { recordFileText } from '../../metrology/formats/containers/file-text.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import type { BillLine } from '../bills/index.ts'
 import {
   billOf,
   type ChargeDetailVerdict,
@@ -14,11 +14,11 @@ import {
   parseBilled,
   type RecordsBill,
   withUnconfirmedKey,
-} from '../bills/index.js'
-import type { Undecided } from '../common/undecided.js'
-import type { GivenKeys } from '../records/index.js'
-import { checkAll, fileKeysOf, formatOf, type OfflineVerdict } from '../records/index.js'
-import { validityOf, withQuality } from './records.js'
+} from '../bills/index.ts'
+import type { Undecided } from '../common/undecided.ts'
+import type { GivenKeys } from '../records/index.ts'
+import { checkAll, fileKeysOf, formatOf, type OfflineVerdict } from '../records/index.ts'
+import { validityOf, withQuality } from './records.ts'
 
 /** The verdict on a file that holds one signed record or a container of records. */
 export interface RecordsVerdict {

@@ -1,5 +1,5 @@
-import { LightClient } from '../../client/light-client.js'
-import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
+import { LightClient } from '../../client/light-client.ts'
+import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.ts'
 
 /**
  * A light client that records the headers it accepts. Every proof that a block is final goes through `headerProblem`,

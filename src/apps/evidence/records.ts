@@ -1,8 +1,8 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { changesInSignedOrder, firmwareText } from '../../metrology/formats/firmware.js'
-import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
-import { type Undecided, unconfirmedKeys } from '../common/undecided.js'
-import type { GivenKeys } from '../records/index.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { changesInSignedOrder, firmwareText } from '../../metrology/formats/firmware.ts'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
+import { type Undecided, unconfirmedKeys } from '../common/undecided.ts'
+import type { GivenKeys } from '../records/index.ts'
 import {
   type Checked,
   check,
@@ -11,7 +11,7 @@ import {
   isContainer,
   type OfflineVerdict,
   qualitiesOf,
-} from '../records/index.js'
+} from '../records/index.ts'
 
 /** The verdicts on signed records, with the findings on their quality. */
 

@@ -1,9 +1,9 @@
-import { equalBytes, fromUtf8 } from '../../base/bytes.js'
-import type { Execution, Runtime } from '../../contracts/index.js'
-import { encodeReceipt } from '../../protocol/codec/block.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { BlockHeader, Receipt, Transaction } from '../../protocol/types/index.js'
-import { type FirstStage, recoveryChanges, type ViewInForce } from '../../replica/index.js'
+import { equalBytes, fromUtf8 } from '../../base/bytes.ts'
+import type { Execution, Runtime } from '../../contracts/index.ts'
+import { encodeReceipt } from '../../protocol/codec/block.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
+import type { BlockHeader, Receipt, Transaction } from '../../protocol/types/index.ts'
+import { type FirstStage, recoveryChanges, type ViewInForce } from '../../replica/index.ts'
 
 /** A block with the transactions that were selected for execution from its body. */
 export interface SelectedBlock {

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import type { Address } from '../gateway/index.js'
-import { openStore, readingsOfBatches } from '../gateway/index.js'
-import { checkCopy, copyArchive } from '../operations/index.js'
-import { cannotContinue, readManifest } from './tables/manifest.js'
-import { parquetFile } from './tables/parquet.js'
-import { type Row, rowsOfEvent } from './tables/rows.js'
-import { TABLES } from './tables/schema.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Address } from '../gateway/index.ts'
+import { openStore, readingsOfBatches } from '../gateway/index.ts'
+import { checkCopy, copyArchive } from '../operations/index.ts'
+import { cannotContinue, readManifest } from './tables/manifest.ts'
+import { parquetFile } from './tables/parquet.ts'
+import { type Row, rowsOfEvent } from './tables/rows.ts'
+import { TABLES } from './tables/schema.ts'
 
 const FILE_ROWS = 100_000
 

@@ -1,19 +1,19 @@
-import { toHex } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { LightClient } from '../../client/index.js'
-import { blockProblem } from '../../client/reads/block-document.js'
-import { corrupt } from '../../ledger/corrupt.js'
-import { openLedgerCopy } from '../../ledger/index.js'
-import { reading } from '../../ledger/level/storage.js'
-import { isFormat2 } from '../../protocol/codec/format-2.js'
-import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { viewLinkDocument } from '../../protocol/codec/view-links.js'
-import type { Ledger } from '../../protocol/ports.js'
-import { loadFinalBlock, ViewSchedule, viewLinks } from '../../replica/index.js'
-import type { Say } from '../common/progress.js'
-import type { DataFolder } from '../operations/index.js'
-import { lostBlocks, readWitness } from '../operations/index.js'
-import type { BlockSource } from './file.js'
+import { toHex } from '../../base/bytes.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { LightClient } from '../../client/index.ts'
+import { blockProblem } from '../../client/reads/block-document.ts'
+import { corrupt } from '../../ledger/corrupt.ts'
+import { openLedgerCopy } from '../../ledger/index.ts'
+import { reading } from '../../ledger/level/storage.ts'
+import { isFormat2 } from '../../protocol/codec/format-2.ts'
+import { provenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import { viewLinkDocument } from '../../protocol/codec/view-links.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import { loadFinalBlock, ViewSchedule, viewLinks } from '../../replica/index.ts'
+import type { Say } from '../common/progress.ts'
+import type { DataFolder } from '../operations/index.ts'
+import { lostBlocks, readWitness } from '../operations/index.ts'
+import type { BlockSource } from './file.ts'
 
 const { sha256 } = nativeSuite
 
@@ -30,7 +30,7 @@ export async function withStoredBlocks<T>(
 ): Promise<T> {
   const { data, ledger: path, genesis } = folder
   if (isFormat2(genesis))
-    return await (await import('../common/ledger-format-2/index.js')).withArchive(path, genesis, task)
+    return await (await import('../common/ledger-format-2/index.ts')).withArchive(path, genesis, task)
   const light = new LightClient(genesis, nativeSuite)
   const witness = await readWitness(data, genesis.parameters.window)
   const ledger = await openLedgerCopy({ path, networkId: toHex(light.networkId), suite: nativeSuite }, hasEnd)

@@ -1,11 +1,11 @@
-import { EtalonError, usage } from '../../base/errors.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { Say } from '../common/progress.js'
-import type { BlockRange } from '../operations/index.js'
-import type { BlockSource } from './file.js'
-import { TableFolder } from './tables/folder.js'
-import type { FileFormat, Manifest } from './tables/manifest.js'
+import { EtalonError, usage } from '../../base/errors.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Say } from '../common/progress.ts'
+import type { BlockRange } from '../operations/index.ts'
+import type { BlockSource } from './file.ts'
+import { TableFolder } from './tables/folder.ts'
+import type { FileFormat, Manifest } from './tables/manifest.ts'
 
 interface TablesRequest extends BlockRange {
   readonly out: string

@@ -1,6 +1,6 @@
 /** What the dashboard uses of this application. Unlike `index.ts`, it loads no Node module. */
 
-export { type FuelEvidence, fuelEvidenceOf, type StationWithResults } from './reports/evidence.js'
+export { type FuelEvidence, fuelEvidenceOf, type StationWithResults } from './reports/evidence.ts'
 export {
   asOf,
   deviationOf,
@@ -16,5 +16,5 @@ export {
   roundedOdds,
   statusOf,
   worseLately,
-} from './reports/figures.js'
-export { type PumpInstrument, pumpInstruments } from './reports/pump-instruments.js'
+} from './reports/figures.ts'
+export { type PumpInstrument, pumpInstruments } from './reports/pump-instruments.ts'

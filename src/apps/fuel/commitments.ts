@@ -1,14 +1,14 @@
-import { toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { median } from '../../base/median.js'
-import type { ClientSigner } from '../../client/keys.js'
-import { signWith } from '../../client/sign-with.js'
+import { toHex, utf8 } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { median } from '../../base/median.ts'
+import type { ClientSigner } from '../../client/keys.ts'
+import { signWith } from '../../client/sign-with.ts'
 import {
   commitStatement,
   declarationStatement,
   type FuelReading,
   readingStatement,
-} from '../../metrology/rules/fuel/statements.js'
+} from '../../metrology/rules/fuel/statements.ts'
 
 export { declarationStatement, type FuelReading }
 

@@ -1,7 +1,7 @@
 /** Fuel dispenser surveillance: reads statements and tank logs, runs surveys, and reports their results. */
 
-export { commitArguments, commitReading, revealArguments } from './commitments.js'
-export { writeDriver } from './invented/club.js'
+export { commitArguments, commitReading, revealArguments } from './commitments.ts'
+export { writeDriver } from './invented/club.ts'
 export {
   type InventedFleet,
   type InventedStation,
@@ -9,12 +9,12 @@ export {
   type PumpPicker,
   registerText,
   statementLines,
-} from './invented/statements.js'
-export { pumpOf } from './readers/pumps.js'
-export { fileName } from './readers/refuel.js'
-export { LOCATED_COLUMNS, REGISTER_COLUMNS, readLocatedStations, readRegister } from './readers/register.js'
-export { readStatement, type StatementOptions } from './readers/statement.js'
-export { STATEMENT_COLUMNS } from './readers/statement-columns.js'
+} from './invented/statements.ts'
+export { pumpOf } from './readers/pumps.ts'
+export { fileName } from './readers/refuel.ts'
+export { LOCATED_COLUMNS, REGISTER_COLUMNS, readLocatedStations, readRegister } from './readers/register.ts'
+export { readStatement, type StatementOptions } from './readers/statement.ts'
+export { STATEMENT_COLUMNS } from './readers/statement-columns.ts'
 export {
   dispenserReport,
   errorText,
@@ -22,10 +22,10 @@ export {
   percent,
   readingsText,
   verdictText,
-} from './reports/dispenser-report.js'
-export { type FuelEvidence, fuelEvidenceOf, withMark } from './reports/evidence.js'
-export { deviationOf, flaggedPumps, hiddenPumps } from './reports/figures.js'
-export { fuelPage } from './reports/page.js'
+} from './reports/dispenser-report.ts'
+export { type FuelEvidence, fuelEvidenceOf, withMark } from './reports/evidence.ts'
+export { deviationOf, flaggedPumps, hiddenPumps } from './reports/figures.ts'
+export { fuelPage } from './reports/page.ts'
 export {
   accuserText,
   DEVIATION_TITLE,
@@ -35,10 +35,10 @@ export {
   findingCells,
   latelyText,
   uncreditedText,
-} from './reports/phrases.js'
-export { type PumpInstrument, pumpInstruments } from './reports/pump-instruments.js'
-export { notesOnPump } from './reports/pump-report.js'
-export { counted, type FuelReport, type Row, tablesOf, withCoverage } from './reports/report.js'
+} from './reports/phrases.ts'
+export { type PumpInstrument, pumpInstruments } from './reports/pump-instruments.ts'
+export { notesOnPump } from './reports/pump-report.ts'
+export { counted, type FuelReport, type Row, tablesOf, withCoverage } from './reports/report.ts'
 export {
   earlierText,
   failedText,
@@ -46,16 +46,16 @@ export {
   listingText,
   noEvidenceReport,
   stationReport,
-} from './reports/station-report.js'
-export { featuresOf, listStations, planImport, readListings, surveyRules } from './surveys/listings.js'
-export { surveyPage } from './surveys/page.js'
-export { type PeriodOptions, periodOf } from './surveys/period.js'
-export { poolText, readPool } from './surveys/pool/pool.js'
-export { memberSummary, unmatchedNames } from './surveys/pool/summary.js'
-export { type Computed, prepareReport, repeatReport, submitReport } from './surveys/report.js'
-export { defaultPathOf, keepReport, type ReportFile, readReportFile, surveyIdOf } from './surveys/report-file.js'
-export { isAccused } from './surveys/station-result.js'
-export { sumOf } from './surveys/statistics.js'
+} from './reports/station-report.ts'
+export { featuresOf, listStations, planImport, readListings, surveyRules } from './surveys/listings.ts'
+export { surveyPage } from './surveys/page.ts'
+export { type PeriodOptions, periodOf } from './surveys/period.ts'
+export { poolText, readPool } from './surveys/pool/pool.ts'
+export { memberSummary, unmatchedNames } from './surveys/pool/summary.ts'
+export { type Computed, prepareReport, repeatReport, submitReport } from './surveys/report.ts'
+export { defaultPathOf, keepReport, type ReportFile, readReportFile, surveyIdOf } from './surveys/report-file.ts'
+export { isAccused } from './surveys/station-result.ts'
+export { sumOf } from './surveys/statistics.ts'
 export {
   balanceTexts,
   contrastTexts,
@@ -69,10 +69,10 @@ export {
   sensitivityOf,
   summaryRows,
   withLeadPumps,
-} from './surveys/summary.js'
-export { CURRENT_CALCULATION, calculationsFor, surveyRefuels } from './surveys/survey.js'
-export { readTankLog, type TankLog } from './tank/index.js'
-export { badLevels } from './tank/json-levels.js'
-export { readLevels, toPpmOfTank } from './tank/levels.js'
-export { TANK_LITRES_MAX } from './tank/log.js'
-export { ageWarnings, countingWarnings } from './tank/warnings.js'
+} from './surveys/summary.ts'
+export { CURRENT_CALCULATION, calculationsFor, surveyRefuels } from './surveys/survey.ts'
+export { readTankLog, type TankLog } from './tank/index.ts'
+export { badLevels } from './tank/json-levels.ts'
+export { readLevels, toPpmOfTank } from './tank/levels.ts'
+export { TANK_LITRES_MAX } from './tank/log.ts'
+export { ageWarnings, countingWarnings } from './tank/warnings.ts'

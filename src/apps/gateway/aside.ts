@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto'
-import { enqueue } from './inbox.js'
-import type { CommonModules } from './metrics.js'
-import { KEYS, RANGES } from './store/keys.js'
-import type { Aside, Delivery, Reason } from './store/rows.js'
-import type { Change, Store } from './store/store.js'
+import { enqueue } from './inbox.ts'
+import type { CommonModules } from './metrics.ts'
+import { KEYS, RANGES } from './store/keys.ts'
+import type { Aside, Delivery, Reason } from './store/rows.ts'
+import type { Change, Store } from './store/store.ts'
 
 /**
  * The set-aside list holds deliveries that cannot be anchored. Each stays there, with its reason, until it is retried,

@@ -1,8 +1,8 @@
-import type { AnchoringEvents, AsideEvent } from './anchoring/anchored.js'
-import type { Tickets } from './http/deliveries.js'
-import type { CommonModules } from './metrics.js'
-import type { SortingEvents } from './sorting/sorter.js'
-import { FINDING_CODES } from './store/rows.js'
+import type { AnchoringEvents, AsideEvent } from './anchoring/anchored.ts'
+import type { Tickets } from './http/deliveries.ts'
+import type { CommonModules } from './metrics.ts'
+import type { SortingEvents } from './sorting/sorter.ts'
+import { FINDING_CODES } from './store/rows.ts'
 
 /**
  * Returns the handlers that report the results of checking and anchoring records to the log, the metrics and waiting

@@ -1,8 +1,8 @@
-import { compareDecimals, parseDecimal } from '../../metrology/formats/frozen/decimal.js'
-import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
-import { energyValuesOf, exactText } from '../bills/index.js'
-import { isWithin, plausibleTimeOf, type Selection, timeOf } from './archive/archive-store.js'
-import { KEYS, type Key } from './store/keys.js'
+import { compareDecimals, parseDecimal } from '../../metrology/formats/frozen/decimal.ts'
+import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.ts'
+import { energyValuesOf, exactText } from '../bills/index.ts'
+import { isWithin, plausibleTimeOf, type Selection, timeOf } from './archive/archive-store.ts'
+import { KEYS, type Key } from './store/keys.ts'
 import {
   type Accepted,
   type CounterRange,
@@ -11,8 +11,8 @@ import {
   type FindingCode,
   type Seen,
   streamName,
-} from './store/rows.js'
-import type { Change } from './store/store.js'
+} from './store/rows.ts'
+import type { Change } from './store/store.ts'
 
 /**
  * Maximum number of open counter gaps that a gateway tracks per key and stream.

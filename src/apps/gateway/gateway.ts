@@ -1,41 +1,41 @@
 import { setMaxListeners } from 'node:events'
 import { tmpdir } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { toHex } from '../../base/bytes.js'
-import type { EtalonError } from '../../base/errors.js'
-import { diskOf } from '../../node/machine/disk.js'
-import type { Logger } from '../../protocol/ports.js'
-import { isKnown } from './directory/known.js'
-import { eventsOf } from './events.js'
-import { Health } from './health.js'
-import { ownTokens, type Tokens } from './http/access.js'
-import { archiveRoutes, closingDocument } from './http/archive.js'
-import { asideRoutes } from './http/aside.js'
-import { deliveryRoutes, type Tickets } from './http/deliveries.js'
-import { findingRoutes } from './http/findings.js'
-import { openApiDocument } from './http/openapi.js'
-import { recordRoutes } from './http/records.js'
-import { certificateOf, createServer, type HttpOptions, listen } from './http/server.js'
-import { watchTokenFiles } from './http/token-file.js'
-import { Inbox } from './inbox.js'
-import { ClientId } from './inputs/client-id.js'
-import { FolderInput, type FolderOptions } from './inputs/folder.js'
-import type { Input } from './inputs/input.js'
-import type { MqttInput, MqttOptions } from './inputs/mqtt.js'
-import { Leader, type Leadership } from './leader.js'
-import { type CommonModules, registryOf, roleOf, Totals } from './metrics.js'
-import type { Network } from './network.js'
-import { PASS_MS } from './pipeline.js'
-import { Proofs } from './proofs.js'
-import { Recoveries } from './recovery/recoveries.js'
-import { Member, type MemberOptions } from './sharing/member.js'
-import { SharedSessions } from './sharing/sessions.js'
-import { Sorter, type SorterOptions } from './sorting/sorter.js'
-import { type DataFolder, isDatabase, openStore, START_CHECK_MS } from './store/open-store.js'
-import { RowArchive } from './store/row-archive.js'
-import { salvage } from './store/salvage.js'
-import { Store } from './store/store.js'
-import { StoreWatch } from './store-watch.js'
+import { toHex } from '../../base/bytes.ts'
+import type { EtalonError } from '../../base/errors.ts'
+import { diskOf } from '../../node/machine/disk.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import { isKnown } from './directory/known.ts'
+import { eventsOf } from './events.ts'
+import { Health } from './health.ts'
+import { ownTokens, type Tokens } from './http/access.ts'
+import { archiveRoutes, closingDocument } from './http/archive.ts'
+import { asideRoutes } from './http/aside.ts'
+import { deliveryRoutes, type Tickets } from './http/deliveries.ts'
+import { findingRoutes } from './http/findings.ts'
+import { openApiDocument } from './http/openapi.ts'
+import { recordRoutes } from './http/records.ts'
+import { certificateOf, createServer, type HttpOptions, listen } from './http/server.ts'
+import { watchTokenFiles } from './http/token-file.ts'
+import { Inbox } from './inbox.ts'
+import { ClientId } from './inputs/client-id.ts'
+import { FolderInput, type FolderOptions } from './inputs/folder.ts'
+import type { Input } from './inputs/input.ts'
+import type { MqttInput, MqttOptions } from './inputs/mqtt.ts'
+import { Leader, type Leadership } from './leader.ts'
+import { type CommonModules, registryOf, roleOf, Totals } from './metrics.ts'
+import type { Network } from './network.ts'
+import { PASS_MS } from './pipeline.ts'
+import { Proofs } from './proofs.ts'
+import { Recoveries } from './recovery/recoveries.ts'
+import { Member, type MemberOptions } from './sharing/member.ts'
+import { SharedSessions } from './sharing/sessions.ts'
+import { Sorter, type SorterOptions } from './sorting/sorter.ts'
+import { type DataFolder, isDatabase, openStore, START_CHECK_MS } from './store/open-store.ts'
+import { RowArchive } from './store/row-archive.ts'
+import { salvage } from './store/salvage.ts'
+import { Store } from './store/store.ts'
+import { StoreWatch } from './store-watch.ts'
 
 /**
  * How long a shutdown waits for each of these steps: closing the inputs, stopping the background loops, and leaving a
@@ -141,7 +141,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
     const url = await listen(app, options.http)
     if (options.folder !== undefined) inputs.push(await FolderInput.start(options.folder, common))
     if (options.mqtt !== undefined) {
-      const { MqttInput } = await import('./inputs/mqtt.js')
+      const { MqttInput } = await import('./inputs/mqtt.ts')
       const { clientId: given, ...settings } = options.mqtt
       const purpose = [networkId, organization, ...settings.topics.filters.toSorted()]
       const connect = (id?: string): MqttInput =>
@@ -199,7 +199,7 @@ async function openDatabase(
   network: string,
   organization: string,
 ): Promise<Store> {
-  const { PostgresEngine } = await import('./store/postgres/engine.js')
+  const { PostgresEngine } = await import('./store/postgres/engine.ts')
   return new Store(await PostgresEngine.open({ url, schema }, { network, organization }))
 }
 

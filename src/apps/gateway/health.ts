@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Logger } from '../../protocol/ports.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Logger } from '../../protocol/ports.ts'
 
 /** The components of a gateway that can fail. The gateway retries after a failure of any of them except the signer. */
 export const PARTS = [

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
-import type { Disk } from '../../protocol/ports.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import type { Health } from './health.js'
-import { KEYS } from './store/keys.js'
-import type { Accepted, Delivery, Queue } from './store/rows.js'
-import type { Change, Store } from './store/store.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Disk } from '../../protocol/ports.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import type { Health } from './health.ts'
+import { KEYS } from './store/keys.ts'
+import type { Accepted, Delivery, Queue } from './store/rows.ts'
+import type { Change, Store } from './store/store.ts'
 
 /**
  * Maximum number of deliveries in one queue row. Once this many have arrived, they are written without waiting for

@@ -1,8 +1,8 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Closing, Erasure, Selection } from './archive/archive-store.js'
-import { Archiver, type ArchiverOptions } from './archive/archiver.js'
-import { isKnown } from './directory/known.js'
-import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Closing, Erasure, Selection } from './archive/archive-store.ts'
+import { Archiver, type ArchiverOptions } from './archive/archiver.ts'
+import { isKnown } from './directory/known.ts'
+import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.ts'
 
 export type LeaderOptions = PipelineOptions & ArchiverOptions
 export type LeaderModules = Omit<PipelineModules, 'archiver'>

@@ -1,11 +1,11 @@
 import type { Registry } from 'prom-client'
-import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/metric-families.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { Closing } from './archive/archive-store.js'
-import { type Health, PARTS, WARNINGS } from './health.js'
-import type { Inbox } from './inbox.js'
-import type { FindingCode } from './store/rows.js'
-import type { Store } from './store/store.js'
+import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/metric-families.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { Closing } from './archive/archive-store.ts'
+import { type Health, PARTS, WARNINGS } from './health.ts'
+import type { Inbox } from './inbox.ts'
+import type { FindingCode } from './store/rows.ts'
+import type { Store } from './store/store.ts'
 
 /**
  * Event counts since the gateway started. They are plain numbers, because a labelled Prometheus counter is too slow to

@@ -1,8 +1,8 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import type { CoreClient } from '../../client/index.js'
-import { NetworkClock } from '../../client/transport/network-clock.js'
-import { ViewDiscovery } from '../../client/views/view-discovery.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { NetworkClock } from '../../client/transport/network-clock.ts'
+import { ViewDiscovery } from '../../client/views/view-discovery.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
 
 /** A gateway's connection to the network. */
 export interface Network {

@@ -1,13 +1,13 @@
 import { hash } from 'node:crypto'
-import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/verdicts.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import { judgeInAllZones } from '../../metrology/rules/pki/batch-verdict.js'
-import { assess, type SeriesState } from '../../metrology/rules/pki/findings/findings.js'
-import { withVerification } from '../../metrology/rules/pki/findings/verification.js'
-import { type InstrumentRecord, keyOf } from '../../metrology/rules/pki/key-status.js'
-import { judgedTime, judgeKey } from '../../metrology/rules/pki/record-verdict.js'
-import type { Period } from '../bills/index.js'
-import { readCorrectedRecord } from '../records/index.js'
+import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/verdicts.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import { judgeInAllZones } from '../../metrology/rules/pki/batch-verdict.ts'
+import { assess, type SeriesState } from '../../metrology/rules/pki/findings/findings.ts'
+import { withVerification } from '../../metrology/rules/pki/findings/verification.ts'
+import { type InstrumentRecord, keyOf } from '../../metrology/rules/pki/key-status.ts'
+import { judgedTime, judgeKey } from '../../metrology/rules/pki/record-verdict.ts'
+import type { Period } from '../bills/index.ts'
+import { readCorrectedRecord } from '../records/index.ts'
 import {
   type ArchivedRecord,
   type ArchiveStore,
@@ -15,12 +15,12 @@ import {
   isWithin,
   overlaps,
   timeOf,
-} from './archive/archive-store.js'
-import { buildClosing } from './archive/close.js'
-import { KEYS, RANGES } from './store/keys.js'
-import { RowArchive } from './store/row-archive.js'
-import { type Anchored, pagesOf, streamName } from './store/rows.js'
-import type { Store } from './store/store.js'
+} from './archive/archive-store.ts'
+import { buildClosing } from './archive/close.ts'
+import { KEYS, RANGES } from './store/keys.ts'
+import { RowArchive } from './store/row-archive.ts'
+import { type Anchored, pagesOf, streamName } from './store/rows.ts'
+import type { Store } from './store/store.ts'
 
 /**
  * Describes batch-anchored records in the same shape as `pki.anchor` describes single ones, so that both can be

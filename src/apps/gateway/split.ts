@@ -1,23 +1,23 @@
-import { parseExactJson } from '../../base/exact-json.js'
-import { isTooDeep } from '../../base/json-limits.js'
-import { jsonParts } from '../../base/json-parts.js'
-import { captureRecords } from '../../metrology/formats/containers/capture.js'
+import { parseExactJson } from '../../base/exact-json.ts'
+import { isTooDeep } from '../../base/json-limits.ts'
+import { jsonParts } from '../../base/json-parts.ts'
+import { captureRecords } from '../../metrology/formats/containers/capture.ts'
 import {
   CONTAINER_DEPTH_MAX,
   CONTAINER_RECORDS_MAX,
   isTooLarge,
   readContainer,
-} from '../../metrology/formats/containers/container.js'
-import { encodedContents } from '../../metrology/formats/containers/encoded.js'
-import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, peek } from '../../metrology/formats/containers/found.js'
-import { jsonSpan } from '../../metrology/formats/containers/json-span.js'
-import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
-import { textRecords } from '../../metrology/formats/containers/text.js'
-import { xmlRecords } from '../../metrology/formats/containers/xml.js'
-import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
-import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
-import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
-import { formatOf } from '../records/index.js'
+} from '../../metrology/formats/containers/container.ts'
+import { encodedContents } from '../../metrology/formats/containers/encoded.ts'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, peek } from '../../metrology/formats/containers/found.ts'
+import { jsonSpan } from '../../metrology/formats/containers/json-span.ts'
+import { messageExcess } from '../../metrology/formats/containers/message-limits.ts'
+import { textRecords } from '../../metrology/formats/containers/text.ts'
+import { xmlRecords } from '../../metrology/formats/containers/xml.ts'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.ts'
+import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.ts'
+import { isBareRecord } from '../../metrology/rules/pki/any-record.ts'
+import { formatOf } from '../records/index.ts'
 
 /** Splits a text that is too large for `readContainer` into pieces that can be parsed independently. */
 

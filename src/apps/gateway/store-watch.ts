@@ -1,13 +1,13 @@
 import { rmSync, statSync } from 'node:fs'
-import { sleep } from '../../platform/timers.js'
-import { anchoredBy } from './anchoring/anchored.js'
-import type { CommonModules } from './metrics.js'
-import type { Network } from './network.js'
-import { isIntactAnchor, unlessMalformed } from './store/checksums.js'
-import { checkRecords, damagedAmong, damageText, recheck } from './store/damage.js'
-import type { Key } from './store/keys.js'
-import type { DataFolder } from './store/open-store.js'
-import { type Anchored, isSingle, type Single } from './store/rows.js'
+import { sleep } from '../../platform/timers.ts'
+import { anchoredBy } from './anchoring/anchored.ts'
+import type { CommonModules } from './metrics.ts'
+import type { Network } from './network.ts'
+import { isIntactAnchor, unlessMalformed } from './store/checksums.ts'
+import { checkRecords, damagedAmong, damageText, recheck } from './store/damage.ts'
+import type { Key } from './store/keys.ts'
+import type { DataFolder } from './store/open-store.ts'
+import { type Anchored, isSingle, type Single } from './store/rows.ts'
 
 /** Interval at which the damaged rows are checked again, in passes. An erasure or `--keep` may have removed them. */
 const RECHECK_PASSES = 10

@@ -1,13 +1,13 @@
-import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
-import { messageExcess } from '../../metrology/formats/containers/message-limits.js'
-import { isUnsignedOcpp } from '../../metrology/formats/containers/text.js'
-import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
-import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
-import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
-import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
-import { formatOf, readCorrectedRecord } from '../records/index.js'
-import { jsonRecords, parseJson, split } from './split.js'
-import type { Delivery } from './store/rows.js'
+import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.ts'
+import { messageExcess } from '../../metrology/formats/containers/message-limits.ts'
+import { isUnsignedOcpp } from '../../metrology/formats/containers/text.ts'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.ts'
+import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.ts'
+import { isBareRecord } from '../../metrology/rules/pki/any-record.ts'
+import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.ts'
+import { formatOf, readCorrectedRecord } from '../records/index.ts'
+import { jsonRecords, parseJson, split } from './split.ts'
+import type { Delivery } from './store/rows.ts'
 
 /**
  * Maximum number of records per delivery.

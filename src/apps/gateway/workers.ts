@@ -1,6 +1,6 @@
-import { MIB } from '../../base/units.js'
-import { usableCores } from '../../node/machine/cgroup.js'
-import { memoryLimitBytes } from '../../node/machine/memory.js'
+import { MIB } from '../../base/units.ts'
+import { usableCores } from '../../node/machine/cgroup.ts'
+import { memoryLimitBytes } from '../../node/machine/memory.ts'
 
 /** Default upper limit on worker threads. A gateway's main thread cannot keep more of them busy. */
 export const USUAL_WORKERS = 4

@@ -1,3 +1,3 @@
 /** Lists, exports and verifies the entries of the logbook. */
 
-export { type LogExport, listLog, readLogExport } from './logbook.js'
+export { type LogExport, listLog, readLogExport } from './logbook.ts'

@@ -1,14 +1,14 @@
-import { type CryptoSuite, nobleSuite } from '../../base/crypto/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { newerText } from '../../base/file-formats.js'
-import { PROOF_JSON } from '../../base/file-json.js'
-import { withoutMark } from '../../base/file-text.js'
-import { jsonExcess } from '../../base/json-limits.js'
-import { withoutList } from '../../base/json-parts.js'
-import { integer, list, oneOf, record, type Shape, text } from '../../base/shape.js'
-import { verifiedReceipt } from '../../client/calls/verified-receipt.js'
-import type { CoreClient } from '../../client/client.js'
-import type { LightClient } from '../../client/light-client.js'
+import { type CryptoSuite, nobleSuite } from '../../base/crypto/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { newerText } from '../../base/file-formats.ts'
+import { PROOF_JSON } from '../../base/file-json.ts'
+import { withoutMark } from '../../base/file-text.ts'
+import { jsonExcess } from '../../base/json-limits.ts'
+import { withoutList } from '../../base/json-parts.ts'
+import { integer, list, oneOf, record, type Shape, text } from '../../base/shape.ts'
+import { verifiedReceipt } from '../../client/calls/verified-receipt.ts'
+import type { CoreClient } from '../../client/client.ts'
+import type { LightClient } from '../../client/light-client.ts'
 import {
   borderedEvents,
   type ChainEnd,
@@ -18,9 +18,9 @@ import {
   type EventChain,
   eventsOfChain,
   readChainEnd,
-} from '../../client/reads/event-chain.js'
-import { readStateFile, type StateFile } from '../../client/reads/state-file.js'
-import type { Height } from '../../protocol/types/index.js'
+} from '../../client/reads/event-chain.ts'
+import { readStateFile, type StateFile } from '../../client/reads/state-file.ts'
+import type { Height } from '../../protocol/types/index.ts'
 
 /**
  * Listings and exports of the logbook (docs/explanation/contracts/logbook.md): chains of entries, read backwards with

@@ -1,10 +1,10 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { type CoreClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.js'
-import type { Finding } from '../../contracts/measuring/evaluation.js'
-import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.js'
-import { readTextFile } from '../../node/files/whole-file.js'
-import type { Height } from '../../protocol/types/index.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { type CoreClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.ts'
+import type { Finding } from '../../contracts/measuring/evaluation.ts'
+import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.ts'
+import { readTextFile } from '../../node/files/whole-file.ts'
+import type { Height } from '../../protocol/types/index.ts'
 
 /**
  * The proven record of an approved version. A version's code, parameters and profile never change, so a proof from any

@@ -1,12 +1,12 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { equalBytes, fromHex, toHex } from '../../base/bytes.js'
-import { EtalonError } from '../../base/errors.js'
-import type { ProgramKind } from '../../contracts/measuring/v1-2/records.js'
-import { RAW_DATA_BYTES_MAX, SALT_BYTES } from '../../metrology/rules/attestation.js'
-import { createFile } from '../../node/files/create-file.js'
-import { readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
-import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.js'
+import { equalBytes, fromHex, toHex } from '../../base/bytes.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { ProgramKind } from '../../contracts/measuring/v1-2/records.ts'
+import { RAW_DATA_BYTES_MAX, SALT_BYTES } from '../../metrology/rules/attestation.ts'
+import { createFile } from '../../node/files/create-file.ts'
+import { readBinaryFile, readTextFile } from '../../node/files/whole-file.ts'
+import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.ts'
 
 /**
  * The data that is needed to settle a dispute, in addition to the receipt. It is saved as plain files, so that the

@@ -1,12 +1,12 @@
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 import {
   compareDecimals,
   type Decimal,
   multiplyDecimals,
   parseDecimal,
   subtractDecimals,
-} from '../../metrology/formats/frozen/decimal.js'
-import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
+} from '../../metrology/formats/frozen/decimal.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
 
 /**
  * Compares a program's result with one from a native build or a reference table. The reference has the shape of a

@@ -1,10 +1,10 @@
 /** Approves measuring software, runs and attests it, and checks its results. */
 
-export { fetchApproval, type ProvenApproval, readApproval } from './approval.js'
-export { profileProblem } from './attestation/profile.js'
-export type { ProgramRun } from './attestation/program-process.js'
-export { createAttester } from './attestation/service.js'
-export { judgeResult, type ResultVerdicts } from './client/result-verdict.js'
+export { fetchApproval, type ProvenApproval, readApproval } from './approval.ts'
+export { profileProblem } from './attestation/profile.ts'
+export type { ProgramRun } from './attestation/program-process.ts'
+export { createAttester } from './attestation/service.ts'
+export { judgeResult, type ResultVerdicts } from './client/result-verdict.ts'
 export {
   type CalibratedValue,
   calibrationsOf,
@@ -12,10 +12,10 @@ export {
   highestCounter,
   ignoredValues,
   SEARCHED_MAX,
-} from './device-values.js'
-export { type DisputeFiles, DisputeFolder, parseSalt } from './dispute-folder.js'
-export { demandExpected, type ExpectedResult } from './expected-result.js'
-export { checkParameters } from './parameters.js'
+} from './device-values.ts'
+export { type DisputeFiles, DisputeFolder, parseSalt } from './dispute-folder.ts'
+export { demandExpected, type ExpectedResult } from './expected-result.ts'
+export { checkParameters } from './parameters.ts'
 export {
   checkProgram,
   defaultProfile,
@@ -28,9 +28,9 @@ export {
   sayDiagnostics,
   sha256Of,
   warnOfLimits,
-} from './programs.js'
-export { PARTS_AT_ONCE, provenFile } from './proven-file.js'
-export { rangeWarnings } from './ranges.js'
+} from './programs.ts'
+export { PARTS_AT_ONCE, provenFile } from './proven-file.ts'
+export { rangeWarnings } from './ranges.ts'
 export {
   demandCode,
   demandHash,
@@ -41,6 +41,6 @@ export {
   measuredReceipt,
   readAlgorithm,
   readVersion,
-} from './results.js'
-export { earlierVersions, type NewVersion, parametersToRetire, refuseDropping } from './retired-parameters.js'
-export { runVector, type Vector } from './vectors.js'
+} from './results.ts'
+export { earlierVersions, type NewVersion, parametersToRetire, refuseDropping } from './retired-parameters.ts'
+export { runVector, type Vector } from './vectors.ts'

@@ -1,14 +1,14 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { encodeCanonical } from '../../contracts/engine/canonical.js'
-import type { Json } from '../../contracts/engine/contract.js'
-import { ContractMistake } from '../../contracts/engine/mistakes.js'
-import { explain } from '../../contracts/engine/schema.js'
-import { hashText } from '../../contracts/engine/text.js'
-import { parseObject } from '../../contracts/measuring/v1-1/run.js'
-import { proposeCode } from '../../contracts/measuring/v1-1/software.js'
-import { remedyOf } from '../../contracts/remedies.js'
-import { SandboxFault } from '../../contracts/sandbox/faults.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { encodeCanonical } from '../../contracts/engine/canonical.ts'
+import type { Json } from '../../contracts/engine/contract.ts'
+import { ContractMistake } from '../../contracts/engine/mistakes.ts'
+import { explain } from '../../contracts/engine/schema.ts'
+import { hashText } from '../../contracts/engine/text.ts'
+import { parseObject } from '../../contracts/measuring/v1-1/run.ts'
+import { proposeCode } from '../../contracts/measuring/v1-1/software.ts'
+import { remedyOf } from '../../contracts/remedies.ts'
+import { SandboxFault } from '../../contracts/sandbox/faults.ts'
 import {
   LOAD_FUEL_MAX,
   machineOfCalls,
@@ -16,7 +16,7 @@ import {
   Programs,
   parseMessage,
   sandboxed,
-} from '../../contracts/sandbox/sandbox.js'
+} from '../../contracts/sandbox/sandbox.ts'
 
 /**
  * Checks the parameters of a custom algorithm. The `measuring` contract checks only those of built-in algorithms,

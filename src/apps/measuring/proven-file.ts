@@ -1,10 +1,10 @@
-import { toHex } from '../../base/bytes.js'
-import { nobleSuite } from '../../base/crypto/noble.js'
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { joinParts } from '../../contracts/measuring/v1-2/files.js'
-import { type FileRecord, fileParts, files, partCount } from '../../contracts/measuring/v1-2/records.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { toHex } from '../../base/bytes.ts'
+import { nobleSuite } from '../../base/crypto/noble.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { joinParts } from '../../contracts/measuring/v1-2/files.ts'
+import { type FileRecord, fileParts, files, partCount } from '../../contracts/measuring/v1-2/records.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 /** The number of file parts that are read or uploaded concurrently. */
 export const PARTS_AT_ONCE = 16

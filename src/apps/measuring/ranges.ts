@@ -1,8 +1,8 @@
-import { encodeCanonical } from '../../contracts/engine/canonical.js'
-import type { DeviceParameter } from '../../contracts/measuring/v1-3/records.js'
-import type { ProgramRun } from './attestation/program-process.js'
-import { type ProgramFile, parametersArgument, runProgram } from './programs.js'
-import type { Vector } from './vectors.js'
+import { encodeCanonical } from '../../contracts/engine/canonical.ts'
+import type { DeviceParameter } from '../../contracts/measuring/v1-3/records.ts'
+import type { ProgramRun } from './attestation/program-process.ts'
+import { type ProgramFile, parametersArgument, runProgram } from './programs.ts'
+import type { Vector } from './vectors.ts'
 
 /**
  * Runs the program with each device parameter at both ends of its range, on one test vector after another, until the

@@ -1,10 +1,10 @@
-import { EtalonError, usage } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { type SoftwareRecord, softwareVersions } from '../../contracts/measuring/records.js'
-import { deviceParametersOf } from '../../contracts/measuring/v1-3/records.js'
-import { retiredParametersOf } from '../../contracts/measuring/v1-5/records.js'
-import type { Say } from '../common/progress.js'
-import { entriesUnder, SEARCHED_MAX } from './device-values.js'
+import { EtalonError, usage } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { type SoftwareRecord, softwareVersions } from '../../contracts/measuring/records.ts'
+import { deviceParametersOf } from '../../contracts/measuring/v1-3/records.ts'
+import { retiredParametersOf } from '../../contracts/measuring/v1-5/records.ts'
+import type { Say } from '../common/progress.ts'
+import { entriesUnder, SEARCHED_MAX } from './device-values.ts'
 
 /** Keeps a new software version from dropping a device parameter by mistake, whichever contract version is in force. */
 

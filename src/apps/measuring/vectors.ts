@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { encodeCanonical } from '../../contracts/engine/canonical.js'
-import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import type { Say } from '../common/progress.js'
-import type { ProgramRun } from './attestation/program-process.js'
-import { type ProgramFile, parametersArgument, resultOf, runProgram, sayDiagnostics, warnOfLimits } from './programs.js'
+import { EtalonError } from '../../base/errors.ts'
+import { encodeCanonical } from '../../contracts/engine/canonical.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import type { Say } from '../common/progress.ts'
+import type { ProgramRun } from './attestation/program-process.ts'
+import { type ProgramFile, parametersArgument, resultOf, runProgram, sayDiagnostics, warnOfLimits } from './programs.ts'
 
 export interface Vector {
   readonly name: string

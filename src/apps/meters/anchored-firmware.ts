@@ -1,15 +1,15 @@
-import { EtalonError } from '../../base/errors.js'
-import { CoreClient, type VerifiedReceipt } from '../../client/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { CoreClient, type VerifiedReceipt } from '../../client/index.ts'
 import {
   changesInSignedOrder,
   FIRMWARE_FORMATS,
   type FirmwareChange,
   type FirmwareRecord,
-} from '../../metrology/formats/firmware.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
-import type { JudgedRecord } from '../records/index.js'
-import { readCorrectedRecord, recordChain } from '../records/index.js'
+} from '../../metrology/formats/firmware.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import type { RecordFormat } from '../../metrology/rules/pki/signed-record.ts'
+import type { JudgedRecord } from '../records/index.ts'
+import { readCorrectedRecord, recordChain } from '../records/index.ts'
 
 /** Compares the firmware versions in anchored records. Only a transaction's content has them, not its receipt. */
 

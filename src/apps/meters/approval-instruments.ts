@@ -1,13 +1,13 @@
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
-import type { ApprovalRecord } from '../../contracts/pki/records.js'
-import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.js'
-import { verifiedUntilMs } from '../../metrology/rules/pki/legal-life.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import { instrumentPages } from './instrument-pages.js'
-import { Registry } from './lists/registry.js'
-import { listRegister } from './register-list.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { PAGE_MAX } from '../../contracts/engine/argument-types.ts'
+import type { ApprovalRecord } from '../../contracts/pki/records.ts'
+import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.ts'
+import { verifiedUntilMs } from '../../metrology/rules/pki/legal-life.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import { instrumentPages } from './instrument-pages.ts'
+import { Registry } from './lists/registry.ts'
+import { listRegister } from './register-list.ts'
 
 /** Finds all instruments of a type approval, with any version of `pki`. */
 

@@ -1,11 +1,11 @@
 /** What the dashboard uses of this application. Unlike `index.ts`, it loads no Node module. */
 
-export { type ApprovedInstrument, instrumentsOfApproval } from './approval-instruments.js'
-export { listRegister, parseDue, type RegisterList, type RegisterSelection } from './register-list.js'
+export { type ApprovedInstrument, instrumentsOfApproval } from './approval-instruments.ts'
+export { listRegister, parseDue, type RegisterList, type RegisterSelection } from './register-list.ts'
 export {
   type ApprovalStatus,
   approvalStateKey,
   approvalStatus,
   type CheckedApproval,
   readApproval,
-} from './type-approval.js'
+} from './type-approval.ts'

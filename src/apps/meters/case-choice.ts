@@ -1,14 +1,14 @@
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 import {
   type CaseSelector,
   casesMeant,
   mayClose,
   openCases,
   type SuspensionCase,
-} from '../../metrology/rules/pki/cases.js'
-import type { HistoryEntry } from '../../metrology/rules/pki/key-status.js'
-import { liftedBy, openSuspensions } from '../../metrology/rules/pki/suspensions.js'
-import type { Refusal, Submitter } from './lists/action.js'
+} from '../../metrology/rules/pki/cases.ts'
+import type { HistoryEntry } from '../../metrology/rules/pki/key-status.ts'
+import { liftedBy, openSuspensions } from '../../metrology/rules/pki/suspensions.ts'
+import type { Refusal, Submitter } from './lists/action.ts'
 
 /** Works out which case a `resume` means, with any version of `pki`. */
 

@@ -1,8 +1,8 @@
-import { EtalonError } from '../../base/errors.js'
-import { readContainer } from '../../metrology/formats/containers/container.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
-import { formatOf, readCorrectedRecord } from '../records/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { readContainer } from '../../metrology/formats/containers/container.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import type { RecordFormat } from '../../metrology/rules/pki/signed-record.ts'
+import { formatOf, readCorrectedRecord } from '../records/index.ts'
 
 /** Reads records that contain their own signature, for the commands that submit them to a network. */
 

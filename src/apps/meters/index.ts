@@ -1,24 +1,24 @@
 /** Reads and submits lists of instruments, reads interval data, and checks billing runs. */
 
-export { type AnchoredFirmware, anchoredFirmware, newFirmware, type SentRecord } from './anchored-firmware.js'
-export { instrumentsOfApproval } from './approval-instruments.js'
-export { demandAnchored, demandSigned, provenReceipt, readRecords } from './batch-file.js'
-export { BILL_RESULTS } from './billing/check.js'
-export { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from './billing/folder.js'
-export type { Checker } from './billing/nearby.js'
-export { countOtherUsers } from './billing/own-file.js'
-export { runBills } from './billing/run.js'
-export { CaseChoice, casesText, isCase, whyNotClosedAlone } from './case-choice.js'
-export { fieldRecords } from './field-records.js'
-export type { Action, AnyAction, EventMethod, LifeMethod, ListMethod, Located, Refusal } from './lists/action.js'
-export { DryRun } from './lists/dry-run.js'
-export { CHANGES, Edition } from './lists/edition.js'
-export { KEY_ACTIONS } from './lists/events.js'
-export { historyRows } from './lists/history-rows.js'
-export { LIFE_ACTIONS } from './lists/legal-life.js'
-export { licensing } from './lists/licences.js'
-export { type RunModules, recordsNow, runList } from './lists/list-run.js'
-export { rowsWithRecords } from './lists/prepare.js'
+export { type AnchoredFirmware, anchoredFirmware, newFirmware, type SentRecord } from './anchored-firmware.ts'
+export { instrumentsOfApproval } from './approval-instruments.ts'
+export { demandAnchored, demandSigned, provenReceipt, readRecords } from './batch-file.ts'
+export { BILL_RESULTS } from './billing/check.ts'
+export { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from './billing/folder.ts'
+export type { Checker } from './billing/nearby.ts'
+export { countOtherUsers } from './billing/own-file.ts'
+export { runBills } from './billing/run.ts'
+export { CaseChoice, casesText, isCase, whyNotClosedAlone } from './case-choice.ts'
+export { fieldRecords } from './field-records.ts'
+export type { Action, AnyAction, EventMethod, LifeMethod, ListMethod, Located, Refusal } from './lists/action.ts'
+export { DryRun } from './lists/dry-run.ts'
+export { CHANGES, Edition } from './lists/edition.ts'
+export { KEY_ACTIONS } from './lists/events.ts'
+export { historyRows } from './lists/history-rows.ts'
+export { LIFE_ACTIONS } from './lists/legal-life.ts'
+export { licensing } from './lists/licences.ts'
+export { type RunModules, recordsNow, runList } from './lists/list-run.ts'
+export { rowsWithRecords } from './lists/prepare.ts'
 export {
   evidenceOn,
   lastOfPump,
@@ -27,28 +27,28 @@ export {
   type PumpPlan,
   planPumps,
   recentPumpOf,
-} from './lists/pump-inspections.js'
-export { register, registerWithoutUsers } from './lists/register.js'
-export { locateInstruments, withPrefix } from './lists/register-ids.js'
-export { Registry } from './lists/registry.js'
-export { REPORT_TITLES, Report } from './lists/report.js'
-export { METHODS, type Reader, readerFor, rowsToRun, survey } from './lists/rows.js'
-export { resuming, suspending } from './lists/suspensions.js'
-export { Tally } from './lists/tally.js'
-export { outrankingRejection, VisitResults } from './lists/visit-results.js'
-export { entryFor, inspecting, repairing, type Visit, type VisitOptions } from './lists/visits.js'
-export { isOcppLog, keysInLog, type LogKeys } from './log-keys.js'
-export { readInstrumentPublicKey, readInstrumentSigner, signDer } from './readers/instrument-key.js'
-export { DIRECTION_NAMES } from './readers/intervals/channel.js'
-export { isSeries, readIntervals } from './readers/intervals/index.js'
-export type { Intervals } from './readers/intervals/intervals.js'
-export type { IntervalOptions } from './readers/intervals/options.js'
-export { isoTime } from './readers/intervals/timeline.js'
-export { openBills } from './readers/lists/bills.js'
-export { BadRow, cellsReader } from './readers/lists/cells.js'
-export type { TimeField } from './readers/lists/fields.js'
-export { type Defaults, type Fields, type ListFile, openList, requireFields } from './readers/lists/list-file.js'
-export { NO_PERIOD, periodOf } from './readers/lists/register-cells.js'
+} from './lists/pump-inspections.ts'
+export { register, registerWithoutUsers } from './lists/register.ts'
+export { locateInstruments, withPrefix } from './lists/register-ids.ts'
+export { Registry } from './lists/registry.ts'
+export { REPORT_TITLES, Report } from './lists/report.ts'
+export { METHODS, type Reader, readerFor, rowsToRun, survey } from './lists/rows.ts'
+export { resuming, suspending } from './lists/suspensions.ts'
+export { Tally } from './lists/tally.ts'
+export { outrankingRejection, VisitResults } from './lists/visit-results.ts'
+export { entryFor, inspecting, repairing, type Visit, type VisitOptions } from './lists/visits.ts'
+export { isOcppLog, keysInLog, type LogKeys } from './log-keys.ts'
+export { readInstrumentPublicKey, readInstrumentSigner, signDer } from './readers/instrument-key.ts'
+export { DIRECTION_NAMES } from './readers/intervals/channel.ts'
+export { isSeries, readIntervals } from './readers/intervals/index.ts'
+export type { Intervals } from './readers/intervals/intervals.ts'
+export type { IntervalOptions } from './readers/intervals/options.ts'
+export { isoTime } from './readers/intervals/timeline.ts'
+export { openBills } from './readers/lists/bills.ts'
+export { BadRow, cellsReader } from './readers/lists/cells.ts'
+export type { TimeField } from './readers/lists/fields.ts'
+export { type Defaults, type Fields, type ListFile, openList, requireFields } from './readers/lists/list-file.ts'
+export { NO_PERIOD, periodOf } from './readers/lists/register-cells.ts'
 export {
   checkColumns,
   ENTRY_FIELDS,
@@ -57,9 +57,9 @@ export {
   NO_FILE,
   REPAIR_FIELDS,
   type RegisterFile,
-} from './readers/lists/register-columns.js'
-export { expandedDate } from './readers/lists/times.js'
-export { listRegister, parseDue, type RegisterList } from './register-list.js'
+} from './readers/lists/register-columns.ts'
+export { expandedDate } from './readers/lists/times.ts'
+export { listRegister, parseDue, type RegisterList } from './register-list.ts'
 export {
   type ApprovalQuestion,
   type ApprovalStatus,
@@ -67,4 +67,4 @@ export {
   approvalStatus,
   approvalText,
   readApproval,
-} from './type-approval.js'
+} from './type-approval.ts'

@@ -1,4 +1,4 @@
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 
 /**
  * Yields all pages of a query that lists instruments by id.

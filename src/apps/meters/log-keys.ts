@@ -1,8 +1,8 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import type { PublicKey } from '../../metrology/formats/frozen/public-key.js'
-import { csvLine } from '../../metrology/formats/spreadsheet.js'
-import { type Checked, check, checkAll, GivenKeys, isContainer, parseKey } from '../records/index.js'
-import { connectorIn, entriesOf, type LogEntry } from './log-entries.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import type { PublicKey } from '../../metrology/formats/frozen/public-key.ts'
+import { csvLine } from '../../metrology/formats/spreadsheet.ts'
+import { type Checked, check, checkAll, GivenKeys, isContainer, parseKey } from '../records/index.ts'
+import { connectorIn, entriesOf, type LogEntry } from './log-entries.ts'
 
 /** Extracts meters' public keys from an OCPP backend's log. A log cannot prove that a key really belongs to a meter. */
 

@@ -1,12 +1,12 @@
-import { EtalonError } from '../../base/errors.js'
-import { parseTime } from '../../base/time-text.js'
-import { DAY_MS } from '../../base/units.js'
-import type { QueryArgs } from '../../client/calls/typed.js'
-import type { CoreClient } from '../../client/index.js'
-import { LEGAL_STATUSES, type StatusCounts } from '../../metrology/rules/pki/legal-status.js'
-import type { RegisterRow } from '../../metrology/rules/pki/register-row.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import { instrumentPages } from './instrument-pages.js'
+import { EtalonError } from '../../base/errors.ts'
+import { parseTime } from '../../base/time-text.ts'
+import { DAY_MS } from '../../base/units.ts'
+import type { QueryArgs } from '../../client/calls/typed.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { LEGAL_STATUSES, type StatusCounts } from '../../metrology/rules/pki/legal-status.ts'
+import type { RegisterRow } from '../../metrology/rules/pki/register-row.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import { instrumentPages } from './instrument-pages.ts'
 
 /** Lists instruments by their legal status, through all pages of the `register` query. */
 

@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { timeText } from '../../base/time-text.js'
-import type { CoreClient } from '../../client/index.js'
-import type { ApprovalRecord } from '../../contracts/pki/records.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import type { UncheckedApproval } from '../records/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { timeText } from '../../base/time-text.ts'
+import type { CoreClient } from '../../client/index.ts'
+import type { ApprovalRecord } from '../../contracts/pki/records.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import type { UncheckedApproval } from '../records/index.ts'
 
 /** Reads the status of a type approval. It is only a notice, because installed instruments stay valid. */
 

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import type { NodeStatus } from '../../node/api/responses.js'
-import type { Height } from '../../protocol/types/index.js'
-import { isDeployed, type Missing, missingIn, missingText } from './versions.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { isDeployed, type Missing, missingIn, missingText } from './versions.ts'
 
 /** Delay between two calls in ms, so that they usually land in separate blocks. */
 const PACE_MS = 10

@@ -1,4 +1,4 @@
-import type { ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaId } from '../../protocol/types/index.ts'
 
 /**
  * Maximum number of steps in the search for a quorum whose voters are all connected to each other. This suffices for

@@ -1,7 +1,7 @@
-import { askReplica } from '../../client/transport/ask.js'
-import type { BlockSummary, NodeStatus } from '../../node/api/responses.js'
-import { pollUntil } from '../../platform/timers.js'
-import type { Height } from '../../protocol/types/index.js'
+import { askReplica } from '../../client/transport/ask.ts'
+import type { BlockSummary, NodeStatus } from '../../node/api/responses.ts'
+import { pollUntil } from '../../platform/timers.ts'
+import type { Height } from '../../protocol/types/index.ts'
 
 export const SETTLE_MS = 15_000
 const LOOK_MS = 100

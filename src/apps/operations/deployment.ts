@@ -1,12 +1,12 @@
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { compareVersions } from '../../contracts/engine/next-version.js'
-import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.js'
-import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.js'
-import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/governance/deploy-by-votes.js'
-import type { Digest } from '../../protocol/types/index.js'
-import { type CodeFile, checkInitialState, provenCode } from '../code/index.js'
-import type { Say } from '../common/progress.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { compareVersions } from '../../contracts/engine/next-version.ts'
+import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.ts'
+import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.ts'
+import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/governance/deploy-by-votes.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import { type CodeFile, checkInitialState, provenCode } from '../code/index.ts'
+import type { Say } from '../common/progress.ts'
 
 /** Deploys contracts to the ledger, and reads them back. */
 

@@ -1,9 +1,9 @@
-import { usage } from '../../base/errors.js'
-import type { Ask } from '../../client/transport/ask.js'
-import type { BlockSummary, NodeStatus } from '../../node/api/responses.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { Height } from '../../protocol/types/index.js'
-import { HEADER_FIELDS } from '../../replica/index.js'
+import { usage } from '../../base/errors.ts'
+import type { Ask } from '../../client/transport/ask.ts'
+import type { BlockSummary, NodeStatus } from '../../node/api/responses.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { HEADER_FIELDS } from '../../replica/index.ts'
 
 export type Pair<T> = readonly [T, T]
 

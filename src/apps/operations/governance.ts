@@ -1,8 +1,8 @@
-import type { CoreClient } from '../../client/index.js'
-import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
-import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../contracts/governance/records.js'
-import { isInForce } from '../../contracts/governance/version-in-force.js'
-import type { MemberRecord } from '../../contracts/identity/records.js'
+import type { CoreClient } from '../../client/index.ts'
+import { PAGE_MAX } from '../../contracts/engine/argument-types.ts'
+import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../contracts/governance/records.ts'
+import { isInForce } from '../../contracts/governance/version-in-force.ts'
+import type { MemberRecord } from '../../contracts/identity/records.ts'
 
 /** Reads a network's organizations, members and contract versions. */
 

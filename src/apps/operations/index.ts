@@ -1,31 +1,31 @@
 /** Founds networks, and backs up, audits, compares and recovers replicas. */
 
-export { advance, refuseStop, switchesOnTheWay } from './advance.js'
-export { auditLedger, progress, type Report } from './audit-ledger.js'
-export { BACKUP } from './backup/files.js'
-export { writeBackup } from './backup/folder.js'
-export { checkCopy, copyArchive, copyGateway, GATEWAY_FILES, restoreGateway } from './backup/gateway.js'
-export { backupDamage, missingManifest } from './backup/manifest-check.js'
-export { copyReplica, REPLICA_FILES, restoreReplica } from './backup/replica.js'
-export { type BlockRange, BlockReader } from './block-reader.js'
-export { type Comparison, compare, finalizedHeight, SETTLE_MS } from './compare-replicas.js'
-export { checkDeployment, deployWith, findCode, lastDeployment, proposedCode, uploadContract } from './deployment.js'
-export { type Difference, differenceAt, type Field, findFork, type Pair } from './diff.js'
-export { adminReplacement, admission, type ProposedChange, replicaAddition } from './founding/admission.js'
-export { ADDRESS_EXAMPLE, addressProblem, givenAddresses, readFounder } from './founding/founder.js'
-export { assemble, checkGenesis } from './founding/genesis.js'
-export { readAnyMemberPart } from './founding/member-part.js'
-export { createOrganization, type FounderFiles, type Settings } from './founding/organization.js'
-export { badPublic, publicPart, readMemberPart, readReplicaPart } from './founding/public-part.js'
-export { allPages, membersOf, replicasOf, resolveDid, runsGovernance, runsVersion } from './governance.js'
-export { importLedger } from './import-ledger.js'
-export { type LogWitness, lostBlocks, readWitness } from './ledger-log.js'
-export { observerAddition, observerRemoval, observersOf } from './observers.js'
-export { pruneStopped } from './prune-stopped.js'
-export { candidateOf } from './recovery/candidate.js'
-export { checkFirst, checkKey, checkLedger, votesAbove } from './recovery/checks.js'
-export type { CandidateDocument } from './recovery/documents.js'
-export { draftOf } from './recovery/draft.js'
+export { advance, refuseStop, switchesOnTheWay } from './advance.ts'
+export { auditLedger, progress, type Report } from './audit-ledger.ts'
+export { BACKUP } from './backup/files.ts'
+export { writeBackup } from './backup/folder.ts'
+export { checkCopy, copyArchive, copyGateway, GATEWAY_FILES, restoreGateway } from './backup/gateway.ts'
+export { backupDamage, missingManifest } from './backup/manifest-check.ts'
+export { copyReplica, REPLICA_FILES, restoreReplica } from './backup/replica.ts'
+export { type BlockRange, BlockReader } from './block-reader.ts'
+export { type Comparison, compare, finalizedHeight, SETTLE_MS } from './compare-replicas.ts'
+export { checkDeployment, deployWith, findCode, lastDeployment, proposedCode, uploadContract } from './deployment.ts'
+export { type Difference, differenceAt, type Field, findFork, type Pair } from './diff.ts'
+export { adminReplacement, admission, type ProposedChange, replicaAddition } from './founding/admission.ts'
+export { ADDRESS_EXAMPLE, addressProblem, givenAddresses, readFounder } from './founding/founder.ts'
+export { assemble, checkGenesis } from './founding/genesis.ts'
+export { readAnyMemberPart } from './founding/member-part.ts'
+export { createOrganization, type FounderFiles, type Settings } from './founding/organization.ts'
+export { badPublic, publicPart, readMemberPart, readReplicaPart } from './founding/public-part.ts'
+export { allPages, membersOf, replicasOf, resolveDid, runsGovernance, runsVersion } from './governance.ts'
+export { importLedger } from './import-ledger.ts'
+export { type LogWitness, lostBlocks, readWitness } from './ledger-log.ts'
+export { observerAddition, observerRemoval, observersOf } from './observers.ts'
+export { pruneStopped } from './prune-stopped.ts'
+export { candidateOf } from './recovery/candidate.ts'
+export { checkFirst, checkKey, checkLedger, votesAbove } from './recovery/checks.ts'
+export type { CandidateDocument } from './recovery/documents.ts'
+export { draftOf } from './recovery/draft.ts'
 export {
   checkStatement,
   combineCopies,
@@ -33,7 +33,7 @@ export {
   type Statement,
   signedLink,
   signStatement,
-} from './recovery/statement.js'
+} from './recovery/statement.ts'
 export {
   areHealthy,
   failureText,
@@ -45,10 +45,10 @@ export {
   statusOf,
   twinsIn,
   unansweredMembers,
-} from './replica-states.js'
-export { runningFindings } from './running-checkup.js'
-export { installSnapshot, writeSnapshot } from './snapshot-file.js'
-export { StopCheck, type StopVerdict } from './stop-check.js'
+} from './replica-states.ts'
+export { runningFindings } from './running-checkup.ts'
+export { installSnapshot, writeSnapshot } from './snapshot-file.ts'
+export { StopCheck, type StopVerdict } from './stop-check.ts'
 export {
   type CurrentKey,
   checkedFolder,
@@ -56,8 +56,8 @@ export {
   type DataFolder,
   requireLedger,
   withLedger,
-} from './stopped-ledger.js'
-export { reportedStalls, sayTolerance } from './tolerance.js'
+} from './stopped-ledger.ts'
+export { reportedStalls, sayTolerance } from './tolerance.ts'
 export {
   builtInCode,
   checkVersions,
@@ -70,4 +70,4 @@ export {
   sandboxWarnings,
   switchNotes,
   warnOfMissingSandbox,
-} from './versions.js'
+} from './versions.ts'

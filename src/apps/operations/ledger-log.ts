@@ -1,9 +1,9 @@
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { readLogRecords } from '../../ledger/index.js'
-import { decodeLogRecord } from '../../protocol/codec/wal.js'
-import type { Height, WalRecord } from '../../protocol/types/index.js'
-import { highestAccept, reachedHeight } from '../../replica/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { readLogRecords } from '../../ledger/index.ts'
+import { decodeLogRecord } from '../../protocol/codec/wal.ts'
+import type { Height, WalRecord } from '../../protocol/types/index.ts'
+import { highestAccept, reachedHeight } from '../../replica/index.ts'
 
 /** A problem in a data folder's ledger or write-ahead log. */
 export interface DataProblem {

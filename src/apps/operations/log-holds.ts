@@ -1,7 +1,7 @@
-import { EtalonError } from '../../base/errors.js'
-import { encodeLogNotes, holdsOf, type LogNotes, readLogNotes } from '../../node/embedded/log/registry/log-notes.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { LogHold } from '../../replica/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { encodeLogNotes, holdsOf, type LogNotes, readLogNotes } from '../../node/embedded/log/registry/log-notes.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { LogHold } from '../../replica/index.ts'
 
 /** Without the notes, nobody knows which blocks are needed. The replica writes them again when it starts. */
 const notesOf = (ledger: Ledger): LogNotes =>

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
-import { EtalonError, usage } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import type { ViewRecord } from '../../contracts/governance/records.js'
-import { type ObserverRecord, observerProposal } from '../../contracts/governance/v2-5/records.js'
-import { observerId } from '../../protocol/types/observer.js'
-import type { ProposedChange } from './founding/admission.js'
-import { type ReplicaPart, readReplicaPart } from './founding/public-part.js'
-import { allPages, runsGovernance } from './governance.js'
+import { EtalonError, usage } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import type { ViewRecord } from '../../contracts/governance/records.ts'
+import { type ObserverRecord, observerProposal } from '../../contracts/governance/v2-5/records.ts'
+import { observerId } from '../../protocol/types/observer.ts'
+import type { ProposedChange } from './founding/admission.ts'
+import { type ReplicaPart, readReplicaPart } from './founding/public-part.ts'
+import { allPages, runsGovernance } from './governance.ts'
 
 /** Builds the changes that admit and remove observers. */
 

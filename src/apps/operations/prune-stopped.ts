@@ -1,14 +1,14 @@
 import { join } from 'node:path'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { isDamage } from '../../base/damage.js'
-import { isDiskFull } from '../../base/disk-full.js'
-import { EtalonError } from '../../base/errors.js'
-import { MIB } from '../../base/units.js'
-import { bytesToOpen, freeContents, openLedgerCopy, refuseOpenLedger, withoutReserve } from '../../ledger/index.js'
-import type { NodeConfig } from '../../node/config/config.js'
-import { networkOf } from '../../node/config/network-id.js'
-import { diskOf } from '../../node/machine/disk.js'
-import { reserveBytesOf } from '../../node/storage/log-reserve-size.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { isDamage } from '../../base/damage.ts'
+import { isDiskFull } from '../../base/disk-full.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { MIB } from '../../base/units.ts'
+import { bytesToOpen, freeContents, openLedgerCopy, refuseOpenLedger, withoutReserve } from '../../ledger/index.ts'
+import type { NodeConfig } from '../../node/config/config.ts'
+import { networkOf } from '../../node/config/network-id.ts'
+import { diskOf } from '../../node/machine/disk.ts'
+import { reserveBytesOf } from '../../node/storage/log-reserve-size.ts'
 import {
   difference,
   type Height,
@@ -16,10 +16,10 @@ import {
   heightsFrom,
   intersection,
   nextHeight,
-} from '../../protocol/types/index.js'
-import type { LogHold } from '../../replica/index.js'
-import { keptForLogs, releaseServices } from './log-holds.js'
-import { firstKept, prune, withLedger } from './stopped-ledger.js'
+} from '../../protocol/types/index.ts'
+import type { LogHold } from '../../replica/index.ts'
+import { keptForLogs, releaseServices } from './log-holds.ts'
+import { firstKept, prune, withLedger } from './stopped-ledger.ts'
 
 /** Number of blocks whose contents are deleted at once to make room. Each deletion takes some space itself. */
 const EARLY_BLOCKS_MAX = 20_000

@@ -1,4 +1,4 @@
-import { SCHEMAS } from '../../node/api/generated/schemas.js'
+import { SCHEMAS } from '../../node/api/generated/schemas.ts'
 
 /**
  * Validates the shape of a replica's status. Commands combine the statuses of all replicas, and are needed most when a

@@ -1,14 +1,14 @@
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { markedNetwork } from '../../ledger/index.js'
-import type { NodeConfig } from '../../node/config/config.js'
-import { networkOf } from '../../node/config/network-id.js'
-import { openConfiguredLedger, openStoredLedger } from '../../node/storage/configured-ledger.js'
-import type { Ledger } from '../../protocol/ports.js'
-import { type Genesis, type Height, nextHeight } from '../../protocol/types/index.js'
-import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { markedNetwork } from '../../ledger/index.ts'
+import type { NodeConfig } from '../../node/config/config.ts'
+import { networkOf } from '../../node/config/network-id.ts'
+import { openConfiguredLedger, openStoredLedger } from '../../node/storage/configured-ledger.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import { type Genesis, type Height, nextHeight } from '../../protocol/types/index.ts'
+import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.ts'
 
 /** Operations on the ledger of a stopped replica. */
 

@@ -1,11 +1,11 @@
-import type { CoreClient } from '../../client/index.js'
-import type { Change, ReplicaRecord } from '../../contracts/governance/records.js'
-import type { NodeStatus } from '../../node/api/responses.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import type { Say } from '../common/progress.js'
-import { fewerFaults, phraseText } from '../proposals/index.js'
-import type { ProposedChange } from './founding/admission.js'
-import { reportedReleases } from './versions.js'
+import type { CoreClient } from '../../client/index.ts'
+import type { Change, ReplicaRecord } from '../../contracts/governance/records.ts'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import type { Say } from '../common/progress.ts'
+import { fewerFaults, phraseText } from '../proposals/index.ts'
+import type { ProposedChange } from './founding/admission.ts'
+import { reportedReleases } from './versions.ts'
 
 type Changes = readonly (Change | ProposedChange)[]
 

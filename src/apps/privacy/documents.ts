@@ -1,16 +1,16 @@
-import { EtalonError } from '../../base/errors.js'
-import { parseFileJson } from '../../base/file-json.js'
-import type { CoreClient } from '../../client/client.js'
-import { privacyKeys, type RecipientRecord } from '../../contracts/index.js'
-import { readTextFile } from '../../node/files/whole-file.js'
-import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
+import { EtalonError } from '../../base/errors.ts'
+import { parseFileJson } from '../../base/file-json.ts'
+import type { CoreClient } from '../../client/client.ts'
+import { privacyKeys, type RecipientRecord } from '../../contracts/index.ts'
+import { readTextFile } from '../../node/files/whole-file.ts'
+import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.ts'
 import {
   type Disclosure,
   generateRecipientKey,
   type OpenedDocument,
   openEnvelope,
   type Recipient,
-} from './confidential.js'
+} from './confidential.ts'
 
 const FORMAT = 'etalon-recipient-1'
 

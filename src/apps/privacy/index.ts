@@ -1,5 +1,5 @@
 /** Private sums and confidential documents. */
 
-export { createSecret, openFile, readDisclosure, recipientsOf } from './documents.js'
-export { encryptReading, openProduct, paillierPublicPart } from './paillier.js'
-export { membersOf, openSum, readCohort, readSecret, writeSecret } from './sums.js'
+export { createSecret, openFile, readDisclosure, recipientsOf } from './documents.ts'
+export { encryptReading, openProduct, paillierPublicPart } from './paillier.ts'
+export { membersOf, openSum, readCohort, readSecret, writeSecret } from './sums.ts'

@@ -8,8 +8,8 @@ import {
   paillierOpen,
   proveModulus,
   toDigits,
-} from '../../base/crypto/paillier.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
+} from '../../base/crypto/paillier.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
 
 /**
  * The client side of the `privacy` contract (docs/explanation/contracts/privacy.md): meters encrypt readings, and key

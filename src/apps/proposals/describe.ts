@@ -1,12 +1,12 @@
-import { compareVersions } from '../../contracts/engine/next-version.js'
-import { changedBounds, changedReplicas } from '../../contracts/governance/change-view.js'
-import type { Change, ProposalRecord } from '../../contracts/governance/records.js'
-import { observerChangeOf } from '../../contracts/governance/v2-5/records.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { detailsOf } from './details.js'
-import type { Facts } from './facts.js'
-import { type Phrase, phrase } from './phrases.js'
-import { isKnownChange, summaryOf } from './summary.js'
+import { compareVersions } from '../../contracts/engine/next-version.ts'
+import { changedBounds, changedReplicas } from '../../contracts/governance/change-view.ts'
+import type { Change, ProposalRecord } from '../../contracts/governance/records.ts'
+import { observerChangeOf } from '../../contracts/governance/v2-5/records.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { detailsOf } from './details.ts'
+import type { Facts } from './facts.ts'
+import { type Phrase, phrase } from './phrases.ts'
+import { isKnownChange, summaryOf } from './summary.ts'
 
 /** What a proposal does. The command line and the dashboard show the same description. */
 export interface ProposalDescription {

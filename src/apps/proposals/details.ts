@@ -1,10 +1,10 @@
-import { DAY_MS } from '../../base/units.js'
-import type { Change, NewAdmin, ReplicaRecord } from '../../contracts/governance/records.js'
-import { observerChangeOf } from '../../contracts/governance/v2-5/records.js'
-import type { Facts } from './facts.js'
-import { type Phrase, type PhraseValue, phrase } from './phrases.js'
-import { defaultSettings, valuesChanged, valuesSet } from './settings-changes.js'
-import { rolesValue } from './summary.js'
+import { DAY_MS } from '../../base/units.ts'
+import type { Change, NewAdmin, ReplicaRecord } from '../../contracts/governance/records.ts'
+import { observerChangeOf } from '../../contracts/governance/v2-5/records.ts'
+import type { Facts } from './facts.ts'
+import { type Phrase, type PhraseValue, phrase } from './phrases.ts'
+import { defaultSettings, valuesChanged, valuesSet } from './settings-changes.ts'
+import { rolesValue } from './summary.ts'
 
 type Of<Kind extends Change['kind']> = Extract<Change, { readonly kind: Kind }>
 

@@ -1,8 +1,8 @@
-import type { Json } from '../../contracts/engine/contract.js'
-import type { VersionsRecord, ViewRecord } from '../../contracts/governance/records.js'
-import type { Takeover } from '../../contracts/governance/v2-4/records.js'
-import type { ObserverRecord } from '../../contracts/governance/v2-5/records.js'
-import type { OrganizationRecord } from '../../contracts/identity/records.js'
+import type { Json } from '../../contracts/engine/contract.ts'
+import type { VersionsRecord, ViewRecord } from '../../contracts/governance/records.ts'
+import type { Takeover } from '../../contracts/governance/v2-4/records.ts'
+import type { ObserverRecord } from '../../contracts/governance/v2-5/records.ts'
+import type { OrganizationRecord } from '../../contracts/identity/records.ts'
 
 /** The part of the current state that a proposal would change. */
 export interface Facts {

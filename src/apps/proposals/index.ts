@@ -1,6 +1,6 @@
 /** The proven description of a governance proposal. */
 
-export { describeProposal, fewerFaults, olderVersion, type ProposalDescription } from './describe.js'
-export { PHRASES, type Phrase, type PhraseKey, phrase, phraseText } from './phrases.js'
-export { ProvenProposals } from './proven-proposals.js'
-export { isKnownChange, summaryOf } from './summary.js'
+export { describeProposal, fewerFaults, olderVersion, type ProposalDescription } from './describe.ts'
+export { PHRASES, type Phrase, type PhraseKey, phrase, phraseText } from './phrases.ts'
+export { ProvenProposals } from './proven-proposals.ts'
+export { isKnownChange, summaryOf } from './summary.ts'

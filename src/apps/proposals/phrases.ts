@@ -1,4 +1,4 @@
-import { escaped } from '../../base/visible-text.js'
+import { escaped } from '../../base/visible-text.ts'
 
 /** The English sentences of a proposal's description. `{name}` is a value, and `{count|one|many}` a plural form. */
 export const PHRASES = {

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { CoreClient } from '../../client/client.js'
+import { assert } from '../../base/assert.ts'
+import type { CoreClient } from '../../client/client.ts'
 import {
   type Change,
   contractSettings,
@@ -11,14 +11,14 @@ import {
   type RegisterRecord,
   type VersionsRecord,
   type ViewRecord,
-} from '../../contracts/governance/records.js'
-import { type Deployment, deployments, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.js'
-import { type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.js'
-import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.js'
-import type { Height } from '../../protocol/types/index.js'
-import { readEach } from '../common/read-each.js'
-import type { ContractFacts, Facts } from './facts.js'
-import { isKnownChange } from './summary.js'
+} from '../../contracts/governance/records.ts'
+import { type Deployment, deployments, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.ts'
+import { type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.ts'
+import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { readEach } from '../common/read-each.ts'
+import type { ContractFacts, Facts } from './facts.ts'
+import { isKnownChange } from './summary.ts'
 
 type Client = Pick<CoreClient, 'height' | 'light' | 'state'>
 

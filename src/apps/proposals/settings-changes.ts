@@ -1,7 +1,7 @@
-import type { Json } from '../../contracts/engine/contract.js'
-import { settings as fuel } from '../../contracts/fuel/settings.js'
-import { settings as fuel11 } from '../../contracts/fuel/v1-1/settings.js'
-import { type Phrase, phrase } from './phrases.js'
+import type { Json } from '../../contracts/engine/contract.ts'
+import { settings as fuel } from '../../contracts/fuel/settings.ts'
+import { settings as fuel11 } from '../../contracts/fuel/v1-1/settings.ts'
+import { type Phrase, phrase } from './phrases.ts'
 
 /**
  * The default settings of the built-in contract versions, oldest first. The ledger holds only settings that a vote has

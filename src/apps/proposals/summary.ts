@@ -1,6 +1,6 @@
-import type { Change } from '../../contracts/governance/records.js'
-import { observerChangeOf } from '../../contracts/governance/v2-5/records.js'
-import { type Phrase, type PhraseValue, phrase } from './phrases.js'
+import type { Change } from '../../contracts/governance/records.ts'
+import { observerChangeOf } from '../../contracts/governance/v2-5/records.ts'
+import { type Phrase, type PhraseValue, phrase } from './phrases.ts'
 
 /** The fields of each kind of change that this release can show. */
 const FIELDS: { readonly [Kind in Change['kind']]: readonly (keyof Extract<Change, { readonly kind: Kind }>)[] } = {

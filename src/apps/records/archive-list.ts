@@ -1,5 +1,5 @@
-import type { ArchiveRecord } from '../../metrology/rules/pki/archive.js'
-import type { TimeMs } from '../../protocol/types/index.js'
+import type { ArchiveRecord } from '../../metrology/rules/pki/archive.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
 
 /** The archives of all organizations, as `etalon status` and the dashboard show them. */
 

@@ -1,10 +1,10 @@
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import type { LightClient } from '../../client/light-client.js'
-import { blockTimeOf, type ProvenState, readStateFile } from '../../client/reads/state-file.js'
-import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
-import type { KeyStatus } from '../../metrology/rules/pki/key-status.js'
-import type { LegalStatus } from '../../metrology/rules/pki/legal-status.js'
-import type { TimeMs } from '../../protocol/types/index.js'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import type { LightClient } from '../../client/light-client.ts'
+import { blockTimeOf, type ProvenState, readStateFile } from '../../client/reads/state-file.ts'
+import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.ts'
+import type { KeyStatus } from '../../metrology/rules/pki/key-status.ts'
+import type { LegalStatus } from '../../metrology/rules/pki/legal-status.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
 
 /**
  * Limits a verdict to what its evidence covers. The rules that the contracts share with us believe a record's own time,

@@ -1,9 +1,9 @@
-import { toHex, utf8 } from '../../base/bytes.js'
-import { type CryptoSuite, leafHash, MerkleTree } from '../../base/crypto/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
-import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { toHex, utf8 } from '../../base/bytes.ts'
+import { type CryptoSuite, leafHash, MerkleTree } from '../../base/crypto/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { isBareRecord } from '../../metrology/rules/pki/any-record.ts'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 /**
  * The Merkle tree of a fleet batch, which holds records from any number of instruments. `pki.anchorRecords` anchors its

@@ -1,9 +1,9 @@
-import { toBase64 } from '../../base/bytes.js'
-import { type CryptoSuite, verifyInclusion } from '../../base/crypto/index.js'
-import { EtalonError } from '../../base/errors.js'
-import type { LightClient } from '../../client/light-client.js'
-import { operatesSince } from '../../metrology/rules/pki/legal-life.js'
-import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
+import { toBase64 } from '../../base/bytes.ts'
+import { type CryptoSuite, verifyInclusion } from '../../base/crypto/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { LightClient } from '../../client/light-client.ts'
+import { operatesSince } from '../../metrology/rules/pki/legal-life.ts'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
 import {
   type BatchRecordVerdict,
   batchOfReceipt,
@@ -13,8 +13,8 @@ import {
   notProven,
   parseRecordFile,
   siblingsOf,
-} from './batch-record.js'
-import { entryProblem, type FleetEntry, fleetLeaf } from './fleet-batch.js'
+} from './batch-record.ts'
+import { entryProblem, type FleetEntry, fleetLeaf } from './fleet-batch.ts'
 
 /** One record from a fleet batch, with all the proofs needed to verify it offline. */
 export interface FleetRecordFile extends FleetEntry {

@@ -9,8 +9,8 @@ export {
   judgedRecords,
   judgeReceipt,
   resultSigner,
-} from './anchored-key.js'
-export { type ListedArchive, listArchives, runsPki22 } from './archive-list.js'
+} from './anchored-key.ts'
+export { type ListedArchive, listArchives, runsPki22 } from './archive-list.ts'
 export {
   type BatchRecordVerdict,
   newestState,
@@ -18,21 +18,21 @@ export {
   type ProvenKeys,
   parseRecordFile,
   readBatchRecord,
-} from './batch-record.js'
-export { readCorrectedRecord } from './corrected-record.js'
+} from './batch-record.ts'
+export { readCorrectedRecord } from './corrected-record.ts'
 export {
   CLOCK_MARGIN_MS,
   type DatedState,
   isAfterProof,
   readDatedState,
   withinEvidence,
-} from './coverage.js'
-export { anchoredRootStateKey, entryProblem, type FleetBatch, fleetBatchOf, fleetLeaf } from './fleet-batch.js'
-export { type FleetRecordVerdict, fleetRecordFile, readFleetRecord } from './fleet-record.js'
-export { KEY_REASONS, keyReason, keyReasonText } from './key-reason.js'
-export { qualitiesOf } from './offline/compare-records.js'
-export { GivenKeys, type KeySource, parseKeyList } from './offline/given-keys.js'
-export { parseKey } from './offline/loose-keys.js'
+} from './coverage.ts'
+export { anchoredRootStateKey, entryProblem, type FleetBatch, fleetBatchOf, fleetLeaf } from './fleet-batch.ts'
+export { type FleetRecordVerdict, fleetRecordFile, readFleetRecord } from './fleet-record.ts'
+export { KEY_REASONS, keyReason, keyReasonText } from './key-reason.ts'
+export { qualitiesOf } from './offline/compare-records.ts'
+export { GivenKeys, type KeySource, parseKeyList } from './offline/given-keys.ts'
+export { parseKey } from './offline/loose-keys.ts'
 export {
   type Checked,
   check,
@@ -42,10 +42,10 @@ export {
   isContainer,
   type OfflineVerdict,
   statedKey,
-} from './offline/signatures.js'
-export { entitlementOf, instrumentStateKey } from './pki.js'
-export { recentProof } from './recent-proof.js'
-export { anchoredRecords, recordChain } from './records.js'
-export { canBeWithin, isDated, type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.js'
-export { type ApprovalNotice, approvalNotice, type UncheckedApproval } from './type-approval.js'
-export { verifyRecord } from './verify-record.js'
+} from './offline/signatures.ts'
+export { entitlementOf, instrumentStateKey } from './pki.ts'
+export { recentProof } from './recent-proof.ts'
+export { anchoredRecords, recordChain } from './records.ts'
+export { canBeWithin, isDated, type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.ts'
+export { type ApprovalNotice, approvalNotice, type UncheckedApproval } from './type-approval.ts'
+export { verifyRecord } from './verify-record.ts'

@@ -1,6 +1,6 @@
-import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
-import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
-import { causeOfStatus } from '../../metrology/rules/pki/legal-status.js'
+import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.ts'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
+import { causeOfStatus } from '../../metrology/rules/pki/legal-status.ts'
 
 /** The reasons for a verdict on a key. The Python client and the SQL in the how-to guide use the same wording. */
 export const KEY_REASONS = {

@@ -1,10 +1,10 @@
-import { toHex, utf8 } from '../../base/bytes.js'
-import { type CryptoSuite, leafHash, MerkleTree, verifyInclusion } from '../../base/crypto/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
-import { readAnyRecord } from '../../metrology/rules/pki/any-record.js'
-import { conditionsOf } from '../../metrology/rules/pki/condition.js'
+import { toHex, utf8 } from '../../base/bytes.ts'
+import { type CryptoSuite, leafHash, MerkleTree, verifyInclusion } from '../../base/crypto/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import type { KeyCurve } from '../../metrology/formats/frozen/public-key.ts'
+import { readAnyRecord } from '../../metrology/rules/pki/any-record.ts'
+import { conditionsOf } from '../../metrology/rules/pki/condition.ts'
 import {
   defaultKey,
   type InstrumentRecord,
@@ -13,12 +13,12 @@ import {
   type KeyUsage,
   keyOf,
   statusAt,
-} from '../../metrology/rules/pki/key-status.js'
-import { type LegalStatus, legalStatusAt } from '../../metrology/rules/pki/legal-status.js'
-import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
-import { type BatchStatement, type LeafRecord, leafStatement } from '../../metrology/rules/pki/statements.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import { type DatedState, isAfterProof, isLasting, knownUntilMs } from './coverage.js'
+} from '../../metrology/rules/pki/key-status.ts'
+import { type LegalStatus, legalStatusAt } from '../../metrology/rules/pki/legal-status.ts'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
+import { type BatchStatement, type LeafRecord, leafStatement } from '../../metrology/rules/pki/statements.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import { type DatedState, isAfterProof, isLasting, knownUntilMs } from './coverage.ts'
 
 /** Client-side computations and checks for the `pki` contract. They do not rely on any replica. */
 

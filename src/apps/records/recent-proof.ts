@@ -1,6 +1,6 @@
-import { CoreClient } from '../../client/client.js'
-import { blockTimeOf } from '../../client/reads/state-file.js'
-import { instrumentStateKey } from './pki.js'
+import { CoreClient } from '../../client/client.ts'
+import { blockTimeOf } from '../../client/reads/state-file.ts'
+import { instrumentStateKey } from './pki.ts'
 
 /** The age of a block from which a replica makes another on request, in ms. */
 const RECENT_MS = 60_000

@@ -1,5 +1,5 @@
-import type { CoreClient } from '../../client/client.js'
-import { type ChainedEvent, type ChainFilter, type EventChain, eventsOfChain } from '../../client/reads/event-chain.js'
+import type { CoreClient } from '../../client/client.ts'
+import { type ChainedEvent, type ChainFilter, type EventChain, eventsOfChain } from '../../client/reads/event-chain.ts'
 
 const EVENTS = ['pki/anchored', 'pki/batch-anchored']
 

@@ -1,9 +1,9 @@
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import type { ClockState } from '../../metrology/formats/frozen/reading.js'
-import { ZONES } from '../../metrology/rules/pki/findings/times.js'
-import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import { readCorrectedRecord } from './corrected-record.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import type { ClockState } from '../../metrology/formats/frozen/reading.ts'
+import { ZONES } from '../../metrology/rules/pki/findings/times.ts'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import { readCorrectedRecord } from './corrected-record.ts'
 
 /** The measurement time that an instrument signed. For a record with several readings, the time of the last one. */
 export interface SignedTime {

@@ -1,4 +1,4 @@
-import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
 
 /**
  * A type approval whose status is unknown. An instrument's proof names its approval, but does not show whether it was

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError, usage } from '../../base/errors.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import type { Digest, Height } from '../../protocol/types/index.js'
-import { encodeRecord } from './age/record.js'
-import type { StampFolder } from './folder.js'
-import { recordsOf } from './rounds.js'
+import { EtalonError, usage } from '../../base/errors.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import { encodeRecord } from './age/record.ts'
+import type { StampFolder } from './folder.ts'
+import { recordsOf } from './rounds.ts'
 
 /**
  * Returns the files that prove the age of the given headers, indexed by file name. Each authority's evidence record

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { Height, ViewId } from '../../protocol/types/index.js'
-import { type FinalHeader, finalHeader, readFinal } from './age/stamped-file.js'
-import type { StampFolder } from './folder.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import type { ViewLinkDocument } from '../../protocol/codec/view-links.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { Height, ViewId } from '../../protocol/types/index.ts'
+import { type FinalHeader, finalHeader, readFinal } from './age/stamped-file.ts'
+import type { StampFolder } from './folder.ts'
 
 /**
  * Collects the header and certificate of each final block. They must be stored locally, because different replicas hold

@@ -1,5 +1,5 @@
-import { fetchOnce } from '../../client/transport/dial.js'
-import { NotSent } from '../../client/transport/dial-errors.js'
+import { fetchOnce } from '../../client/transport/dial.ts'
+import { NotSent } from '../../client/transport/dial-errors.ts'
 
 /**
  * Timeout for fetching an authority's response, or a certificate or revocation list named in its token, including

@@ -1,5 +1,5 @@
-import type { MetricFamily } from '../../node/monitoring/metric-families.js'
-import type { Stamper } from './stamper.js'
+import type { MetricFamily } from '../../node/monitoring/metric-families.ts'
+import type { Stamper } from './stamper.ts'
 
 const namesOf = ({ options }: Stamper): string[] => options.authorities.map(({ name }) => name)
 const each = (names: readonly string[], read: (name: string) => number): Record<string, number> =>

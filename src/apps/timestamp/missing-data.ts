@@ -1,7 +1,7 @@
-import type { TrustStore } from '../common/x509/trust.js'
-import { missingDataInToken } from './embed.js'
-import type { StampFolder, StoredStamp } from './folder.js'
-import { decoded, stampsOf } from './rounds.js'
+import type { TrustStore } from '../common/x509/trust.ts'
+import { missingDataInToken } from './embed.ts'
+import type { StampFolder, StoredStamp } from './folder.ts'
+import { decoded, stampsOf } from './rounds.ts'
 
 /**
  * Renewal stamps that are at most this much older than the newest one count as part of the last renewal. One renewal

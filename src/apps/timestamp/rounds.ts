@@ -1,7 +1,7 @@
-import { type HashName, HashTree } from './age/hash-tree.js'
-import { leafOf, reducedTree, renewedHashes, type StampChain } from './age/record.js'
-import { stampedFile } from './age/stamped-file.js'
-import { damaged, type Round, type Segment, type StoredStamp } from './folder.js'
+import { type HashName, HashTree } from './age/hash-tree.ts'
+import { leafOf, reducedTree, renewedHashes, type StampChain } from './age/record.ts'
+import { stampedFile } from './age/stamped-file.ts'
+import { damaged, type Round, type Segment, type StoredStamp } from './folder.ts'
 
 /**
  * The Merkle trees of a round. Blocks hash to their segment's root, and segments to the round's root. Only the segment

@@ -1,8 +1,8 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { HashName } from './age/hash-tree.js'
-import type { Round, StampFolder, StoredStamp } from './folder.js'
-import { halfLifeMs } from './renew.js'
-import { newestStamp, stampsOf } from './rounds.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { HashName } from './age/hash-tree.ts'
+import type { Round, StampFolder, StoredStamp } from './folder.ts'
+import { halfLifeMs } from './renew.ts'
+import { newestStamp, stampsOf } from './rounds.ts'
 
 /** A summary of all rounds in a folder. */
 export interface Summary {

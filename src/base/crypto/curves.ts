@@ -3,8 +3,8 @@ import { brainpoolP256r1, brainpoolP384r1, brainpoolP512r1 } from '@noble/curves
 import { p256, p384, p521 } from '@noble/curves/nist.js'
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
-import { concatBytes, fromHex } from '../bytes.js'
-import type { EcdsaCurve } from './curve-names.js'
+import { concatBytes, fromHex } from '../bytes.ts'
+import type { EcdsaCurve } from './curve-names.ts'
 
 type NobleCurve = ReturnType<typeof ecdsa>
 

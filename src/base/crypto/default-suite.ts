@@ -1,5 +1,5 @@
-import { nobleSuite } from './noble.js'
-import type { CryptoSuite } from './suite.js'
+import { nobleSuite } from './noble.ts'
+import type { CryptoSuite } from './suite.ts'
 
 /**
  * The fastest cryptographic primitives of this platform: native ones in Node, and `nobleSuite` elsewhere. Both give the

@@ -1,6 +1,6 @@
-import { compareBytes, toHex } from '../bytes.js'
-import type { EcdsaCurve } from './curve-names.js'
-import { CURVES } from './curves.js'
+import { compareBytes, toHex } from '../bytes.ts'
+import type { EcdsaCurve } from './curve-names.ts'
+import { CURVES } from './curves.ts'
 
 /**
  * Decides which encodings of points and signatures are accepted, instead of leaving it to OpenSSL and noble. Both

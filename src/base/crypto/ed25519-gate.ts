@@ -1,5 +1,5 @@
 import { ED25519_TORSION_SUBGROUP } from '@noble/curves/ed25519.js'
-import { fromHex } from '../bytes.js'
+import { fromHex } from '../bytes.ts'
 
 /** y coordinates of the eight points of small order, with the sign bit cleared. */
 const SMALL_ORDER_Y: ReadonlySet<string> = new Set(

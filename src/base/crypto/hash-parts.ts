@@ -1,5 +1,5 @@
-import { copyFew, toHex, utf8, writeUtf8 } from '../bytes.js'
-import type { CryptoSuite } from './suite.js'
+import { copyFew, toHex, utf8, writeUtf8 } from '../bytes.ts'
+import type { CryptoSuite } from './suite.ts'
 
 /** A faster implementation of `hashEach` and `hashPairs`. */
 export interface BatchHasher {

@@ -1,6 +1,6 @@
-import { copyWords, equalBytes, wordsOf } from '../bytes.js'
-import { HASH_LENGTH, hashEach, hashPairs, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
-import { isPosition, LEAF, leafHash, NODE_TAG, verifyInclusion, widthAbove } from './merkle.js'
+import { copyWords, equalBytes, wordsOf } from '../bytes.ts'
+import { HASH_LENGTH, hashEach, hashPairs, PAIR_LENGTH, type Sha256 } from './hash-parts.ts'
+import { isPosition, LEAF, leafHash, NODE_TAG, verifyInclusion, widthAbove } from './merkle.ts'
 
 /** The claim that a leaf has this data and position. */
 export interface Inclusion {

@@ -1,4 +1,4 @@
-export { defaultSuite } from './default-suite.js'
-export { leafHash, MerkleTree, verifyInclusion } from './merkle.js'
-export { nobleSuite } from './noble.js'
-export type { CryptoSuite } from './suite.js'
+export { defaultSuite } from './default-suite.ts'
+export { leafHash, MerkleTree, verifyInclusion } from './merkle.ts'
+export { nobleSuite } from './noble.ts'
+export type { CryptoSuite } from './suite.ts'

@@ -1,9 +1,9 @@
-import { concatBytes, fromBase64, fromHex, toHex, utf8 } from '../bytes.js'
-import { ECDSA_CURVES, type EcdsaCurve } from './curve-names.js'
-import { CURVES } from './curves.js'
-import type { EcdsaScheme } from './ecdsa.js'
-import { MerkleTree } from './merkle.js'
-import type { CryptoSuite } from './suite.js'
+import { concatBytes, fromBase64, fromHex, toHex, utf8 } from '../bytes.ts'
+import { ECDSA_CURVES, type EcdsaCurve } from './curve-names.ts'
+import { CURVES } from './curves.ts'
+import type { EcdsaScheme } from './ecdsa.ts'
+import { MerkleTree } from './merkle.ts'
+import type { CryptoSuite } from './suite.ts'
 
 /** Known-answer tests, which a replica uses to check its machine's cryptography. */
 

@@ -1,4 +1,4 @@
-import { HASH_LENGTH, hashEach, hashPairs, hashParts, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
+import { HASH_LENGTH, hashEach, hashPairs, hashParts, PAIR_LENGTH, type Sha256 } from './hash-parts.ts'
 
 const EMPTY = new Uint8Array(0)
 export const LEAF: Uint8Array = Uint8Array.of(0)

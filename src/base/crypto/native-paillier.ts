@@ -1,5 +1,5 @@
 import { generatePrime } from 'node:crypto'
-import { modulusProblem, PAILLIER_BITS, type PaillierSecret } from './paillier.js'
+import { modulusProblem, PAILLIER_BITS, type PaillierSecret } from './paillier.ts'
 
 const makePrime = (): Promise<bigint> =>
   new Promise((resolve, reject) => {

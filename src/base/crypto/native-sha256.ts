@@ -2,8 +2,8 @@ import { hash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { endianness } from 'node:os'
-import { type BatchHasher, HASH_LENGTH, hashInto } from './hash-parts.js'
-import { type KernelExports, Sha256Kernel } from './sha256-kernel.js'
+import { type BatchHasher, HASH_LENGTH, hashInto } from './hash-parts.ts'
+import { type KernelExports, Sha256Kernel } from './sha256-kernel.ts'
 
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object

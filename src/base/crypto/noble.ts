@@ -1,11 +1,11 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
-import { concatBytes, equalBytes } from '../bytes.js'
-import { CURVES } from './curves.js'
-import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.js'
-import { passesGate } from './ed25519-gate.js'
-import { isLowSignature } from './p256.js'
-import type { CryptoSuite } from './suite.js'
+import { concatBytes, equalBytes } from '../bytes.ts'
+import { CURVES } from './curves.ts'
+import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.ts'
+import { passesGate } from './ed25519-gate.ts'
+import { isLowSignature } from './p256.ts'
+import type { CryptoSuite } from './suite.ts'
 
 const { Point } = ed25519
 const ORDER = Point.Fn.ORDER

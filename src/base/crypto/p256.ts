@@ -1,5 +1,5 @@
-import { compareBytes, fromHex } from '../bytes.js'
-import { type CurvePoint, curvePoint, isCompactSignature } from './ecdsa.js'
+import { compareBytes, fromHex } from '../bytes.ts'
+import { type CurvePoint, curvePoint, isCompactSignature } from './ecdsa.ts'
 
 /** P-256 signatures of organization members: r || s with low S. */
 

@@ -1,5 +1,5 @@
-import { utf8 } from '../bytes.js'
-import type { CryptoSuite } from './suite.js'
+import { utf8 } from '../bytes.ts'
+import type { CryptoSuite } from './suite.ts'
 
 /**
  * Paillier's additively homomorphic encryption (EUROCRYPT 1999) with G = N + 1: E(m; r) = (1 + m N) r^N mod N².

@@ -1,6 +1,6 @@
 import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
-import { concatBytes, equalBytes, fromHex, toHex } from '../bytes.js'
-import { fromDigits, modPow, toDigits } from './paillier.js'
+import { concatBytes, equalBytes, fromHex, toHex } from '../bytes.ts'
+import { fromDigits, modPow, toDigits } from './paillier.ts'
 
 /**
  * An RSA signature scheme used by instruments: RSASSA-PKCS1-v1_5 (RFC 8017, section 8.2.2) with exponent 65537. Nodes

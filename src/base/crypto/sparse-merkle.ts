@@ -1,6 +1,6 @@
-import { equalBytes } from '../bytes.js'
-import { hashParts, joinedText } from './hash-parts.js'
-import type { CryptoSuite } from './suite.js'
+import { equalBytes } from '../bytes.ts'
+import { hashParts, joinedText } from './hash-parts.ts'
+import type { CryptoSuite } from './suite.ts'
 
 /**
  * Hashing of the state tree: a sparse Merkle tree over 256-bit key hashes (after Dahlberg, Pulls and Peeters 2016, and

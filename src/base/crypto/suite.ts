@@ -1,4 +1,4 @@
-import type { EcdsaScheme } from './ecdsa.js'
+import type { EcdsaScheme } from './ecdsa.ts'
 
 /**
  * The cryptographic primitives needed for verification. There are two implementations, tested to be equivalent:

@@ -1,4 +1,4 @@
-import { builtIn, intercept, type Restore, type Source } from './source.js'
+import { builtIn, intercept, type Restore, type Source } from './source.ts'
 
 /** The machine's locale, which applies wherever code names no locale, or only unknown ones. */
 

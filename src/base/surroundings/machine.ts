@@ -1,5 +1,5 @@
-import { nodeProcess } from '../node-process.js'
-import { builtIn, intercept, interceptRead, replace, type Source, UP_AND_DOWN } from './source.js'
+import { nodeProcess } from '../node-process.ts'
+import { builtIn, intercept, interceptRead, replace, type Source, UP_AND_DOWN } from './source.ts'
 
 /** What else differs between machines: randomness, the environment, the host, garbage collection and I/O. */
 

@@ -1,7 +1,7 @@
-import { locale } from './locale.js'
-import { background, environment, host, memory, random } from './machine.js'
-import { type Restore, replace, type Source } from './source.js'
-import { clock, zone } from './time.js'
+import { locale } from './locale.ts'
+import { background, environment, host, memory, random } from './machine.ts'
+import { type Restore, replace, type Source } from './source.ts'
+import { clock, zone } from './time.ts'
 
 /**
  * Detects nondeterminism. Code is run again with one machine-dependent input altered, to see whether its result

@@ -1,5 +1,5 @@
-import { nodeProcess } from '../node-process.js'
-import { builtIn, intercept, interceptRead, type Source, UP_AND_DOWN } from './source.js'
+import { nodeProcess } from '../node-process.ts'
+import { builtIn, intercept, interceptRead, type Source, UP_AND_DOWN } from './source.ts'
 
 /** The machine's clock and time zone. */
 

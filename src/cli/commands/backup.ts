@@ -1,10 +1,10 @@
-import { copyReplica, REPLICA_FILES, requireLedger, writeBackup } from '../../apps/operations/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { readConfig } from '../../node/config/config.js'
-import { type HeightRange, rangesText } from '../../protocol/types/index.js'
-import { command } from '../command.js'
-import { printResult, say } from '../output.js'
-import { card } from '../table.js'
+import { copyReplica, REPLICA_FILES, requireLedger, writeBackup } from '../../apps/operations/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { readConfig } from '../../node/config/config.ts'
+import { type HeightRange, rangesText } from '../../protocol/types/index.ts'
+import { command } from '../command.ts'
+import { printResult, say } from '../output.ts'
+import { card } from '../table.ts'
 
 /**
  * Backs up a replica. It copies only what is safe to restore: the key file with its `.used` marker, and the ledger. It

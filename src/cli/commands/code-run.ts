@@ -1,4 +1,4 @@
-import type { CodeFile } from '../../apps/code/index.js'
+import type { CodeFile } from '../../apps/code/index.ts'
 import {
   callsIn,
   readBuiltFile,
@@ -6,8 +6,8 @@ import {
   type TrialOutcome,
   tryAlgorithm,
   tryContract,
-} from '../../apps/code/index.js'
-import type { ProgramRun } from '../../apps/measuring/index.js'
+} from '../../apps/code/index.ts'
+import type { ProgramRun } from '../../apps/measuring/index.ts'
 import {
   checkProgram,
   defaultProfile,
@@ -19,18 +19,18 @@ import {
   runProgram,
   sayDiagnostics,
   warnOfLimits,
-} from '../../apps/measuring/index.js'
-import { defined } from '../../base/defined.js'
-import { EtalonError } from '../../base/errors.js'
-import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
-import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
-import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { command } from '../command.js'
-import { readJsonOrFile } from '../options/arguments.js'
-import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.js'
-import { card } from '../table.js'
-import { resultRows } from '../text/code-text.js'
-import { readRawBytes } from './measure/raw-data.js'
+} from '../../apps/measuring/index.ts'
+import { defined } from '../../base/defined.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.ts'
+import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import { command } from '../command.ts'
+import { readJsonOrFile } from '../options/arguments.ts'
+import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.ts'
+import { card } from '../table.ts'
+import { resultRows } from '../text/code-text.ts'
+import { readRawBytes } from './measure/raw-data.ts'
 
 export const run = command('run')
   .description('run a built algorithm, a contract or a WASI program offline, with its logs, stack traces and fuel')

@@ -1,12 +1,12 @@
-import { buildCode, sampleGenesisWarnings, writeBuiltFile, writeSourceMap } from '../../apps/code/index.js'
-import { findCode } from '../../apps/operations/index.js'
-import { refuseExisting, writePublicFile } from '../../node/files/new-file.js'
-import { command, group, reading } from '../command.js'
-import { printResult, say, usage, wholeNumber } from '../output.js'
-import { PROPOSAL_MAX } from '../submit/org-change.js'
-import { readerOf } from '../submit/submit-call.js'
-import { codeCard, codeDocument } from '../text/code-text.js'
-import { run } from './code-run.js'
+import { buildCode, sampleGenesisWarnings, writeBuiltFile, writeSourceMap } from '../../apps/code/index.ts'
+import { findCode } from '../../apps/operations/index.ts'
+import { refuseExisting, writePublicFile } from '../../node/files/new-file.ts'
+import { command, group, reading } from '../command.ts'
+import { printResult, say, usage, wholeNumber } from '../output.ts'
+import { PROPOSAL_MAX } from '../submit/org-change.ts'
+import { readerOf } from '../submit/submit-call.ts'
+import { codeCard, codeDocument } from '../text/code-text.ts'
+import { run } from './code-run.ts'
 
 const build = command('build')
   .description('bundle a contract or a measuring algorithm into one readable file for the sandbox')

@@ -1,6 +1,6 @@
 import { Argument, type CommandUnknownOpts } from '@commander-js/extra-typings'
-import { group } from '../command.js'
-import { completionScript, SHELLS } from '../completion-script.js'
+import { group } from '../command.ts'
+import { completionScript, SHELLS } from '../completion-script.ts'
 
 /**
  * Prints the script that completes commands and options in a shell.

@@ -1,9 +1,9 @@
-import { type NodeConfig, readStoredConfig } from '../../node/config/config.js'
-import { withDefaults } from '../../node/config/config-defaults.js'
-import { command, group } from '../command.js'
-import { defaultConfig } from '../network.js'
-import { printResult } from '../output.js'
-import { columns } from '../table.js'
+import { type NodeConfig, readStoredConfig } from '../../node/config/config.ts'
+import { withDefaults } from '../../node/config/config-defaults.ts'
+import { command, group } from '../command.ts'
+import { defaultConfig } from '../network.ts'
+import { printResult } from '../output.ts'
+import { columns } from '../table.ts'
 
 /** A setting as the replica uses it. */
 interface Setting {

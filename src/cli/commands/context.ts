@@ -1,13 +1,13 @@
 import { resolve } from 'node:path'
-import { defined } from '../../base/defined.js'
-import { EtalonError } from '../../base/errors.js'
-import { readGenesisFile } from '../../node/files/whole-file.js'
-import { collect, command, group, TOKEN_URL } from '../command.js'
-import { type Context, readContexts, writeContexts } from '../connect/contexts.js'
-import { readUrls, urlsOf } from '../network.js'
-import { printResult, usage } from '../output.js'
-import { submitterOf } from '../submit/submitter.js'
-import { columns } from '../table.js'
+import { defined } from '../../base/defined.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { readGenesisFile } from '../../node/files/whole-file.ts'
+import { collect, command, group, TOKEN_URL } from '../command.ts'
+import { type Context, readContexts, writeContexts } from '../connect/contexts.ts'
+import { readUrls, urlsOf } from '../network.ts'
+import { printResult, usage } from '../output.ts'
+import { submitterOf } from '../submit/submitter.ts'
+import { columns } from '../table.ts'
 
 const NAME = /^[a-z0-9][a-z0-9._-]{0,63}$/
 

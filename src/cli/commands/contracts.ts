@@ -1,26 +1,26 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { askFirst, askReplica } from '../../client/transport/ask.js'
-import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.js'
-import { newestVersions } from '../../contracts/engine/next-version.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { askFirst, askReplica } from '../../client/transport/ask.ts'
+import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.ts'
+import { newestVersions } from '../../contracts/engine/next-version.ts'
 import {
   type ContractDescription,
   codeHashOf,
   type Description,
   type MethodDescription,
   type QueryDescription,
-} from '../../contracts/index.js'
-import type { NodeStatus } from '../../node/api/responses.js'
-import { readConfig } from '../../node/config/config.js'
-import { loadContracts } from '../../node/config/contract-modules.js'
-import type { ContractVersion } from '../../protocol/types/index.js'
-import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
-import { namesReplica } from '../connect/named-replica.js'
-import { urlsOf } from '../network.js'
-import { printResult, sayingOnce, usage } from '../output.js'
-import { columns, indent, wrap } from '../table.js'
-import { callersText } from '../text/code-text.js'
-import { argumentRows } from '../text/schema-text.js'
+} from '../../contracts/index.ts'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { readConfig } from '../../node/config/config.ts'
+import { loadContracts } from '../../node/config/contract-modules.ts'
+import type { ContractVersion } from '../../protocol/types/index.ts'
+import { collect, contacting, MODULE, type OptionsOf } from '../command.ts'
+import { namesReplica } from '../connect/named-replica.ts'
+import { urlsOf } from '../network.ts'
+import { printResult, sayingOnce, usage } from '../output.ts'
+import { columns, indent, wrap } from '../table.ts'
+import { callersText } from '../text/code-text.ts'
+import { argumentRows } from '../text/schema-text.ts'
 
 const declared = contacting('contracts')
   .argument('[contract]', 'contract to describe in full')

@@ -1,10 +1,10 @@
-import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../apps/operations/index.js'
-import { command } from '../command.js'
-import { askingAs } from '../connect/read-access.js'
-import { urlsOf } from '../network.js'
-import { failUnless, printResult, usage } from '../output.js'
-import { optionalReader } from '../submit/submitter.js'
-import { card } from '../table.js'
+import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../apps/operations/index.ts'
+import { command } from '../command.ts'
+import { askingAs } from '../connect/read-access.ts'
+import { urlsOf } from '../network.ts'
+import { failUnless, printResult, usage } from '../output.ts'
+import { optionalReader } from '../submit/submitter.ts'
+import { card } from '../table.ts'
 
 /** Finds the first height at which the blocks of two replicas differ. */
 export const diff = command('diff')

@@ -1,11 +1,11 @@
-import type { EtalonError } from '../../base/errors.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { reading } from '../command.js'
-import { blockReaderOf } from '../connect/read-policy.js'
-import { genesisOf } from '../network.js'
-import { printJson, printResult, say, wholeNumber } from '../output.js'
-import { onceStopped } from '../signals.js'
-import { fieldsText } from '../text/value-text.js'
+import type { EtalonError } from '../../base/errors.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import { reading } from '../command.ts'
+import { blockReaderOf } from '../connect/read-policy.ts'
+import { genesisOf } from '../network.ts'
+import { printJson, printResult, say, wholeNumber } from '../output.ts'
+import { onceStopped } from '../signals.ts'
+import { fieldsText } from '../text/value-text.ts'
 
 /** Prints the events of final blocks, one line each. */
 export const events = reading('events')

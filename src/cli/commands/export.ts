@@ -1,19 +1,19 @@
-import { verifyExport } from '../../apps/evidence/index.js'
-import type { FileFormat } from '../../apps/export/index.js'
-import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../apps/export/index.js'
-import { BlockReader } from '../../apps/operations/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { refuseExisting } from '../../node/files/new-file.js'
-import { refuseFormat2 } from '../../protocol/codec/format-2.js'
-import type { Genesis, Height } from '../../protocol/types/index.js'
-import { lightOf } from '../check.js'
-import { checking, type OptionsOf, reading } from '../command.js'
-import { blockReaderOf } from '../connect/read-policy.js'
-import { reportStaleExport } from '../files/stale-export.js'
-import { genesisOf } from '../network.js'
-import { printResult, say, usage, wholeNumber } from '../output.js'
-import { card } from '../table.js'
-import { printExport } from './verify/block-export.js'
+import { verifyExport } from '../../apps/evidence/index.ts'
+import type { FileFormat } from '../../apps/export/index.ts'
+import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../apps/export/index.ts'
+import { BlockReader } from '../../apps/operations/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { refuseExisting } from '../../node/files/new-file.ts'
+import { refuseFormat2 } from '../../protocol/codec/format-2.ts'
+import type { Genesis, Height } from '../../protocol/types/index.ts'
+import { lightOf } from '../check.ts'
+import { checking, type OptionsOf, reading } from '../command.ts'
+import { blockReaderOf } from '../connect/read-policy.ts'
+import { reportStaleExport } from '../files/stale-export.ts'
+import { genesisOf } from '../network.ts'
+import { printResult, say, usage, wholeNumber } from '../output.ts'
+import { card } from '../table.ts'
+import { printExport } from './verify/block-export.ts'
 
 const verify = checking('verify')
   .description('verify an export offline, using only the genesis file')
@@ -59,7 +59,7 @@ export const exportBlocks = declared
     if (format === undefined) refuseExisting(out, options.unproven)
     const write = async (source: BlockSource, genesis: Genesis): Promise<void> => {
       if (format === undefined) return await writeRange(source, { ...options, out })
-      const { exportTables } = await import('../files/export-tables.js')
+      const { exportTables } = await import('../files/export-tables.ts')
       await exportTables(source, genesis, { ...options, out, format })
     }
     if (config === undefined && data === undefined) {
@@ -70,7 +70,7 @@ export const exportBlocks = declared
     }
     if (url !== undefined) throw usage('cannot export from both a replica and a data folder', 'Use only one of them.')
     // Imported lazily, because exporting from a network does not need LevelDB.
-    const { exportStored } = await import('../files/export-stored.js')
+    const { exportStored } = await import('../files/export-stored.ts')
     await exportStored(options, write)
   })
   .addCommand(verify)

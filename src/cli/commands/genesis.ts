@@ -1,12 +1,12 @@
 import { dirname } from 'node:path'
-import { writePublicFile } from '../../node/files/new-file.js'
-import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/keys/founding-keys.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import { command } from '../command.js'
-import { verificationPage } from '../files/verification-page.js'
-import { genesisOf } from '../network.js'
-import { failUnless, printResult, say, usage } from '../output.js'
-import { genesisSummary, genesisText } from '../text/genesis-text.js'
+import { writePublicFile } from '../../node/files/new-file.ts'
+import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/keys/founding-keys.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import { command } from '../command.ts'
+import { verificationPage } from '../files/verification-page.ts'
+import { genesisOf } from '../network.ts'
+import { failUnless, printResult, say, usage } from '../output.ts'
+import { genesisSummary, genesisText } from '../text/genesis-text.ts'
 
 /** Shows a genesis file's contents and network id. Also tells a founder whether the file contains their admin key. */
 export const genesis = command('genesis')

@@ -1,13 +1,13 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { isLedgerOpen } from '../../ledger/index.js'
-import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.js'
-import { parseSecret, readSecretFile, replaceSecretFile } from '../../node/keys/keystore.js'
-import { asksForPassphrase, readNewPassphrase } from '../../node/keys/passphrase.js'
-import { lastDataFolder } from '../../node/startup/starts.js'
-import { command } from '../command.js'
-import { printResult, say } from '../output.js'
+import { EtalonError } from '../../base/errors.ts'
+import { isLedgerOpen } from '../../ledger/index.ts'
+import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.ts'
+import { parseSecret, readSecretFile, replaceSecretFile } from '../../node/keys/keystore.ts'
+import { asksForPassphrase, readNewPassphrase } from '../../node/keys/passphrase.ts'
+import { lastDataFolder } from '../../node/startup/starts.ts'
+import { command } from '../command.ts'
+import { printResult, say } from '../output.ts'
 
 export const encrypt = command('encrypt')
   .description('encrypt a key file with a passphrase (scrypt, AES-256-GCM), or change its passphrase')

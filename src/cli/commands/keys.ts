@@ -1,25 +1,25 @@
 import { randomBytes } from 'node:crypto'
-import { publicPart } from '../../apps/operations/index.js'
-import { toHex, utf8 } from '../../base/bytes.js'
-import { type MemberKey, readMemberKey } from '../../entries/client.js'
-import { generateMemberKey, tokenHash } from '../../node/config/network-files.js'
-import { refuseExisting, writeNewJson } from '../../node/files/new-file.js'
+import { publicPart } from '../../apps/operations/index.ts'
+import { toHex, utf8 } from '../../base/bytes.ts'
+import { type MemberKey, readMemberKey } from '../../entries/client.ts'
+import { generateMemberKey, tokenHash } from '../../node/config/network-files.ts'
+import { refuseExisting, writeNewJson } from '../../node/files/new-file.ts'
 import {
   generateReplicaKeys,
   readReplicaKeys,
   writeReplicaKeys,
   writeSecretFile,
   writeSecretText,
-} from '../../node/keys/keystore.js'
-import { publicPartOfReplica } from '../../node/keys/replica-part.js'
-import { takeoverStatement } from '../../protocol/codec/key-statement.js'
-import { command, group, reading } from '../command.js'
-import { checkName } from '../options/names.js'
-import { printResult, say } from '../output.js'
-import { votingKey, votingKeyText } from '../submit/voting-key.js'
-import { card } from '../table.js'
-import { addKey } from './keys-add.js'
-import { encrypt } from './keys-encrypt.js'
+} from '../../node/keys/keystore.ts'
+import { publicPartOfReplica } from '../../node/keys/replica-part.ts'
+import { takeoverStatement } from '../../protocol/codec/key-statement.ts'
+import { command, group, reading } from '../command.ts'
+import { checkName } from '../options/names.ts'
+import { printResult, say } from '../output.ts'
+import { votingKey, votingKeyText } from '../submit/voting-key.ts'
+import { card } from '../table.ts'
+import { addKey } from './keys-add.ts'
+import { encrypt } from './keys-encrypt.ts'
 
 export const replicaKey = command('replica')
   .description("create a replica's private keys, and show the public part")

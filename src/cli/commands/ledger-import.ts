@@ -1,9 +1,9 @@
-import { importLedger } from '../../apps/operations/index.js'
-import { readConfig } from '../../node/config/config.js'
-import { countHeights, rangesText } from '../../protocol/types/index.js'
-import { command } from '../command.js'
-import { printResult, say } from '../output.js'
-import { card } from '../table.js'
+import { importLedger } from '../../apps/operations/index.ts'
+import { readConfig } from '../../node/config/config.ts'
+import { countHeights, rangesText } from '../../protocol/types/index.ts'
+import { command } from '../command.ts'
+import { printResult, say } from '../output.ts'
+import { card } from '../table.ts'
 
 export const ledgerImport = command('import')
   .description("fill a stopped replica's ledger from another replica's data folder or backup")

@@ -1,11 +1,11 @@
-import { pruneStopped, requireLedger } from '../../apps/operations/index.js'
-import { MIB } from '../../base/units.js'
-import { readConfig } from '../../node/config/config.js'
-import { diskOf } from '../../node/machine/disk.js'
-import { countHeights, rangesText } from '../../protocol/types/index.js'
-import { FREE_BYTES_MIN } from '../../replica/index.js'
-import { command } from '../command.js'
-import { printResult, readInteger, say } from '../output.js'
+import { pruneStopped, requireLedger } from '../../apps/operations/index.ts'
+import { MIB } from '../../base/units.ts'
+import { readConfig } from '../../node/config/config.ts'
+import { diskOf } from '../../node/machine/disk.ts'
+import { countHeights, rangesText } from '../../protocol/types/index.ts'
+import { FREE_BYTES_MIN } from '../../replica/index.ts'
+import { command } from '../command.ts'
+import { printResult, readInteger, say } from '../output.ts'
 
 export const ledgerPrune = command('prune')
   .description("delete a stopped replica's old blocks; a running replica does this itself if `retainBlocks` is set")

@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { DataFolder, LogWitness } from '../../apps/operations/index.js'
-import { auditLedger, BACKUP, progress, type Report } from '../../apps/operations/index.js'
-import { markDamage } from '../../ledger/index.js'
-import { refuseUnreadable } from '../../node/startup/run-note.js'
-import { isFormat2 } from '../../protocol/codec/format-2.js'
-import { type HeightRanges, rangesText } from '../../protocol/types/index.js'
-import { checking, collect, group, MODULE } from '../command.js'
-import { type DataOptions, dataFolderOf } from '../files/data-folder.js'
-import { failUnless, printResult, say } from '../output.js'
-import { card, escaped, indent } from '../table.js'
-import { ledgerImport } from './ledger-import.js'
-import { ledgerPrune } from './ledger-prune.js'
+import type { DataFolder, LogWitness } from '../../apps/operations/index.ts'
+import { auditLedger, BACKUP, progress, type Report } from '../../apps/operations/index.ts'
+import { markDamage } from '../../ledger/index.ts'
+import { refuseUnreadable } from '../../node/startup/run-note.ts'
+import { isFormat2 } from '../../protocol/codec/format-2.ts'
+import { type HeightRanges, rangesText } from '../../protocol/types/index.ts'
+import { checking, collect, group, MODULE } from '../command.ts'
+import { type DataOptions, dataFolderOf } from '../files/data-folder.ts'
+import { failUnless, printResult, say } from '../output.ts'
+import { card, escaped, indent } from '../table.ts'
+import { ledgerImport } from './ledger-import.ts'
+import { ledgerPrune } from './ledger-prune.ts'
 
 const PROBLEMS_SHOWN = 20
 
@@ -59,7 +59,7 @@ async function verifyFormat2(
   more: More,
 ): Promise<void> {
   say(`checking ${ledger}`)
-  const report = await (await import('../../apps/common/ledger-format-2/index.js')).verifyLedger(
+  const report = await (await import('../../apps/common/ledger-format-2/index.ts')).verifyLedger(
     ledger,
     genesis,
     progress(say),

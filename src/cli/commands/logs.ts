@@ -1,9 +1,9 @@
-import { timeText } from '../../base/time-text.js'
-import { command } from '../command.js'
-import { chunksOf, entryOf, linesOf } from '../files/log-file.js'
-import { usage } from '../output.js'
-import { escaped } from '../table.js'
-import { fieldsText } from '../text/value-text.js'
+import { timeText } from '../../base/time-text.ts'
+import { command } from '../command.ts'
+import { chunksOf, entryOf, linesOf } from '../files/log-file.ts'
+import { usage } from '../output.ts'
+import { escaped } from '../table.ts'
+import { fieldsText } from '../text/value-text.ts'
 
 /** Log levels, with pino's numbers. */
 const LEVELS = { debug: 20, info: 30, warn: 40, error: 50 } as const

@@ -1,10 +1,10 @@
-import type { Trust } from '../../client/reads/agreement.js'
-import { type OptionsOf, reading } from '../command.js'
-import { queriesOf } from '../connect/queries.js'
-import { readPolicy } from '../connect/read-policy.js'
-import { genesisOf } from '../network.js'
-import { readArguments, readHeight } from '../options/arguments.js'
-import { printResult, say, usage } from '../output.js'
+import type { Trust } from '../../client/reads/agreement.ts'
+import { type OptionsOf, reading } from '../command.ts'
+import { queriesOf } from '../connect/queries.ts'
+import { readPolicy } from '../connect/read-policy.ts'
+import { genesisOf } from '../network.ts'
+import { readArguments, readHeight } from '../options/arguments.ts'
+import { printResult, say, usage } from '../output.ts'
 
 const declared = reading('query')
   .argument('<contract>', 'name of the contract')

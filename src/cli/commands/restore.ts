@@ -1,8 +1,8 @@
-import { restoreReplica } from '../../apps/operations/index.js'
-import { readConfig } from '../../node/config/config.js'
-import { command } from '../command.js'
-import { printResult, say } from '../output.js'
-import { card } from '../table.js'
+import { restoreReplica } from '../../apps/operations/index.ts'
+import { readConfig } from '../../node/config/config.ts'
+import { command } from '../command.ts'
+import { printResult, say } from '../output.ts'
+import { card } from '../table.ts'
 
 /** Restores a backup into an empty data folder. The replica then abstains until its earlier votes cannot matter. */
 export const restore = command('restore')

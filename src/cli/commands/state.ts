@@ -1,9 +1,9 @@
-import type { EtalonClient } from '../../entries/client.js'
-import { writeNewFile } from '../../node/files/new-file.js'
-import { reading } from '../command.js'
-import { readHeight } from '../options/arguments.js'
-import { printResult, say, usage } from '../output.js'
-import { readerOf } from '../submit/submit-call.js'
+import type { EtalonClient } from '../../entries/client.ts'
+import { writeNewFile } from '../../node/files/new-file.ts'
+import { reading } from '../command.ts'
+import { readHeight } from '../options/arguments.ts'
+import { printResult, say, usage } from '../output.ts'
+import { readerOf } from '../submit/submit-call.ts'
 
 /** Reads a state key, and verifies the proof of its presence or absence. */
 export const state = reading('state')

@@ -1,7 +1,7 @@
 import { existsSync, openSync, realpathSync, rmSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import type { CodeFile } from '../../apps/code/index.js'
-import { isBuiltFile, readBuiltFile } from '../../apps/code/index.js'
+import type { CodeFile } from '../../apps/code/index.ts'
+import { isBuiltFile, readBuiltFile } from '../../apps/code/index.ts'
 import {
   DEMO_CLUB,
   DEMO_REGION,
@@ -13,22 +13,22 @@ import {
   SMART_METER_FILE,
   startDemoGateway,
   surveyScene,
-} from '../../apps/demo/index.js'
-import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/index.js'
-import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.js'
-import { type ClusterReplica, LocalCluster } from '../../node/cluster/local-cluster.js'
-import { earlierObservers } from '../../node/cluster/local-observers.js'
-import { claimPorts } from '../../node/cluster/local-ports.js'
-import { readGenesisFile } from '../../node/files/whole-file.js'
-import { createPrivateFolder } from '../../platform/private-files.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import { sleep } from '../../platform/timers.js'
-import { refuseFormat2 } from '../../protocol/codec/format-2.js'
-import { collect, command, MODULE, type OptionsOf } from '../command.js'
-import { logIn, reportFaults } from '../contract-faults.js'
-import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
-import { onceStopped } from '../signals.js'
-import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.js'
+} from '../../apps/demo/index.ts'
+import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/index.ts'
+import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.ts'
+import { type ClusterReplica, LocalCluster } from '../../node/cluster/local-cluster.ts'
+import { earlierObservers } from '../../node/cluster/local-observers.ts'
+import { claimPorts } from '../../node/cluster/local-ports.ts'
+import { readGenesisFile } from '../../node/files/whole-file.ts'
+import { createPrivateFolder } from '../../platform/private-files.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import { sleep } from '../../platform/timers.ts'
+import { refuseFormat2 } from '../../protocol/codec/format-2.ts'
+import { collect, command, MODULE, type OptionsOf } from '../command.ts'
+import { logIn, reportFaults } from '../contract-faults.ts'
+import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.ts'
+import { onceStopped } from '../signals.ts'
+import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.ts'
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31

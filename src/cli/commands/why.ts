@@ -1,9 +1,9 @@
-import { statusOf } from '../../apps/operations/index.js'
-import { contacting } from '../command.js'
-import { endpointsOf } from '../network.js'
-import { failUnless, printResult } from '../output.js'
-import { wrap } from '../table.js'
-import { explain } from '../text/explanation.js'
+import { statusOf } from '../../apps/operations/index.ts'
+import { contacting } from '../command.ts'
+import { endpointsOf } from '../network.ts'
+import { failUnless, printResult } from '../output.ts'
+import { wrap } from '../table.ts'
+import { explain } from '../text/explanation.ts'
 
 /** Explains in plain language whether blocks are being finalized, who is not voting and why, and what to do. */
 export const why = contacting('why').action(async (options) => {

@@ -1,5 +1,5 @@
-import type { NetworkOptions } from '../command.js'
-import { sourceOf } from '../network.js'
+import type { NetworkOptions } from '../command.ts'
+import { sourceOf } from '../network.ts'
 
 /**
  * Returns whether the user has given a replica's address: by an option, ETALON_URL or a context. A command that also

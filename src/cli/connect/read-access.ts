@@ -1,13 +1,13 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { type Ask, askReplica } from '../../client/transport/ask.js'
-import { BearerToken, TokenWithheld } from '../../client/transport/bearer-token.js'
-import { Requests } from '../../client/transport/requests.js'
-import { lightOf } from '../check.js'
-import type { NetworkOptions } from '../command.js'
-import { urlsOf } from '../network.js'
-import { sayingOnce } from '../output.js'
-import { optionalReader } from '../submit/submitter.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { type Ask, askReplica } from '../../client/transport/ask.ts'
+import { BearerToken, TokenWithheld } from '../../client/transport/bearer-token.ts'
+import { Requests } from '../../client/transport/requests.ts'
+import { lightOf } from '../check.ts'
+import type { NetworkOptions } from '../command.ts'
+import { urlsOf } from '../network.ts'
+import { sayingOnce } from '../output.ts'
+import { optionalReader } from '../submit/submitter.ts'
 
 /**
  * Returns a version of `askReplica` that authenticates as the reader given in the options. Credentials are sent only to

@@ -1,11 +1,11 @@
-import { BlockReader } from '../../apps/operations/index.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import type { ClientOptions } from '../../entries/client.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import type { NetworkOptions } from '../command.js'
-import { urlsOf } from '../network.js'
-import { sayingOnce } from '../output.js'
-import { optionalReader } from '../submit/submitter.js'
+import { BlockReader } from '../../apps/operations/index.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import type { ClientOptions } from '../../entries/client.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import type { NetworkOptions } from '../command.ts'
+import { urlsOf } from '../network.ts'
+import { sayingOnce } from '../output.ts'
+import { optionalReader } from '../submit/submitter.ts'
 
 type ReadPolicy = Required<Pick<ClientOptions, 'suite' | 'rejectStale' | 'onStale' | 'onUnconfirmed'>>
 

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import { distinctUrls, REPLACE_SHARED_TOKEN } from '../../client/transport/bearer-token.js'
-import { tokenHash } from '../../node/config/network-files.js'
-import type { SubmitOptions } from '../command.js'
-import { endpointsOfFolder, readUrls, sourceOf, urlsOf } from '../network.js'
-import { usage } from '../output.js'
-import type { Context } from './contexts.js'
+import { EtalonError } from '../../base/errors.ts'
+import { distinctUrls, REPLACE_SHARED_TOKEN } from '../../client/transport/bearer-token.ts'
+import { tokenHash } from '../../node/config/network-files.ts'
+import type { SubmitOptions } from '../command.ts'
+import { endpointsOfFolder, readUrls, sourceOf, urlsOf } from '../network.ts'
+import { usage } from '../output.ts'
+import type { Context } from './contexts.ts'
 
 /**
  * Returns the only addresses to which a command or service may send a token. They come from the first of these that

@@ -1,7 +1,7 @@
-import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../../apps/certificates/index.js'
-import type { NamedBytes } from '../../apps/common/x509/trust.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
-import { readUnwrapped } from './wrapped-file.js'
+import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../../apps/certificates/index.ts'
+import type { NamedBytes } from '../../apps/common/x509/trust.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.ts'
+import { readUnwrapped } from './wrapped-file.ts'
 
 /**
  * Reads a calibration certificate, extracting it from a ZIP archive or PDF document if necessary. A signed CMS

@@ -1,8 +1,8 @@
-import { checkedFolder, type DataFolder } from '../../apps/operations/index.js'
-import { readStoredConfig } from '../../node/config/config.js'
-import type { NetworkOptions } from '../command.js'
-import { genesisOf } from '../network.js'
-import { usage } from '../output.js'
+import { checkedFolder, type DataFolder } from '../../apps/operations/index.ts'
+import { readStoredConfig } from '../../node/config/config.ts'
+import type { NetworkOptions } from '../command.ts'
+import { genesisOf } from '../network.ts'
+import { usage } from '../output.ts'
 
 export interface DataOptions extends NetworkOptions {
   readonly config?: string

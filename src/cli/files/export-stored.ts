@@ -1,9 +1,9 @@
-import type { BlockSource } from '../../apps/export/index.js'
-import { withStoredBlocks } from '../../apps/export/index.js'
-import { backupDamage, missingManifest } from '../../apps/operations/index.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import { say } from '../output.js'
-import { dataFolderOf } from './data-folder.js'
+import type { BlockSource } from '../../apps/export/index.ts'
+import { withStoredBlocks } from '../../apps/export/index.ts'
+import { backupDamage, missingManifest } from '../../apps/operations/index.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import { say } from '../output.ts'
+import { dataFolderOf } from './data-folder.ts'
 
 /** Passes the blocks of a stopped replica or a backup to `write`. */
 export async function exportStored(

@@ -1,12 +1,12 @@
-import { atMostEvery } from '../../apps/common/progress.js'
-import type { BlockSource, FileFormat } from '../../apps/export/index.js'
-import { addToTables, TABLE_NAMES } from '../../apps/export/index.js'
-import { networkOf } from '../../node/config/network-id.js'
-import { refuseFormat2 } from '../../protocol/codec/format-2.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import { printResult, readInteger, say, usage, WaitText, wholeNumber } from '../output.js'
-import { card } from '../table.js'
-import { reportStaleExport } from './stale-export.js'
+import { atMostEvery } from '../../apps/common/progress.ts'
+import type { BlockSource, FileFormat } from '../../apps/export/index.ts'
+import { addToTables, TABLE_NAMES } from '../../apps/export/index.ts'
+import { networkOf } from '../../node/config/network-id.ts'
+import { refuseFormat2 } from '../../protocol/codec/format-2.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import { printResult, readInteger, say, usage, WaitText, wholeNumber } from '../output.ts'
+import { card } from '../table.ts'
+import { reportStaleExport } from './stale-export.ts'
 
 /** Implements `etalon export --format`. */
 

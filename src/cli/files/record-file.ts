@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs'
-import { formatOf } from '../../apps/records/index.js'
-import { fromUtf8, toHex } from '../../base/bytes.js'
-import { withoutMark } from '../../base/file-text.js'
-import { readContainer } from '../../metrology/formats/containers/container.js'
-import { recordFileText } from '../../metrology/formats/containers/file-text.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
-import { say } from '../output.js'
-import { readUnwrapped } from './wrapped-file.js'
+import { formatOf } from '../../apps/records/index.ts'
+import { fromUtf8, toHex } from '../../base/bytes.ts'
+import { withoutMark } from '../../base/file-text.ts'
+import { readContainer } from '../../metrology/formats/containers/container.ts'
+import { recordFileText } from '../../metrology/formats/containers/file-text.ts'
+import { isProblem } from '../../metrology/formats/frozen/problem.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.ts'
+import { say } from '../output.ts'
+import { readUnwrapped } from './wrapped-file.ts'
 
 /**
  * Reads a record from an argument that is either a file name or the record itself. As in other commands, a file name

@@ -1,5 +1,5 @@
-import type { BlockRange } from '../../apps/operations/index.js'
-import { say } from '../output.js'
+import type { BlockRange } from '../../apps/operations/index.ts'
+import { say } from '../output.ts'
 
 /**
  * Warns or throws if a finished export may be missing the network's newest blocks.

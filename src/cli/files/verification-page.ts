@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { compiledFile } from '../../base/compiled-file.js'
+import { compiledFile } from '../../base/compiled-file.ts'
 
 /** The page template. Its path is the same from the compiled module and from the bundle. */
 const PAGE = fileURLToPath(compiledFile('dashboard/verify.html'))

@@ -1,9 +1,9 @@
-import { isWrapperFile } from '../../apps/common/unwrap/file.js'
-import { WRAPPER_BYTES_MAX } from '../../apps/common/unwrap/part.js'
-import { type UnwrapOptions, type Unwrapped, unwrap } from '../../apps/common/unwrap/unwrap.js'
-import type { EtalonError } from '../../base/errors.js'
-import { readBinaryFile } from '../../node/files/whole-file.js'
-import { say } from '../output.js'
+import { isWrapperFile } from '../../apps/common/unwrap/file.ts'
+import { WRAPPER_BYTES_MAX } from '../../apps/common/unwrap/part.ts'
+import { type UnwrapOptions, type Unwrapped, unwrap } from '../../apps/common/unwrap/unwrap.ts'
+import type { EtalonError } from '../../base/errors.ts'
+import { readBinaryFile } from '../../node/files/whole-file.ts'
+import { say } from '../output.ts'
 
 export const PART = [
   '--part <name>',

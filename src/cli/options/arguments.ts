@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import { parseExactJson } from '../../base/exact-json.js'
-import { FILE_JSON } from '../../base/file-json.js'
-import { fileText } from '../../base/file-text.js'
-import { jsonExcess, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
-import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
-import { usage } from '../output.js'
+import { EtalonError } from '../../base/errors.ts'
+import { parseExactJson } from '../../base/exact-json.ts'
+import { FILE_JSON } from '../../base/file-json.ts'
+import { fileText } from '../../base/file-text.ts'
+import { jsonExcess, VALUE_DEPTH_MAX } from '../../base/json-limits.ts'
+import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../node/files/whole-file.ts'
+import { usage } from '../output.ts'
 
 /** Reads the arguments of a call: JSON, `@FILE`, or `-` for standard input. @throws EtalonError `cli/bad-arguments` */
 export function readArguments(text: string): Readonly<Record<string, unknown>> {

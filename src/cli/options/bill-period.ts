@@ -1,10 +1,10 @@
-import type { Language, SeriesOptions } from '../../apps/bills/index.js'
-import { type LocalZone, ownZone, SERIES_TIME_MS_MAX, Wording } from '../../apps/bills/index.js'
-import { instantsOf, zoneNamed } from '../../apps/common/table/zones.js'
-import { expandedDate } from '../../apps/meters/index.js'
-import { parseTime } from '../../base/time-text.js'
-import { DAY_MS } from '../../base/units.js'
-import { usage } from '../output.js'
+import type { Language, SeriesOptions } from '../../apps/bills/index.ts'
+import { type LocalZone, ownZone, SERIES_TIME_MS_MAX, Wording } from '../../apps/bills/index.ts'
+import { instantsOf, zoneNamed } from '../../apps/common/table/zones.ts'
+import { expandedDate } from '../../apps/meters/index.ts'
+import { parseTime } from '../../base/time-text.ts'
+import { DAY_MS } from '../../base/units.ts'
+import { usage } from '../output.ts'
 
 /**
  * The options for a billing period. A day starts at a different instant in each time zone, so the zone is never

@@ -1,6 +1,6 @@
-import { tlsWarningOf } from '../../apps/common/postgres/credentials.js'
-import { type Settings, settingsOf } from '../../apps/common/postgres/settings.js'
-import { say, usage } from '../output.js'
+import { tlsWarningOf } from '../../apps/common/postgres/credentials.ts'
+import { type Settings, settingsOf } from '../../apps/common/postgres/settings.ts'
+import { say, usage } from '../output.ts'
 
 /**
  * Validates a database URL and `--schema`, and warns about weak TLS. No message includes the URL.

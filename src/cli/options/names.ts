@@ -1,6 +1,6 @@
-import { isName } from '../../protocol/codec/transaction.js'
-import { ROLES, type Role } from '../../protocol/types/index.js'
-import { usage } from '../output.js'
+import { isName } from '../../protocol/codec/transaction.ts'
+import { ROLES, type Role } from '../../protocol/types/index.ts'
+import { usage } from '../output.ts'
 
 /** Reads roles separated by commas. Returns each once, in the order of `ROLES`. @throws EtalonError `cli/usage` */
 export function readRoles(text: string): Role[] {

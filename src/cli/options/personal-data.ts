@@ -1,4 +1,4 @@
-import { refusePersonalData } from '../../metrology/formats/personal-data.js'
+import { refusePersonalData } from '../../metrology/formats/personal-data.ts'
 
 /** The option of every command that could put personal data on the ledger. */
 

@@ -1,10 +1,10 @@
-import { readInstrumentPublicKey } from '../../apps/meters/index.js'
-import { GivenKeys, type KeySource, parseKeyList } from '../../apps/records/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { recordFileText } from '../../metrology/formats/containers/file-text.js'
-import { KEY_CURVES } from '../../metrology/formats/frozen/public-key.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
-import { usage } from '../output.js'
+import { readInstrumentPublicKey } from '../../apps/meters/index.ts'
+import { GivenKeys, type KeySource, parseKeyList } from '../../apps/records/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { recordFileText } from '../../metrology/formats/containers/file-text.ts'
+import { KEY_CURVES } from '../../metrology/formats/frozen/public-key.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.ts'
+import { usage } from '../output.ts'
 
 /** The options that say which keys may have signed a file of records. */
 export interface KeyOptions {

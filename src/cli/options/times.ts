@@ -1,6 +1,6 @@
-import { expandedDate } from '../../apps/meters/index.js'
-import { parseTime } from '../../base/time-text.js'
-import { usage } from '../output.js'
+import { expandedDate } from '../../apps/meters/index.ts'
+import { parseTime } from '../../base/time-text.ts'
+import { usage } from '../output.ts'
 
 /**
  * Reads a time: ISO 8601 with a zone, or milliseconds since 1970.

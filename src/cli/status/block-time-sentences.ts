@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../node/api/responses.js'
-import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from '../../replica/status/block-time-text.js'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from '../../replica/status/block-time-text.ts'
 
 /**
  * Reports block time that is ahead of the clocks. The figures are the median report's, and the sentence names its

@@ -1,6 +1,6 @@
-import type { NodeStatus } from '../../node/api/responses.js'
-import { buildText } from '../../platform/build-identity.js'
-import { escaped } from '../table.js'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { buildText } from '../../platform/build-identity.ts'
+import { escaped } from '../table.ts'
 
 /** Returns a line for each build that replicas report. */
 export function buildLines(states: readonly NodeStatus[]): readonly string[] {

@@ -1,7 +1,7 @@
-import { timeText } from '../../base/time-text.js'
-import type { NodeStatus } from '../../node/api/responses.js'
-import { rangesText } from '../../protocol/types/index.js'
-import type { HistoryStatus } from '../../replica/index.js'
+import { timeText } from '../../base/time-text.ts'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { rangesText } from '../../protocol/types/index.ts'
+import type { HistoryStatus } from '../../replica/index.ts'
 
 type State = Pick<NodeStatus, 'history' | 'organization' | 'replica'>
 

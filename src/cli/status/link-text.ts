@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../node/api/responses.js'
-import type { OperatedReplica } from '../../protocol/types/index.js'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import type { OperatedReplica } from '../../protocol/types/index.ts'
 
 const REMEDY = 'Check the firewalls and addresses between them, with `etalon doctor` at both ends.'
 

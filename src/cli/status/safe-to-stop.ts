@@ -6,9 +6,9 @@ import {
   StopCheck,
   type StopVerdict,
   statusOf,
-} from '../../apps/operations/index.js'
-import { shownAddress } from '../../client/transport/connections.js'
-import { failUnless, printResult, WaitText } from '../output.js'
+} from '../../apps/operations/index.ts'
+import { shownAddress } from '../../client/transport/connections.ts'
+import { failUnless, printResult, WaitText } from '../output.ts'
 
 const POLL_MS = 500
 

@@ -1,6 +1,6 @@
-import { DAY_MS, HOUR_MS } from '../../base/units.js'
-import type { NodeStatus } from '../../node/api/responses.js'
-import { rangesText } from '../../protocol/types/index.js'
+import { DAY_MS, HOUR_MS } from '../../base/units.ts'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { rangesText } from '../../protocol/types/index.ts'
 
 type State = Pick<NodeStatus, 'history' | 'organization' | 'replica'> & Partial<Pick<NodeStatus, 'scrub'>>
 

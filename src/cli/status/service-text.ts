@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../node/api/responses.js'
-import type { LogCheckpoints, ServiceStatus } from '../../node/api/service-status.js'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import type { LogCheckpoints, ServiceStatus } from '../../node/api/service-status.ts'
 
 type State = Pick<NodeStatus, 'checkpoints' | 'organization' | 'services'>
 

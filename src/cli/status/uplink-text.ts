@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../node/api/responses.js'
-import { sizeText } from '../text/size-text.js'
+import type { NodeStatus } from '../../node/api/responses.ts'
+import { sizeText } from '../text/size-text.ts'
 
 const REMEDY = 'Send less, reduce other traffic on the line, or get a faster one (see docs/reference/sizing.md).'
 

@@ -1,10 +1,10 @@
 import { exec } from 'node:child_process'
-import { fromHex } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { withLowS } from '../../client/sign-with.js'
-import type { ClientSigner } from '../../entries/client.js'
-import type { KeyType } from '../../protocol/types/index.js'
+import { fromHex } from '../../base/bytes.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { withLowS } from '../../client/sign-with.ts'
+import type { ClientSigner } from '../../entries/client.ts'
+import type { KeyType } from '../../protocol/types/index.ts'
 
 /**
  * Timeout for the `ETALON_SIGNER` command to produce one signature.

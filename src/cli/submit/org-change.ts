@@ -1,8 +1,8 @@
-import type { ProposedChange } from '../../apps/operations/index.js'
-import { phrase, phraseText, summaryOf } from '../../apps/proposals/index.js'
-import { timeText } from '../../base/time-text.js'
-import type { Takeover } from '../../contracts/governance/v2-4/records.js'
-import { boundsText } from '../text/bounds-text.js'
+import type { ProposedChange } from '../../apps/operations/index.ts'
+import { phrase, phraseText, summaryOf } from '../../apps/proposals/index.ts'
+import { timeText } from '../../base/time-text.ts'
+import type { Takeover } from '../../contracts/governance/v2-4/records.ts'
+import { boundsText } from '../text/bounds-text.ts'
 
 /** Largest proposal number. */
 export const PROPOSAL_MAX = 99_999_999

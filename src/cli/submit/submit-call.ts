@@ -1,28 +1,28 @@
-import { summarize } from '../../apps/common/receipt-summary.js'
-import { toHex } from '../../base/bytes.js'
-import { refusalText } from '../../base/time-text.js'
-import type { Ask } from '../../client/transport/ask.js'
-import { remedyOf } from '../../contracts/remedies.js'
+import { summarize } from '../../apps/common/receipt-summary.ts'
+import { toHex } from '../../base/bytes.ts'
+import { refusalText } from '../../base/time-text.ts'
+import type { Ask } from '../../client/transport/ask.ts'
+import { remedyOf } from '../../contracts/remedies.ts'
 import {
   type EncodedTransaction,
   EtalonClient,
   type ReadOptions,
   type VerifiedReceipt,
   type VerifiedState,
-} from '../../entries/client.js'
-import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
-import { genesisHashOption } from '../../node/storage/genesis-block.js'
-import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.js'
-import type { NetworkOptions, SubmitOptions } from '../command.js'
-import { askingAs } from '../connect/read-access.js'
-import { readPolicy } from '../connect/read-policy.js'
-import { causeOfFault } from '../contract-faults.js'
-import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from '../network.js'
-import type { PersonalDataOptions } from '../options/personal-data.js'
-import { CheckFailed, printResult, say } from '../output.js'
-import { anchoredRows, receiptText } from '../text/receipt-text.js'
-import { submitOnce } from './pending-transactions.js'
-import { optionalReader, type Submitter, submitterOf } from './submitter.js'
+} from '../../entries/client.ts'
+import { refuseExisting, writeNewFile } from '../../node/files/new-file.ts'
+import { genesisHashOption } from '../../node/storage/genesis-block.ts'
+import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.ts'
+import type { NetworkOptions, SubmitOptions } from '../command.ts'
+import { askingAs } from '../connect/read-access.ts'
+import { readPolicy } from '../connect/read-policy.ts'
+import { causeOfFault } from '../contract-faults.ts'
+import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from '../network.ts'
+import type { PersonalDataOptions } from '../options/personal-data.ts'
+import { CheckFailed, printResult, say } from '../output.ts'
+import { anchoredRows, receiptText } from '../text/receipt-text.ts'
+import { submitOnce } from './pending-transactions.ts'
+import { optionalReader, type Submitter, submitterOf } from './submitter.ts'
 
 const afterGenesis = (options: ReadOptions): ReadOptions => ({ ...options, minHeight: options.minHeight || 1 })
 

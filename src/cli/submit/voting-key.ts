@@ -1,10 +1,10 @@
-import { toHex } from '../../base/bytes.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import { EtalonError } from '../../base/errors.js'
-import type { ReplicaKeys } from '../../node/keys/keystore.js'
-import type { View } from '../../protocol/types/index.js'
-import type { NetworkOptions } from '../command.js'
-import { queriesOf } from '../connect/queries.js'
+import { toHex } from '../../base/bytes.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { ReplicaKeys } from '../../node/keys/keystore.ts'
+import type { View } from '../../protocol/types/index.ts'
+import type { NetworkOptions } from '../command.ts'
+import { queriesOf } from '../connect/queries.ts'
 
 /** Identifies which of a key file's keys is currently used for voting. `replica` and `key` are absent if none is. */
 export interface VotingKey {

@@ -1,4 +1,4 @@
-import type { ProposalBounds } from '../../protocol/types/index.js'
+import type { ProposalBounds } from '../../protocol/types/index.ts'
 
 /** Formats the bounds on block proposals, omitting those that are not given. */
 export function boundsText({ transactionsMax, bytesMax, costMax }: Partial<ProposalBounds>): string {

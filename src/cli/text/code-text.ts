@@ -1,8 +1,8 @@
-import type { CodeFile } from '../../apps/code/index.js'
-import type { Declaration, DeclaredMethod } from '../../contracts/code/code-file.js'
-import { quantityText } from '../../metrology/formats/quantity-text.js'
-import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { card } from '../table.js'
+import type { CodeFile } from '../../apps/code/index.ts'
+import type { Declaration, DeclaredMethod } from '../../contracts/code/code-file.ts'
+import { quantityText } from '../../metrology/formats/quantity-text.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import { card } from '../table.ts'
 
 /** Formats a code file's declaration for its author and for voters. */
 

@@ -1,5 +1,5 @@
-import type { ReceiptSummary } from '../../apps/common/receipt-summary.js'
-import { valueRows } from './value-text.js'
+import type { ReceiptSummary } from '../../apps/common/receipt-summary.ts'
+import { valueRows } from './value-text.ts'
 
 type Row = readonly [string, string]
 

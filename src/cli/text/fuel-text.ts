@@ -1,5 +1,5 @@
-import { type FuelReport, type Row, tablesOf } from '../../apps/fuel/index.js'
-import { columns, indent, wrap } from '../table.js'
+import { type FuelReport, type Row, tablesOf } from '../../apps/fuel/index.ts'
+import { columns, indent, wrap } from '../table.ts'
 
 /** Wraps each long text over several rows. Only the first of those rows has the label. */
 const wrapped = (rows: readonly Row[]): readonly Row[] =>

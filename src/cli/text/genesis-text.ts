@@ -1,8 +1,8 @@
-import { quorumOf } from '../../consensus/index.js'
-import { networkOf } from '../../node/config/network-id.js'
-import { isFormat2 } from '../../protocol/codec/format-2.js'
-import type { Genesis, NetworkParameters, Role } from '../../protocol/types/index.js'
-import { card, columns, indent } from '../table.js'
+import { quorumOf } from '../../consensus/index.ts'
+import { networkOf } from '../../node/config/network-id.ts'
+import { isFormat2 } from '../../protocol/codec/format-2.ts'
+import type { Genesis, NetworkParameters, Role } from '../../protocol/types/index.ts'
+import { card, columns, indent } from '../table.ts'
 
 /** A genesis summary for scripts. The field names are stable. */
 export interface GenesisSummary {

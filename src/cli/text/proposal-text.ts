@@ -1,11 +1,11 @@
-import type { CodeFile } from '../../apps/code/index.js'
-import type { ProposalDescription } from '../../apps/proposals/index.js'
-import { phraseText } from '../../apps/proposals/index.js'
-import { timeText } from '../../base/time-text.js'
-import type { ProposalRecord, ViewRecord } from '../../contracts/governance/records.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { card } from '../table.js'
-import { codeRows } from './code-text.js'
+import type { CodeFile } from '../../apps/code/index.ts'
+import type { ProposalDescription } from '../../apps/proposals/index.ts'
+import { phraseText } from '../../apps/proposals/index.ts'
+import { timeText } from '../../base/time-text.ts'
+import type { ProposalRecord, ViewRecord } from '../../contracts/governance/records.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { card } from '../table.ts'
+import { codeRows } from './code-text.ts'
 
 type Row = readonly [string, string]
 

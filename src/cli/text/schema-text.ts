@@ -1,4 +1,4 @@
-import type { Schema } from '../../contracts/index.js'
+import type { Schema } from '../../contracts/index.ts'
 
 /** Returns a row for each argument: its name, with `?` if it is optional, and its type. */
 export function argumentRows(args: Readonly<Record<string, unknown>>): readonly (readonly string[])[] {

@@ -1,4 +1,4 @@
-import type { Undecided } from '../../apps/common/undecided.js'
+import type { Undecided } from '../../apps/common/undecided.ts'
 
 /**
  * Formats what is not confirmed, and the step that settles it.

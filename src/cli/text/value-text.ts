@@ -1,5 +1,5 @@
-import { timeText } from '../../base/time-text.js'
-import { columns, escaped, indent } from '../table.js'
+import { timeText } from '../../base/time-text.ts'
+import { columns, escaped, indent } from '../table.ts'
 
 type Row = readonly [string, string]
 

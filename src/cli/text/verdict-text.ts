@@ -1,9 +1,9 @@
-import { type ApprovalStatus, approvalRows } from '../../apps/meters/index.js'
-import type { SignedTime } from '../../apps/records/index.js'
-import { keyReason, keyReasonText } from '../../apps/records/index.js'
-import { timeText } from '../../base/time-text.js'
-import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.js'
-import { RECORD_FINDINGS, type RecordFinding } from '../../metrology/rules/pki/findings/findings.js'
+import { type ApprovalStatus, approvalRows } from '../../apps/meters/index.ts'
+import type { SignedTime } from '../../apps/records/index.ts'
+import { keyReason, keyReasonText } from '../../apps/records/index.ts'
+import { timeText } from '../../base/time-text.ts'
+import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.ts'
+import { RECORD_FINDINGS, type RecordFinding } from '../../metrology/rules/pki/findings/findings.ts'
 
 /** Formats the three verdicts on a record (signature, key status and quality), and what the evidence cannot show. */
 

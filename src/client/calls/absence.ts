@@ -1,10 +1,10 @@
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import type { Blocks } from '../reads/blocks.js'
-import { gather } from '../transport/gather.js'
-import type { Requests } from '../transport/requests.js'
-import type { EncodedTransaction } from './transaction.js'
-import type { VerifiedReceipt } from './verified-receipt.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import type { Blocks } from '../reads/blocks.ts'
+import { gather } from '../transport/gather.ts'
+import type { Requests } from '../transport/requests.ts'
+import type { EncodedTransaction } from './transaction.ts'
+import type { VerifiedReceipt } from './verified-receipt.ts'
 
 /** The number of blocks that are requested concurrently. */
 const BLOCKS_AT_ONCE = 8

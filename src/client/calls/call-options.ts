@@ -1,7 +1,7 @@
-import { EtalonError } from '../../base/errors.js'
-import { IDEMPOTENCY_KEY_MAX } from '../../protocol/codec/idempotency.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import type { Identity } from './transaction.js'
+import { EtalonError } from '../../base/errors.ts'
+import { IDEMPOTENCY_KEY_MAX } from '../../protocol/codec/idempotency.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import type { Identity } from './transaction.ts'
 
 /** Selects the caller. By default, a client uses its `identity`, and a node vouches for a client named `embedded`. */
 export interface CallerOptions {

@@ -1,8 +1,8 @@
-import { EtalonError } from '../../base/errors.js'
-import type { CallOptions, WaitOptions } from './call-options.js'
-import { OutcomeUnknownError } from './outcome-unknown.js'
-import { type Abandonment, cancellable, cancelled } from './time-limit.js'
-import type { EncodedTransaction } from './transaction.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { CallOptions, WaitOptions } from './call-options.ts'
+import { OutcomeUnknownError } from './outcome-unknown.ts'
+import { type Abandonment, cancellable, cancelled } from './time-limit.ts'
+import type { EncodedTransaction } from './transaction.ts'
 
 /**
  * Returns the error for a cancelled call. If the call has an idempotency key, its outcome is unknown even if nothing

@@ -1,11 +1,11 @@
-import { EtalonError } from '../../base/errors.js'
-import { validityMs } from '../../protocol/codec/genesis.js'
-import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
-import type { ClientParts } from '../parts.js'
-import { type CallOptions, checkCallOptions } from './call-options.js'
-import { cancellableCall } from './cancellable-call.js'
-import { type Call, type EncodedTransaction, encodeCall } from './transaction.js'
-import type { VerifiedReceipt } from './verified-receipt.js'
+import { EtalonError } from '../../base/errors.ts'
+import { validityMs } from '../../protocol/codec/genesis.ts'
+import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.ts'
+import type { ClientParts } from '../parts.ts'
+import { type CallOptions, checkCallOptions } from './call-options.ts'
+import { cancellableCall } from './cancellable-call.ts'
+import { type Call, type EncodedTransaction, encodeCall } from './transaction.ts'
+import type { VerifiedReceipt } from './verified-receipt.ts'
 
 /** Applies a client's defaults and a call's options to that call. */
 

@@ -1,6 +1,6 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Contract, Method, Query } from '../../contracts/engine/contract.js'
-import type { VerifiedReceipt } from './verified-receipt.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Contract, Method, Query } from '../../contracts/engine/contract.ts'
+import type { VerifiedReceipt } from './verified-receipt.ts'
 
 /** The parts of a contract definition that determine the types of its calls. */
 export type ContractCalls = Pick<Contract, 'name' | 'methods' | 'queries'>

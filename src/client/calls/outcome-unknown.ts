@@ -1,6 +1,6 @@
-import { EtalonError } from '../../base/errors.js'
-import { timeText } from '../../base/time-text.js'
-import type { EncodedTransaction } from './transaction.js'
+import { EtalonError } from '../../base/errors.ts'
+import { timeText } from '../../base/time-text.ts'
+import type { EncodedTransaction } from './transaction.ts'
 
 /**
  * Thrown when no replica reports a transaction's outcome in time. The transaction may have been executed, or may be

@@ -1,6 +1,6 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { LightClient } from '../light-client.js'
-import type { VerifiedReceipt } from './verified-receipt.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { LightClient } from '../light-client.ts'
+import type { VerifiedReceipt } from './verified-receipt.ts'
 
 /** Tracks the newest receipt for a client's own calls, not counting those sent through a channel. */
 export class OwnReceipts {

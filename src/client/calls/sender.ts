@@ -1,11 +1,11 @@
-import { EtalonError } from '../../base/errors.js'
-import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
-import type { Height } from '../../protocol/types/index.js'
-import { isBusy, waitToRetry } from '../transport/busy-retry.js'
-import type { Channel, Submitted } from '../transport/channel.js'
-import { type ClientClock, machineClock } from '../transport/environment.js'
-import { inTurn } from '../transport/failover.js'
-import type { EncodedTransaction } from './transaction.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { isBusy, waitToRetry } from '../transport/busy-retry.ts'
+import type { Channel, Submitted } from '../transport/channel.ts'
+import { type ClientClock, machineClock } from '../transport/environment.ts'
+import { inTurn } from '../transport/failover.ts'
+import type { EncodedTransaction } from './transaction.ts'
 
 /** Sends many calls over one channel, at the speed that the replica accepts. */
 

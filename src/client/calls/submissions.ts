@@ -1,11 +1,11 @@
-import { EtalonError } from '../../base/errors.js'
-import { timeText } from '../../base/time-text.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { isCallRefusal } from '../../protocol/types/call-refusal.js'
-import type { Digest } from '../../protocol/types/index.js'
-import type { LightClient } from '../light-client.js'
-import type { Blocks } from '../reads/blocks.js'
-import { unproven } from '../reads/state-answer.js'
+import { EtalonError } from '../../base/errors.ts'
+import { timeText } from '../../base/time-text.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import { isCallRefusal } from '../../protocol/types/call-refusal.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import type { LightClient } from '../light-client.ts'
+import type { Blocks } from '../reads/blocks.ts'
+import { unproven } from '../reads/state-answer.ts'
 import {
   causesNote,
   confirmedRefusal,
@@ -13,15 +13,15 @@ import {
   mayHaveArrived,
   type Round,
   wasAnswered,
-} from '../transport/attempts.js'
-import { busyMs, waitToRetry } from '../transport/busy-retry.js'
-import { gather } from '../transport/gather.js'
-import { type Requests, readJson } from '../transport/requests.js'
-import { staleError, staleIn } from '../transport/stale.js'
-import { searchExpired, timeOf } from './absence.js'
-import { isInvalid, OutcomeUnknownError } from './outcome-unknown.js'
-import type { EncodedTransaction } from './transaction.js'
-import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
+} from '../transport/attempts.ts'
+import { busyMs, waitToRetry } from '../transport/busy-retry.ts'
+import { gather } from '../transport/gather.ts'
+import { type Requests, readJson } from '../transport/requests.ts'
+import { staleError, staleIn } from '../transport/stale.ts'
+import { searchExpired, timeOf } from './absence.ts'
+import { isInvalid, OutcomeUnknownError } from './outcome-unknown.ts'
+import type { EncodedTransaction } from './transaction.ts'
+import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.ts'
 
 /** Maximum time to wait for each replica when looking up an existing receipt, in ms. */
 const LOOKUP_MS = 2_000

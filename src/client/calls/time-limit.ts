@@ -1,6 +1,6 @@
-import { EtalonError } from '../../base/errors.js'
-import { TIMER_MS_MAX } from '../../base/units.js'
-import { checkWaitOptions, type WaitOptions } from './call-options.js'
+import { EtalonError } from '../../base/errors.ts'
+import { TIMER_MS_MAX } from '../../base/units.ts'
+import { checkWaitOptions, type WaitOptions } from './call-options.ts'
 
 /** The reason why the caller stopped waiting for a call or query. */
 export interface Abandonment {

@@ -1,4 +1,4 @@
-import type { BuiltInCalls } from '../../contracts/generated/calls.js'
+import type { BuiltInCalls } from '../../contracts/generated/calls.ts'
 
 /**
  * Argument and result types of contract calls. Built-in contracts are fully typed, and other contracts accept anything.

@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import { badOption } from '../calls/call-options.js'
+import { EtalonError } from '../../base/errors.ts'
+import { badOption } from '../calls/call-options.ts'
 
 /**
  * Maximum size of a command to a log. Smaller commands share transactions of up to this size.

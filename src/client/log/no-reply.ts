@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import type { VerifiedReceipt } from '../calls/verified-receipt.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { VerifiedReceipt } from '../calls/verified-receipt.ts'
 
 /**
  * Thrown by `invoke` if the command was ordered, but f + 1 voters did not give the same reply. Every service applies the

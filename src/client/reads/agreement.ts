@@ -1,7 +1,7 @@
-import { isSameJson } from '../../protocol/codec/same-json.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { FailedAttempt } from '../transport/attempts.js'
-import type { StaleMark } from '../transport/stale.js'
+import { isSameJson } from '../../protocol/codec/same-json.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { FailedAttempt } from '../transport/attempts.ts'
+import type { StaleMark } from '../transport/stale.ts'
 
 /** Decides which of the replicas' responses to a query is accepted. docs/explanation/reads.md states the rule. */
 

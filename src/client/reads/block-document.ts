@@ -1,16 +1,16 @@
-import { toHex } from '../../base/bytes.js'
-import { MerkleTree } from '../../base/crypto/merkle.js'
-import { newerFormat } from '../../base/file-formats.js'
+import { toHex } from '../../base/bytes.ts'
+import { MerkleTree } from '../../base/crypto/merkle.ts'
+import { newerFormat } from '../../base/file-formats.ts'
 import {
   type ProvenBlock,
   type ProvenBlockDocument,
   readBlockHead,
   readProvenBlock,
-} from '../../protocol/codec/proven-block.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { LightClient } from '../light-client.js'
-import { UnknownView, unproven } from './state-answer.js'
+} from '../../protocol/codec/proven-block.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { LightClient } from '../light-client.ts'
+import { UnknownView, unproven } from './state-answer.ts'
 
 /** Returns why a block or one of its receipts is not proven, or `undefined` if all of them are. */
 export function blockProblem(

@@ -1,8 +1,8 @@
-import { PAGE_BLOCKS_MAX, PAGE_LENGTH_MAX } from '../../protocol/codec/block-page.js'
-import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import type { Requests } from '../transport/requests.js'
-import type { BlockAnswer, Blocks } from './blocks.js'
+import { PAGE_BLOCKS_MAX, PAGE_LENGTH_MAX } from '../../protocol/codec/block-page.ts'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import type { Requests } from '../transport/requests.ts'
+import type { BlockAnswer, Blocks } from './blocks.ts'
 
 /** The first page is small, so that the first block arrives soon, also over a slow line. */
 const FIRST_PAGE_BLOCKS = 16

@@ -1,10 +1,10 @@
-import { CHAIN_PAGE_BYTES_MAX, type ChainPage } from '../../protocol/codec/chain-page.js'
-import { readReceiptProof } from '../../protocol/codec/proven-receipt.js'
-import { type VerifiedReceipt, verifiedReceipt } from '../calls/verified-receipt.js'
-import type { ClientParts } from '../parts.js'
-import type { FailedAttempt } from '../transport/attempts.js'
-import { waitToRetry } from '../transport/busy-retry.js'
-import { UnknownView, unproven } from './state-answer.js'
+import { CHAIN_PAGE_BYTES_MAX, type ChainPage } from '../../protocol/codec/chain-page.ts'
+import { readReceiptProof } from '../../protocol/codec/proven-receipt.ts'
+import { type VerifiedReceipt, verifiedReceipt } from '../calls/verified-receipt.ts'
+import type { ClientParts } from '../parts.ts'
+import type { FailedAttempt } from '../transport/attempts.ts'
+import { waitToRetry } from '../transport/busy-retry.ts'
+import { UnknownView, unproven } from './state-answer.ts'
 
 /** How long an address whose proxy blocks the route is not asked for pages again, in ms. */
 const LACKING_MS = 600_000

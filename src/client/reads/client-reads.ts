@@ -1,9 +1,9 @@
-import type { Digest, Height } from '../../protocol/types/index.js'
-import { cancellable } from '../calls/time-limit.js'
-import type { ClientParts } from '../parts.js'
-import { readJson } from '../transport/requests.js'
-import { abandonedRead, type ReadOptions, type ReadTerms } from './reads.js'
-import { readContent, type TransactionContent } from './transaction-content.js'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import { cancellable } from '../calls/time-limit.ts'
+import type { ClientParts } from '../parts.ts'
+import { readJson } from '../transport/requests.ts'
+import { abandonedRead, type ReadOptions, type ReadTerms } from './reads.ts'
+import { readContent, type TransactionContent } from './transaction-content.ts'
 
 /** Applies a client's defaults and a read's options to that read. */
 

@@ -1,9 +1,9 @@
-import { CHAIN_PAGE_RECEIPTS_MAX, type ChainLinks } from '../../protocol/codec/chain-page.js'
-import type { Digest } from '../../protocol/types/index.js'
-import type { VerifiedReceipt } from '../calls/verified-receipt.js'
-import { CoreClient } from '../client.js'
-import { fetchPage } from './chain-pages.js'
-import { unproven } from './state-answer.js'
+import { CHAIN_PAGE_RECEIPTS_MAX, type ChainLinks } from '../../protocol/codec/chain-page.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import type { VerifiedReceipt } from '../calls/verified-receipt.ts'
+import { CoreClient } from '../client.ts'
+import { fetchPage } from './chain-pages.ts'
+import { unproven } from './state-answer.ts'
 
 /**
  * A linked list of events. Each event has a sequence number and references the previous event's transaction, and a

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../base/errors.js'
-import { allowingStale } from '../../protocol/codec/stale-header.js'
-import type { Height } from '../../protocol/types/index.js'
-import { queryWith } from '../transport/ask.js'
+import { EtalonError } from '../../base/errors.ts'
+import { allowingStale } from '../../protocol/codec/stale-header.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { queryWith } from '../transport/ask.ts'
 import {
   causesNote,
   type FailedAttempt,
@@ -9,8 +9,8 @@ import {
   lackedTokenNote,
   plausiblyLong,
   staleAttempt,
-} from '../transport/attempts.js'
-import { type Question, type Requests, readJson } from '../transport/requests.js'
+} from '../transport/attempts.ts'
+import { type Question, type Requests, readJson } from '../transport/requests.ts'
 import {
   type Agreement,
   type AgreementRule,
@@ -22,10 +22,10 @@ import {
   needsNoWitness,
   type Reply,
   type Trust,
-} from './agreement.js'
-import { askAtOnce } from './query-round.js'
-import { behindError, type ReadTerms } from './reads.js'
-import { atLeast, unproven } from './state-answer.js'
+} from './agreement.ts'
+import { askAtOnce } from './query-round.ts'
+import { behindError, type ReadTerms } from './reads.ts'
+import { atLeast, unproven } from './state-answer.ts'
 
 /** A query result that f + 1 replicas agree on, so at least one correct replica returned it. */
 export interface ConfirmedQuery<Value = unknown> {

@@ -1,8 +1,8 @@
-import type { Height } from '../../protocol/types/index.js'
-import { isBusy } from '../transport/busy-retry.js'
-import { gather } from '../transport/gather.js'
-import type { Question, Requests } from '../transport/requests.js'
-import { isAnswer, isCurrent, isResult, type Reply, saysSame, type Trust } from './agreement.js'
+import type { Height } from '../../protocol/types/index.ts'
+import { isBusy } from '../transport/busy-retry.ts'
+import { gather } from '../transport/gather.ts'
+import type { Question, Requests } from '../transport/requests.ts'
+import { isAnswer, isCurrent, isResult, type Reply, saysSame, type Trust } from './agreement.ts'
 
 /**
  * Maximum time that a query waits for its preferred replica, and then for the others to reach that one's height.

@@ -1,19 +1,19 @@
-import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { EtalonError } from '../../base/errors.js'
-import { decodeHeader } from '../../protocol/codec/block.js'
-import { isFormat2 } from '../../protocol/codec/format-2.js'
-import { isSameJson } from '../../protocol/codec/same-json.js'
+import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { decodeHeader } from '../../protocol/codec/block.ts'
+import { isFormat2 } from '../../protocol/codec/format-2.ts'
+import { isSameJson } from '../../protocol/codec/same-json.ts'
 import {
   cutAfter,
   type FinalityDocument,
   finalityDocument,
   readFinalityDocument,
   TREE_DEPTH,
-} from '../../protocol/codec/view-links.js'
-import type { StateProof } from '../../protocol/ports.js'
-import type { Digest, Finality, Height, ReplicaId, SealedHeader } from '../../protocol/types/index.js'
-import type { LightClient } from '../light-client.js'
+} from '../../protocol/codec/view-links.ts'
+import type { StateProof } from '../../protocol/ports.ts'
+import type { Digest, Finality, Height, ReplicaId, SealedHeader } from '../../protocol/types/index.ts'
+import type { LightClient } from '../light-client.ts'
 
 /** A value, or its absence, verified against a final header or the genesis header. */
 export interface VerifiedState {

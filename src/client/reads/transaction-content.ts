@@ -1,9 +1,9 @@
-import { fromBase64, fromUtf8 } from '../../base/bytes.js'
-import { parseExactJson } from '../../base/exact-json.js'
-import { isTooDeep } from '../../base/json-limits.js'
-import { type CodecContext, decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
-import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.js'
-import { unproven } from './state-answer.js'
+import { fromBase64, fromUtf8 } from '../../base/bytes.ts'
+import { parseExactJson } from '../../base/exact-json.ts'
+import { isTooDeep } from '../../base/json-limits.ts'
+import { type CodecContext, decodeTransaction, isRefused } from '../../protocol/codec/transaction.ts'
+import type { Authentication, Digest, TimeMs } from '../../protocol/types/index.ts'
+import { unproven } from './state-answer.ts'
 
 /** A transaction as its client submitted it. */
 export interface TransactionContent {

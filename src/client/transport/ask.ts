@@ -1,13 +1,13 @@
-import { EtalonError } from '../../base/errors.js'
-import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
-import { argumentsText } from '../../protocol/codec/nesting.js'
-import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import { errorOf, type FailedAttempt } from './attempts.js'
-import { resolvedFirst } from './connections.js'
-import { dial } from './dial.js'
-import { dialError } from './dial-errors.js'
-import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from './response-text.js'
-import { staleError } from './stale.js'
+import { EtalonError } from '../../base/errors.ts'
+import { isTooDeep, VALUE_DEPTH_MAX } from '../../base/json-limits.ts'
+import { argumentsText } from '../../protocol/codec/nesting.ts'
+import { STALE_HEADER } from '../../protocol/codec/stale-header.ts'
+import { errorOf, type FailedAttempt } from './attempts.ts'
+import { resolvedFirst } from './connections.ts'
+import { dial } from './dial.ts'
+import { dialError } from './dial-errors.ts'
+import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from './response-text.ts'
+import { staleError } from './stale.ts'
 
 const TIMEOUT_MS = 8_000
 /**

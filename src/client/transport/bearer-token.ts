@@ -1,4 +1,4 @@
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 
 /**
  * Decides which addresses receive a bearer token. Whoever receives a token can act in its owner's name, so only the

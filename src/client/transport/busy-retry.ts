@@ -1,5 +1,5 @@
-import { confirmedRefusal, type FailedAttempt } from './attempts.js'
-import { type ClientClock, machineClock } from './environment.js'
+import { confirmedRefusal, type FailedAttempt } from './attempts.ts'
+import { type ClientClock, machineClock } from './environment.ts'
 
 /** The shared policy for retrying requests to busy replicas. */
 

@@ -1,5 +1,5 @@
-import { nodeProcess } from '../../base/node-process.js'
-import { inForeground, names } from '../../net/names.js'
+import { nodeProcess } from '../../base/node-process.ts'
+import { inForeground, names } from '../../net/names.ts'
 
 /**
  * Chooses the undici dispatcher through which Node connects. Host names are resolved through `names` where possible, so

@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import { shownAddress } from './connections.js'
+import { EtalonError } from '../../base/errors.ts'
+import { shownAddress } from './connections.ts'
 
 /** Describes why a request got no response, and whether it may have arrived. */
 

@@ -1,7 +1,7 @@
-import { USER_AGENT_HEADER } from '../../base/release.js'
-import { inForeground } from '../../net/names.js'
-import { type DispatchHandler, type DispatchOptions, dispatcherFor, nameOf } from './connections.js'
-import { NotSent, Redirected, wasNeverSent } from './dial-errors.js'
+import { USER_AGENT_HEADER } from '../../base/release.ts'
+import { inForeground } from '../../net/names.ts'
+import { type DispatchHandler, type DispatchOptions, dispatcherFor, nameOf } from './connections.ts'
+import { NotSent, Redirected, wasNeverSent } from './dial-errors.ts'
 
 /**
  * Every request to a replica or a gateway leaves through this file, over HTTP or as a WebSocket. In Node, both pass

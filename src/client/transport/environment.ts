@@ -1,8 +1,8 @@
-import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import { dial } from './dial.js'
-import { RESPONSE_BYTES_MAX, responseText } from './response-text.js'
-import type { StaleMark } from './stale.js'
+import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import { dial } from './dial.ts'
+import { RESPONSE_BYTES_MAX, responseText } from './response-text.ts'
+import type { StaleMark } from './stale.ts'
 
 /** The clocks and timers of a client. */
 export interface ClientClock {

@@ -1,4 +1,4 @@
-import type { ClientClock } from './environment.js'
+import type { ClientClock } from './environment.ts'
 
 /** Grace period before a request that is no longer needed is aborted, in ms. */
 const LINGER_MS = 250

@@ -1,8 +1,8 @@
-import type { EncodedTransaction } from '../calls/transaction.js'
-import type { LightClient } from '../light-client.js'
-import { unproven } from '../reads/state-answer.js'
-import type { Submitted } from './channel.js'
-import type { Requests } from './requests.js'
+import type { EncodedTransaction } from '../calls/transaction.ts'
+import type { LightClient } from '../light-client.ts'
+import { unproven } from '../reads/state-answer.ts'
+import type { Submitted } from './channel.ts'
+import type { Requests } from './requests.ts'
 
 /**
  * Maximum number of transactions in flight during a bulk submission that cannot open a WebSocket. Each takes a

@@ -1,6 +1,6 @@
-import type { TimeMs } from '../../protocol/types/index.js'
-import { type ClientClock, type Environment, fetchText, machineClock } from './environment.js'
-import { gather } from './gather.js'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import { type ClientClock, type Environment, fetchText, machineClock } from './environment.ts'
+import { gather } from './gather.ts'
 
 const TIMEOUT_MS = 2_000
 /** Clock offsets smaller than this are ignored, in ms. */

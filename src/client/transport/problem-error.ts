@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import type { FailedAttempt } from './attempts.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { FailedAttempt } from './attempts.ts'
 
 interface Problem {
   readonly code?: unknown

@@ -1,7 +1,7 @@
-import { ALL_BLOCKS, formatSignedRead, readStatement } from '../../protocol/codec/signed-read.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import type { ClientSigner } from '../keys.js'
-import { signWith } from '../sign-with.js'
+import { ALL_BLOCKS, formatSignedRead, readStatement } from '../../protocol/codec/signed-read.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import type { ClientSigner } from '../keys.ts'
+import { signWith } from '../sign-with.ts'
 
 /** How long a signed read request is valid, in ms. */
 const SIGNED_READ_MS = 45_000

@@ -1,9 +1,9 @@
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { PROOF_JSON } from '../../base/file-json.js'
-import { withoutMark } from '../../base/file-text.js'
-import { jsonExcess } from '../../base/json-limits.js'
-import { readViewLinks, type ViewLinkDocument } from '../../protocol/codec/view-links.js'
-import type { ViewLink } from '../../protocol/types/index.js'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { PROOF_JSON } from '../../base/file-json.ts'
+import { withoutMark } from '../../base/file-text.ts'
+import { jsonExcess } from '../../base/json-limits.ts'
+import { readViewLinks, type ViewLinkDocument } from '../../protocol/codec/view-links.ts'
+import type { ViewLink } from '../../protocol/types/index.ts'
 
 /** The fields that hold view links in a receipt, a state file or a line of an export. */
 interface WithLinks {

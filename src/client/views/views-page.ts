@@ -1,9 +1,9 @@
-import { MIB } from '../../base/units.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
-import { type LinkList, PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
-import type { ViewId } from '../../protocol/types/index.js'
-import { type Environment, fetchText } from '../transport/environment.js'
-import { problemError } from '../transport/problem-error.js'
+import { MIB } from '../../base/units.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
+import { type LinkList, PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.ts'
+import type { ViewId } from '../../protocol/types/index.ts'
+import { type Environment, fetchText } from '../transport/environment.ts'
+import { problemError } from '../transport/problem-error.ts'
 
 /** Maximum size of a page of view links. It fits a full page of the largest views. */
 const PAGE_BYTES_MAX = 4 * MIB

@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.js'
-import type { Digest, Height, LostBounds, Regency, ReplicaId } from '../../protocol/types/index.js'
-import type { OwnAccept } from './instance.js'
+import { assert } from '../../base/assert.ts'
+import type { Digest, Height, LostBounds, Regency, ReplicaId } from '../../protocol/types/index.ts'
+import type { OwnAccept } from './instance.ts'
 
 /**
  * A member's final height and highest requested regency, used to bound this replica's forgotten votes (rules D3 and

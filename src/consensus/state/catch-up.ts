@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 
 /**
  * Time after the end of a report in which no new one starts, in ms. A rejoining replica briefly falls behind again,

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { Digest, ReplicaId } from '../../protocol/types/index.js'
+import { assert } from '../../base/assert.ts'
+import type { Digest, ReplicaId } from '../../protocol/types/index.ts'
 
 /** Retry state for one missing batch or value. */
 interface Search {

@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.js'
-import type { FinalityCertificate, Height, LanePlace, ReplicaId } from '../../protocol/types/index.js'
-import type { CoreOptions, ExecutedHeight, Restored } from '../interface.js'
+import { assert } from '../../base/assert.ts'
+import type { FinalityCertificate, Height, LanePlace, ReplicaId } from '../../protocol/types/index.ts'
+import type { CoreOptions, ExecutedHeight, Restored } from '../interface.ts'
 
 /** Number of recent heights that `finalMs` keeps, as a multiple of the window. */
 const TIMES_KEPT_WINDOWS = 4

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 import type {
   Accept,
   Digest,
@@ -8,11 +8,11 @@ import type {
   Regency,
   Value,
   Write,
-} from '../../protocol/types/index.js'
-import type { ExecutedHeight } from '../interface.js'
-import type { Quorum } from '../quorum.js'
-import { VoteTable } from '../votes.js'
-import type { Shared } from './shared.js'
+} from '../../protocol/types/index.ts'
+import type { ExecutedHeight } from '../interface.ts'
+import type { Quorum } from '../quorum.ts'
+import { VoteTable } from '../votes.ts'
+import type { Shared } from './shared.ts'
 
 /**
  * A WRITE that this replica sent. It is remembered so that the replica never sends a different one in the same regency.

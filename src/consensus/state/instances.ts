@@ -1,5 +1,5 @@
-import type { Height } from '../../protocol/types/index.js'
-import { type Instance, OpenInstance } from './instance.js'
+import type { Height } from '../../protocol/types/index.ts'
+import { type Instance, OpenInstance } from './instance.ts'
 
 /**
  * Holds the consensus instance of each open height, creating it on first use and dropping it once its block is in the

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { BrokenLink, ReplicaId } from '../../protocol/types/index.js'
+import { assert } from '../../base/assert.ts'
+import type { BrokenLink, ReplicaId } from '../../protocol/types/index.ts'
 
 /** A member counts as unreachable once this replica has sent this many statuses without receiving anything from it. */
 const UNHEARD_PERIODS = 3

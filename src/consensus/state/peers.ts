@@ -1,8 +1,8 @@
-import { assert } from '../../base/assert.js'
-import { sortNumbers } from '../../base/sort-numbers.js'
-import { LIMITS, type PeerStatus, type ReplicaId } from '../../protocol/types/index.js'
-import type { CoreOptions } from '../interface.js'
-import { quorumOf } from '../quorum.js'
+import { assert } from '../../base/assert.ts'
+import { sortNumbers } from '../../base/sort-numbers.ts'
+import { LIMITS, type PeerStatus, type ReplicaId } from '../../protocol/types/index.ts'
+import type { CoreOptions } from '../interface.ts'
+import { quorumOf } from '../quorum.ts'
 
 /**
  * Retry state for sending a proof to a member that lacks it. `subject` is the height or regency to be proven, and

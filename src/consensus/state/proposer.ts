@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { Height, ReplicaId } from '../../protocol/types/index.js'
+import { assert } from '../../base/assert.ts'
+import type { Height, ReplicaId } from '../../protocol/types/index.ts'
 
 /**
  * The leader's state for deciding when to propose, at which height, and which lane to serve first.

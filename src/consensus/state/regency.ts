@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 import type {
   Digest,
   Height,
@@ -9,8 +9,8 @@ import type {
   StopData,
   Sync,
   WalRecord,
-} from '../../protocol/types/index.js'
-import type { Quorum } from '../quorum.js'
+} from '../../protocol/types/index.ts'
+import type { Quorum } from '../quorum.ts'
 
 /** The phase is `syncing` while the regency is installed but its SYNC has not arrived. */
 export type Phase = 'normal' | 'syncing'

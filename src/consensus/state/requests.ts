@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.js'
-import type { Regency, ReplicaId, Signed, Stop } from '../../protocol/types/index.js'
-import type { RequestCause } from '../interface.js'
+import { assert } from '../../base/assert.ts'
+import type { Regency, ReplicaId, Signed, Stop } from '../../protocol/types/index.ts'
+import type { RequestCause } from '../interface.ts'
 
 export interface RegencyRequest {
   readonly regency: Regency

@@ -1,4 +1,4 @@
-import type { ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaId } from '../../protocol/types/index.ts'
 
 /**
  * Number of strikes at which a lane loses its standing. A proposed batch adds a strike if more than f peers had to

@@ -1,5 +1,5 @@
-import type { TimeMs } from '../../protocol/types/index.js'
-import type { Now } from '../interface.js'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import type { Now } from '../interface.ts'
 
 /**
  * The most that the patience clock advances per input, in ms. Delayed ticks and long transactions (rule N4a) therefore

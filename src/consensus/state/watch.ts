@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { Height, ReplicaId } from '../../protocol/types/index.js'
+import { assert } from '../../base/assert.ts'
+import type { Height, ReplicaId } from '../../protocol/types/index.ts'
 
 /** Upper bound on each of the two backoff multipliers, `timeoutScale` and `paceScale`. */
 const SCALE_MAX = 64

@@ -5,13 +5,13 @@ import {
   ROLES,
   type Role,
   VERSION_LENGTH_MAX,
-} from '../../protocol/types/index.js'
-import { encodeCanonical, NotCanonical } from '../engine/canonical.js'
-import type { Json, RefusalEntry } from '../engine/contract.js'
-import { ContractMistake } from '../engine/mistakes.js'
-import { explain } from '../engine/schema.js'
-import { object, type Schema, Type } from '../engine/type.js'
-import { ENGINE } from '../sandbox/engine.js'
+} from '../../protocol/types/index.ts'
+import { encodeCanonical, NotCanonical } from '../engine/canonical.ts'
+import type { Json, RefusalEntry } from '../engine/contract.ts'
+import { ContractMistake } from '../engine/mistakes.ts'
+import { explain } from '../engine/schema.ts'
+import { object, type Schema, Type } from '../engine/type.ts'
+import { ENGINE } from '../sandbox/engine.ts'
 
 /**
  * The format of code that is deployed on the ledger: a comment with a JSON declaration, followed by plain JavaScript. A

@@ -1,10 +1,10 @@
-import { PAGE_MAX } from '../engine/argument-types.js'
-import { type Call, DETAIL_LENGTH_MAX, encodeOutput, Refusal } from '../engine/call.js'
-import { encodeCanonical } from '../engine/canonical.js'
-import type { Contract, Json, Method, Query, QueryContext } from '../engine/contract.js'
-import { ContractMistake } from '../engine/mistakes.js'
-import type { Schema } from '../engine/type.js'
-import type { Machine } from '../sandbox/machine.js'
+import { PAGE_MAX } from '../engine/argument-types.ts'
+import { type Call, DETAIL_LENGTH_MAX, encodeOutput, Refusal } from '../engine/call.ts'
+import { encodeCanonical } from '../engine/canonical.ts'
+import type { Contract, Json, Method, Query, QueryContext } from '../engine/contract.ts'
+import { ContractMistake } from '../engine/mistakes.ts'
+import type { Schema } from '../engine/type.ts'
+import type { Machine } from '../sandbox/machine.ts'
 import {
   type Code,
   FUEL_PER_COST,
@@ -16,9 +16,9 @@ import {
   sandboxed,
   sorted,
   textIn,
-} from '../sandbox/sandbox.js'
-import type { ContractDeclaration, DeclaredMethod, DeclaredQuery } from './code-file.js'
-import { hostOf, keyIn, sortedMembers } from './host.js'
+} from '../sandbox/sandbox.ts'
+import type { ContractDeclaration, DeclaredMethod, DeclaredQuery } from './code-file.ts'
+import { hostOf, keyIn, sortedMembers } from './host.ts'
 
 /** Wraps a code file as a contract whose handlers run in the sandbox. The engine treats it like any other contract. */
 

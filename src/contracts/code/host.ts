@@ -1,12 +1,12 @@
-import type { EcdsaScheme } from '../../base/crypto/ecdsa.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { STATE_KEY_BYTES_MAX } from '../engine/block-state.js'
-import { encodeCanonical } from '../engine/canonical.js'
-import type { BlockQueryContext, Json, MethodContext, QueryContext } from '../engine/contract.js'
-import { ContractMistake } from '../engine/mistakes.js'
-import { assertSpareStack } from '../sandbox/faults.js'
-import type { Host, Machine } from '../sandbox/machine.js'
-import { parseMessage, textIn } from '../sandbox/sandbox.js'
+import type { EcdsaScheme } from '../../base/crypto/ecdsa.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { STATE_KEY_BYTES_MAX } from '../engine/block-state.ts'
+import { encodeCanonical } from '../engine/canonical.ts'
+import type { BlockQueryContext, Json, MethodContext, QueryContext } from '../engine/contract.ts'
+import { ContractMistake } from '../engine/mistakes.ts'
+import { assertSpareStack } from '../sandbox/faults.ts'
+import type { Host, Machine } from '../sandbox/machine.ts'
+import { parseMessage, textIn } from '../sandbox/sandbox.ts'
 
 /** The host calls available to a deployed contract. The context enforces the same limits as for any other contract. */
 

@@ -1,16 +1,16 @@
-import type { Digest } from '../../protocol/types/index.js'
-import { Hash } from '../engine/argument-types.js'
+import type { Digest } from '../../protocol/types/index.ts'
+import { Hash } from '../engine/argument-types.ts'
 import {
   defineMethod,
   type MethodContext,
   type MutableStateView,
   type Refusals,
   type StateView,
-} from '../engine/contract.js'
-import { table } from '../engine/table.js'
-import { hashText } from '../engine/text.js'
-import { object, Type } from '../engine/type.js'
-import { CODE_LENGTH_MAX, type Declaration, readCodeFile } from './code-file.js'
+} from '../engine/contract.ts'
+import { table } from '../engine/table.ts'
+import { hashText } from '../engine/text.ts'
+import { object, Type } from '../engine/type.ts'
+import { CODE_LENGTH_MAX, type Declaration, readCodeFile } from './code-file.ts'
 
 /**
  * Stores code files in a contract's state, keyed by their SHA-256. `governance` uses this for contracts, and

@@ -1,8 +1,8 @@
-import { SandboxFault } from '../sandbox/faults.js'
-import type { Host, Machine } from '../sandbox/machine.js'
-import { type Code, LOAD_FUEL_MAX, LOADED_BYTES_MAX, machineOfCalls, Programs } from '../sandbox/sandbox.js'
-import { DEBUG_PRELUDE } from './debug-prelude.js'
-import type { Frame } from './stack-trace.js'
+import { SandboxFault } from '../sandbox/faults.ts'
+import type { Host, Machine } from '../sandbox/machine.ts'
+import { type Code, LOAD_FUEL_MAX, LOADED_BYTES_MAX, machineOfCalls, Programs } from '../sandbox/sandbox.ts'
+import { DEBUG_PRELUDE } from './debug-prelude.ts'
+import type { Frame } from './stack-trace.ts'
 
 /** Repeats a run of a code file to collect console output and stack traces. The repeated run's result is discarded. */
 

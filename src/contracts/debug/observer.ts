@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { escaped } from '../../base/visible-text.js'
-import { SandboxFault } from '../sandbox/faults.js'
-import type { Code } from '../sandbox/sandbox.js'
-import { debugRun, loadFuelOf, loadLogsOf, type Replay } from './debug-run.js'
-import { parseSourceMap, type SourceMap, stackText } from './stack-trace.js'
+import { EtalonError } from '../../base/errors.ts'
+import { escaped } from '../../base/visible-text.ts'
+import { SandboxFault } from '../sandbox/faults.ts'
+import type { Code } from '../sandbox/sandbox.ts'
+import { debugRun, loadFuelOf, loadLogsOf, type Replay } from './debug-run.ts'
+import { parseSourceMap, type SourceMap, stackText } from './stack-trace.ts'
 
 /** A report on one sandboxed run of a code file. */
 export interface CodeRun {

@@ -1,4 +1,4 @@
-import type { Json, MethodContext, QueryContext, StateView } from '../engine/contract.js'
+import type { Json, MethodContext, QueryContext, StateView } from '../engine/contract.ts'
 
 type Outcome = { readonly value: unknown } | { readonly error: unknown }
 

@@ -1,13 +1,13 @@
-import { nobleSuite } from '../../base/crypto/noble.js'
-import { readCodeFile } from '../code/code-file.js'
-import { encodeCanonical } from '../engine/canonical.js'
-import type { Json } from '../engine/contract.js'
-import { hashText } from '../engine/text.js'
-import { type AlgorithmRun, runAlgorithm as runUnmodified } from '../measuring/v1-1/run.js'
-import { SandboxFault } from '../sandbox/faults.js'
-import { type Code, machineOfCalls } from '../sandbox/sandbox.js'
-import { loadFuelOf, type Replay } from './debug-run.js'
-import { type DebugOptions, Observer } from './observer.js'
+import { nobleSuite } from '../../base/crypto/noble.ts'
+import { readCodeFile } from '../code/code-file.ts'
+import { encodeCanonical } from '../engine/canonical.ts'
+import type { Json } from '../engine/contract.ts'
+import { hashText } from '../engine/text.ts'
+import { type AlgorithmRun, runAlgorithm as runUnmodified } from '../measuring/v1-1/run.ts'
+import { SandboxFault } from '../sandbox/faults.ts'
+import { type Code, machineOfCalls } from '../sandbox/sandbox.ts'
+import { loadFuelOf, type Replay } from './debug-run.ts'
+import { type DebugOptions, Observer } from './observer.ts'
 
 /**
  * Runs a file from `etalon code build` as a replica would, for tests. No network is needed. The code's logs go to

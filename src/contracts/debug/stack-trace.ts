@@ -1,5 +1,5 @@
-import { sourceFinder } from '../../base/source-map.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { sourceFinder } from '../../base/source-map.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 /** The source map that `etalon code build` writes next to a code file. */
 export interface SourceMap {

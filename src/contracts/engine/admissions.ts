@@ -1,13 +1,13 @@
-import type { StateReader } from '../../protocol/ports.js'
-import type { Height, Transaction } from '../../protocol/types/index.js'
-import { BlockState, readText } from './block-state.js'
-import { authorized, examine, invalidArguments, type Prepared } from './call-checks.js'
-import { Callers, type RuntimeRefusal } from './callers.js'
-import type { Caller } from './contract.js'
-import type { Registered, Registry } from './registry.js'
-import type { SystemContracts } from './system-contracts.js'
-import { aheadOf, type TransactionAhead } from './task.js'
-import type { Versions } from './versions.js'
+import type { StateReader } from '../../protocol/ports.ts'
+import type { Height, Transaction } from '../../protocol/types/index.ts'
+import { BlockState, readText } from './block-state.ts'
+import { authorized, examine, invalidArguments, type Prepared } from './call-checks.ts'
+import { Callers, type RuntimeRefusal } from './callers.ts'
+import type { Caller } from './contract.ts'
+import type { Registered, Registry } from './registry.ts'
+import type { SystemContracts } from './system-contracts.ts'
+import { aheadOf, type TransactionAhead } from './task.ts'
+import type { Versions } from './versions.ts'
 
 /** Caches the state lookups needed to admit transactions at one height. */
 interface Admission {

@@ -1,5 +1,5 @@
-import { LIMITS } from '../../protocol/types/index.js'
-import { Type } from './type.js'
+import { LIMITS } from '../../protocol/types/index.ts'
+import { Type } from './type.ts'
 
 /** Argument types that several contracts use. */
 

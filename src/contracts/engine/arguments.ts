@@ -1,9 +1,9 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import { isExactNumber } from '../../base/exact-json.js'
-import { INHERITED_NAMES } from '../../base/inherited-names.js'
-import { LIMITS } from '../../protocol/types/index.js'
-import { numberProblem } from './canonical.js'
-import { shown } from './schema.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import { isExactNumber } from '../../base/exact-json.ts'
+import { INHERITED_NAMES } from '../../base/inherited-names.ts'
+import { LIMITS } from '../../protocol/types/index.ts'
+import { numberProblem } from './canonical.ts'
+import { shown } from './schema.ts'
 
 /**
  * Maximum nesting depth of call arguments.

@@ -1,6 +1,6 @@
-import { Limit } from './argument-types.js'
-import { defineQuery, type Json, type MethodContext } from './contract.js'
-import { object, Type } from './type.js'
+import { Limit } from './argument-types.ts'
+import { defineQuery, type Json, type MethodContext } from './contract.ts'
+import { object, Type } from './type.ts'
 
 /**
  * An audit log of changes to permissions and settings. Each entry is emitted as an event and also stored in the state,

@@ -1,9 +1,9 @@
-import { compareUtf8, fromUtf8, utf8Length } from '../../base/bytes.js'
-import { slabUtf8 } from '../../base/slab.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
-import { encodeCanonical } from './canonical.js'
-import type { Json, StateView } from './contract.js'
-import { ContractMistake } from './mistakes.js'
+import { compareUtf8, fromUtf8, utf8Length } from '../../base/bytes.ts'
+import { slabUtf8 } from '../../base/slab.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
+import { encodeCanonical } from './canonical.ts'
+import type { Json, StateView } from './contract.ts'
+import { ContractMistake } from './mistakes.ts'
 
 /**
  * Maximum size of a state key in UTF-8, including the contract name.

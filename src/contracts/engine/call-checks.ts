@@ -1,11 +1,11 @@
-import { countCommands } from '../../protocol/codec/commands.js'
-import type { Transaction } from '../../protocol/types/index.js'
-import { parseArguments } from './arguments.js'
-import type { RuntimeRefusal } from './callers.js'
-import type { Caller, Method, Query } from './contract.js'
-import type { Entry, Registered } from './registry.js'
-import { explain, shown } from './schema.js'
-import type { PreparedCall } from './task.js'
+import { countCommands } from '../../protocol/codec/commands.ts'
+import type { Transaction } from '../../protocol/types/index.ts'
+import { parseArguments } from './arguments.ts'
+import type { RuntimeRefusal } from './callers.ts'
+import type { Caller, Method, Query } from './contract.ts'
+import type { Entry, Registered } from './registry.ts'
+import { explain, shown } from './schema.ts'
+import type { PreparedCall } from './task.ts'
 
 /**
  * The checks that a call must pass before its handler runs. Their messages end up in receipts, so they must not change.

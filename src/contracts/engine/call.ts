@@ -1,7 +1,7 @@
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { Digest, Height, NetworkParameters, TimeMs } from '../../protocol/types/index.js'
-import { type BlockState, parseValue, TransactionState } from './block-state.js'
-import { encodeCanonical } from './canonical.js'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { Digest, Height, NetworkParameters, TimeMs } from '../../protocol/types/index.ts'
+import { type BlockState, parseValue, TransactionState } from './block-state.ts'
+import { encodeCanonical } from './canonical.ts'
 import type {
   Caller,
   Contract,
@@ -13,12 +13,12 @@ import type {
   StateView,
   Task,
   TaskContext,
-} from './contract.js'
-import { ContractMistake } from './mistakes.js'
-import { MUST_NOT_BE_ASYNC } from './promises.js'
-import { type Entry, isCodeOf } from './registry.js'
-import { type InForce, type Settings, settingsOf } from './settings.js'
-import { inputText, type PreparedCall, runTask } from './task.js'
+} from './contract.ts'
+import { ContractMistake } from './mistakes.ts'
+import { MUST_NOT_BE_ASYNC } from './promises.ts'
+import { type Entry, isCodeOf } from './registry.ts'
+import { type InForce, type Settings, settingsOf } from './settings.ts'
+import { inputText, type PreparedCall, runTask } from './task.ts'
 
 /**
  * Maximum number of events that one transaction may emit.

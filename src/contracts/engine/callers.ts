@@ -1,8 +1,8 @@
-import { type KeyType, LIMITS, type Transaction } from '../../protocol/types/index.js'
-import type { Caller, StateView } from './contract.js'
-import type { RuntimeRefusalCode } from './describe.js'
-import { shown } from './schema.js'
-import { type IdentityTables, type OrganizationEntry, type ReadText, stateOf } from './system-contracts.js'
+import { type KeyType, LIMITS, type Transaction } from '../../protocol/types/index.ts'
+import type { Caller, StateView } from './contract.ts'
+import type { RuntimeRefusalCode } from './describe.ts'
+import { shown } from './schema.ts'
+import { type IdentityTables, type OrganizationEntry, type ReadText, stateOf } from './system-contracts.ts'
 
 /** A refusal's code and detail. */
 export interface RefusalInfo {

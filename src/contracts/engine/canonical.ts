@@ -1,5 +1,5 @@
-import { utf8 } from '../../base/bytes.js'
-import type { Json } from './contract.js'
+import { utf8 } from '../../base/bytes.ts'
+import type { Json } from './contract.ts'
 
 /**
  * Canonical encoding of a JSON value: no white space, keys in ascending order of their UTF-16 code units (RFC 8785),

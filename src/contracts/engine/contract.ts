@@ -1,6 +1,6 @@
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { Digest, Genesis, Height, Member, NetworkParameters, Role, TimeMs } from '../../protocol/types/index.js'
-import type { Schema } from './type.js'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { Digest, Genesis, Height, Member, NetworkParameters, Role, TimeMs } from '../../protocol/types/index.ts'
+import type { Schema } from './type.ts'
 
 /**
  * The interface for authors of contracts. A contract is a deterministic state machine: the result of a method depends

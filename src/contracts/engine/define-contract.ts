@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 import type {
   Ahead,
   BlockQueryContext,
@@ -9,9 +9,9 @@ import type {
   Query,
   Refusals,
   TaskContext,
-} from './contract.js'
-import { assertNotAsync } from './promises.js'
-import { type ObjectOf, object, type Properties, type Schema } from './type.js'
+} from './contract.ts'
+import { assertNotAsync } from './promises.ts'
+import { type ObjectOf, object, type Properties, type Schema } from './type.ts'
 
 /** A concise way to write a contract. The result is an ordinary `Contract` that retains the types of its calls. */
 

@@ -1,6 +1,6 @@
-import type { ContractVersion, Member, Role } from '../../protocol/types/index.js'
-import type { Contract, Method, Query, RefusalEntry, Refusals } from './contract.js'
-import { plainSchema } from './schema.js'
+import type { ContractVersion, Member, Role } from '../../protocol/types/index.ts'
+import type { Contract, Method, Query, RefusalEntry, Refusals } from './contract.ts'
+import { plainSchema } from './schema.ts'
 
 /**
  * Describes a contract set as plain data. The OpenAPI document, the CLI help and the documentation are generated from

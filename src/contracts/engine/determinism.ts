@@ -1,6 +1,6 @@
-import { runMuted, runObserved, runShifted } from '../../base/surroundings/run.js'
-import type { Source } from '../../base/surroundings/source.js'
-import type { Outcome } from './run-call.js'
+import { runMuted, runObserved, runShifted } from '../../base/surroundings/run.ts'
+import type { Source } from '../../base/surroundings/source.ts'
+import type { Outcome } from './run-call.ts'
 
 /**
  * Detects methods whose outcome depends on anything besides their arguments, their context and the state. Each call

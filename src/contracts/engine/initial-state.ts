@@ -1,7 +1,7 @@
-import type { Genesis } from '../../protocol/types/index.js'
-import { BlockState, TransactionState } from './block-state.js'
-import type { Json } from './contract.js'
-import type { Registered } from './registry.js'
+import type { Genesis } from '../../protocol/types/index.ts'
+import { BlockState, TransactionState } from './block-state.ts'
+import type { Json } from './contract.ts'
+import type { Registered } from './registry.ts'
 
 /** Returns the entries from a contract's `genesis`, with each key prefixed by the contract's name. */
 export function genesisEntries({ contract, run }: Registered, genesis: Genesis): readonly (readonly [string, Json])[] {

@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
 import type {
   ContractVersion,
   Digest,
@@ -8,12 +8,12 @@ import type {
   Receipt,
   TimeMs,
   Transaction,
-} from '../../protocol/types/index.js'
-import type { RefusalInfo } from './callers.js'
-import type { Caller, Contract, Json, RefusalEntry } from './contract.js'
-import type { ContractDescription, RefusalMeaning } from './describe.js'
-import type { QueryReader } from './query-context.js'
-import type { TransactionAhead } from './task.js'
+} from '../../protocol/types/index.ts'
+import type { RefusalInfo } from './callers.ts'
+import type { Caller, Contract, Json, RefusalEntry } from './contract.ts'
+import type { ContractDescription, RefusalMeaning } from './describe.ts'
+import type { QueryReader } from './query-context.ts'
+import type { TransactionAhead } from './task.ts'
 
 /** The runtime's interface, which runtime.ts implements. */
 

@@ -1,5 +1,5 @@
-import { ATTEST_METHOD, LOG_METHOD } from '../../protocol/codec/commands.js'
-import type { Contract } from './contract.js'
+import { ATTEST_METHOD, LOG_METHOD } from '../../protocol/codec/commands.ts'
+import type { Contract } from './contract.ts'
 
 /** Returns whether a contract is a log and nothing more, so that it runs none of its author's code. */
 export function isLog({ methods, queries, genesis, checkpointEvery }: Contract): boolean {

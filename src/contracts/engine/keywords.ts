@@ -1,6 +1,6 @@
-import { refinementOf } from './refine.js'
-import { RULE_KEYS } from './schema.js'
-import type { Schema } from './type.js'
+import { refinementOf } from './refine.ts'
+import { RULE_KEYS } from './schema.ts'
+import type { Schema } from './type.ts'
 
 /**
  * Keeps a schema's meaning the same everywhere. TypeBox, which checks a trusted module's arguments, enforces every

@@ -1,4 +1,4 @@
-import { type Format, formatGroup, formatRest, type Parts, tryFormat } from './id-format.js'
+import { type Format, formatGroup, formatRest, type Parts, tryFormat } from './id-format.ts'
 
 /**
  * Interprets the options of `Table.list` for a table with a `format`. Releases up to 0.7.0 used `within` unformatted,

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { Contract } from './contract.js'
+import { assert } from '../../base/assert.ts'
+import type { Contract } from './contract.ts'
 
 /** The changes that a new version makes. Everything else is inherited. `R` is the union of all its refusal codes. */
 export type ContractChanges<R extends string = string> = Pick<Contract, 'version'> &

@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import type { Ahead } from './contract.js'
+import { assert } from '../../base/assert.ts'
+import type { Ahead } from './contract.ts'
 
 export const MUST_NOT_BE_ASYNC = 'Only a query may be async. Remove `async` and `await`: the state is read at once'
 

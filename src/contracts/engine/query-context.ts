@@ -1,13 +1,13 @@
-import { assert } from '../../base/assert.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { StateReader } from '../../protocol/ports.js'
-import type { Digest, Genesis, Height, TimeMs } from '../../protocol/types/index.js'
-import { parseValue, readText, StateUnreadable, textOf, viewOf } from './block-state.js'
-import { assertReads, assertUnlisted, copyOfSuite, Refusal } from './call.js'
-import type { BlockQueryContext, Json, ListedEntry, Query } from './contract.js'
-import { BAD_CURSOR } from './cursor.js'
-import type { Entry } from './registry.js'
-import { type Settings, settingsOf } from './settings.js'
+import { assert } from '../../base/assert.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { StateReader } from '../../protocol/ports.ts'
+import type { Digest, Genesis, Height, TimeMs } from '../../protocol/types/index.ts'
+import { parseValue, readText, StateUnreadable, textOf, viewOf } from './block-state.ts'
+import { assertReads, assertUnlisted, copyOfSuite, Refusal } from './call.ts'
+import type { BlockQueryContext, Json, ListedEntry, Query } from './contract.ts'
+import { BAD_CURSOR } from './cursor.ts'
+import type { Entry } from './registry.ts'
+import { type Settings, settingsOf } from './settings.ts'
 
 /** The state source for queries: a ledger, or a snapshot of one. */
 export interface QueryReader extends StateReader {

@@ -1,7 +1,7 @@
-import type { Receipt, Transaction } from '../../protocol/types/index.js'
-import type { Call, Refusal } from './call.js'
-import type { RuntimeRefusal } from './callers.js'
-import type { TextSink } from './text.js'
+import type { Receipt, Transaction } from '../../protocol/types/index.ts'
+import type { Call, Refusal } from './call.ts'
+import type { RuntimeRefusal } from './callers.ts'
+import type { TextSink } from './text.ts'
 
 const EMPTY = new Uint8Array(0)
 const NO_EVENTS: readonly never[] = []

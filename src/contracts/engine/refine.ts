@@ -1,4 +1,4 @@
-import type { Schema, Static } from './type.js'
+import type { Schema, Static } from './type.ts'
 
 type Check = (value: unknown) => boolean
 

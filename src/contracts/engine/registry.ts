@@ -1,7 +1,7 @@
 import { Compile } from 'typebox/compile'
-import { assert } from '../../base/assert.js'
-import { toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { assert } from '../../base/assert.ts'
+import { toHex, utf8 } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import {
   CONTRACT_NAME,
   CONTRACT_VERSION,
@@ -9,14 +9,14 @@ import {
   type ContractVersion,
   type Digest,
   VERSION_LENGTH_MAX,
-} from '../../protocol/types/index.js'
-import { encodeCanonical } from './canonical.js'
-import type { Contract, Json, Method, Query, RefusalEntry, Refusals } from './contract.js'
-import { RUNTIME_REFUSALS } from './describe.js'
-import { keywordProblem, type SchemaUse } from './keywords.js'
-import { refinementsIn } from './refine.js'
-import { assertBounded, explain, rulesOf } from './schema.js'
-import type { Schema } from './type.js'
+} from '../../protocol/types/index.ts'
+import { encodeCanonical } from './canonical.ts'
+import type { Contract, Json, Method, Query, RefusalEntry, Refusals } from './contract.ts'
+import { RUNTIME_REFUSALS } from './describe.ts'
+import { keywordProblem, type SchemaUse } from './keywords.ts'
+import { refinementsIn } from './refine.ts'
+import { assertBounded, explain, rulesOf } from './schema.ts'
+import type { Schema } from './type.ts'
 
 /** Runs a piece of contract code, possibly under supervision. */
 export type RunCode = <T>(code: () => T) => T

@@ -1,9 +1,9 @@
-import type { Digest } from '../../protocol/types/index.js'
-import { StateUnreadable } from './block-state.js'
-import { type BlockContext, Call, encodeOutput, Refusal } from './call.js'
-import type { Caller } from './contract.js'
-import { MUST_NOT_BE_ASYNC } from './promises.js'
-import type { PreparedCall } from './task.js'
+import type { Digest } from '../../protocol/types/index.ts'
+import { StateUnreadable } from './block-state.ts'
+import { type BlockContext, Call, encodeOutput, Refusal } from './call.ts'
+import type { Caller } from './contract.ts'
+import { MUST_NOT_BE_ASYNC } from './promises.ts'
+import type { PreparedCall } from './task.ts'
 
 /** The outcome of running a handler once. Its changes are not yet committed to the block. */
 export type Outcome =

@@ -1,12 +1,12 @@
-import { EtalonError } from '../../base/errors.js'
-import { StateUnreadable } from './block-state.js'
-import { OUTPUT_LENGTH_MAX, Refusal } from './call.js'
-import { encodeCanonical } from './canonical.js'
-import type { Query } from './contract.js'
-import { RUNTIME_REFUSALS } from './describe.js'
-import type { Answer } from './interface.js'
-import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } from './query-context.js'
-import type { Entry } from './registry.js'
+import { EtalonError } from '../../base/errors.ts'
+import { StateUnreadable } from './block-state.ts'
+import { OUTPUT_LENGTH_MAX, Refusal } from './call.ts'
+import { encodeCanonical } from './canonical.ts'
+import type { Query } from './contract.ts'
+import { RUNTIME_REFUSALS } from './describe.ts'
+import type { Answer } from './interface.ts'
+import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } from './query-context.ts'
+import type { Entry } from './registry.ts'
 
 /**
  * Maximum length of a query's result as canonical JSON, for deployed contracts, those from `defineContract`, and

@@ -1,16 +1,16 @@
-import { compareUtf8, toHex } from '../../base/bytes.js'
-import { networkIdOf } from '../../protocol/codec/genesis.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { ContractVersion, Digest, Genesis, Height, Transaction } from '../../protocol/types/index.js'
-import { Admissions } from './admissions.js'
-import { checkArguments } from './arguments.js'
-import { BlockExecutor, faultOf } from './block-executor.js'
-import { readText } from './block-state.js'
-import { invalidArguments, unfit, unknown } from './call-checks.js'
-import { canonicalBytes } from './canonical.js'
-import type { Contract, Json, RefusalEntry } from './contract.js'
-import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
-import { genesisEntries } from './initial-state.js'
+import { compareUtf8, toHex } from '../../base/bytes.ts'
+import { networkIdOf } from '../../protocol/codec/genesis.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
+import type { ContractVersion, Digest, Genesis, Height, Transaction } from '../../protocol/types/index.ts'
+import { Admissions } from './admissions.ts'
+import { checkArguments } from './arguments.ts'
+import { BlockExecutor, faultOf } from './block-executor.ts'
+import { readText } from './block-state.ts'
+import { invalidArguments, unfit, unknown } from './call-checks.ts'
+import { canonicalBytes } from './canonical.ts'
+import type { Contract, Json, RefusalEntry } from './contract.ts'
+import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.ts'
+import { genesisEntries } from './initial-state.ts'
 import type {
   Answer,
   Block,
@@ -20,15 +20,15 @@ import type {
   LogVersion,
   Runtime,
   RuntimeOptions,
-} from './interface.js'
-import { isLog } from './is-log.js'
-import type { QueryReader } from './query-context.js'
-import { type CodeHashes, Registry, versionOf } from './registry.js'
-import { runQuery } from './run-query.js'
-import { Settings } from './settings.js'
-import { Supervisor } from './supervisor.js'
-import type { ReadText, SystemContracts } from './system-contracts.js'
-import { Versions } from './versions.js'
+} from './interface.ts'
+import { isLog } from './is-log.ts'
+import type { QueryReader } from './query-context.ts'
+import { type CodeHashes, Registry, versionOf } from './registry.ts'
+import { runQuery } from './run-query.ts'
+import { Settings } from './settings.ts'
+import { Supervisor } from './supervisor.ts'
+import type { ReadText, SystemContracts } from './system-contracts.ts'
+import { Versions } from './versions.ts'
 
 /** The runtime options, plus the parts that the release itself supplies. */
 export interface EngineOptions extends RuntimeOptions {

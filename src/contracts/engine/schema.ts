@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.js'
-import type { Json } from './contract.js'
-import type { Schema } from './type.js'
+import { assert } from '../../base/assert.ts'
+import type { Json } from './contract.ts'
+import type { Schema } from './type.ts'
 
 /**
  * The rules that schemas must follow, and the messages for values that do not match. TypeBox's compiled check decides

@@ -1,11 +1,11 @@
-import { toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { Digest } from '../../protocol/types/index.js'
-import { parseValue } from './block-state.js'
-import { encodeCanonical } from './canonical.js'
-import type { Contract, Json, Method, Producer } from './contract.js'
-import type { Entry } from './registry.js'
-import type { GovernanceTables, ReadText } from './system-contracts.js'
+import { toHex, utf8 } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import { parseValue } from './block-state.ts'
+import { encodeCanonical } from './canonical.ts'
+import type { Contract, Json, Method, Producer } from './contract.ts'
+import type { Entry } from './registry.ts'
+import type { GovernanceTables, ReadText } from './system-contracts.ts'
 
 /** A contract's effective settings at one height. The object is frozen, because handlers share it. */
 export interface InForce {

@@ -1,4 +1,4 @@
-import type { BlockState } from './block-state.js'
+import type { BlockState } from './block-state.ts'
 
 /** Tracks how many bytes each transaction in a block adds to the state. */
 export class StateGrowth {

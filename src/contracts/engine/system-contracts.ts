@@ -1,8 +1,8 @@
-import type { Height, KeyType, Member, Role } from '../../protocol/types/index.js'
-import { parseValue } from './block-state.js'
-import type { Json, StateView } from './contract.js'
-import type { Registered } from './registry.js'
-import type { Table } from './table.js'
+import type { Height, KeyType, Member, Role } from '../../protocol/types/index.ts'
+import { parseValue } from './block-state.ts'
+import type { Json, StateView } from './contract.ts'
+import type { Registered } from './registry.ts'
+import type { Table } from './table.ts'
 
 /**
  * State that the runtime reads before it calls a contract. The engine defines this interface, and the contracts

@@ -1,9 +1,9 @@
-import { assert } from '../../base/assert.js'
-import { PAGE_MAX } from './argument-types.js'
-import type { Json, ListedEntry, MutableStateView, QueryContext, StateView } from './contract.js'
-import { BAD_CURSOR, decodeCursor, encodeCursor } from './cursor.js'
-import { formatGroup } from './id-format.js'
-import { listRange, partsOf, prefixOf } from './list-range.js'
+import { assert } from '../../base/assert.ts'
+import { PAGE_MAX } from './argument-types.ts'
+import type { Json, ListedEntry, MutableStateView, QueryContext, StateView } from './contract.ts'
+import { BAD_CURSOR, decodeCursor, encodeCursor } from './cursor.ts'
+import { formatGroup } from './id-format.ts'
+import { listRange, partsOf, prefixOf } from './list-range.ts'
 
 /**
  * A record id. Unless the table has its own `format`, the parts of an array are joined with slashes, so `['a/b', 'c']`

@@ -1,10 +1,10 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { StateReader, TaskJob } from '../../protocol/ports.js'
-import type { Transaction } from '../../protocol/types/index.js'
-import { viewOf } from './block-state.js'
-import type { Method } from './contract.js'
-import type { Entry } from './registry.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { StateReader, TaskJob } from '../../protocol/ports.ts'
+import type { Transaction } from '../../protocol/types/index.ts'
+import { viewOf } from './block-state.ts'
+import type { Method } from './contract.ts'
+import type { Entry } from './registry.ts'
 
 /**
  * Runs a task. Its input and output always pass through JSON, so a handler cannot tell which thread ran it.

@@ -1,7 +1,7 @@
-import { utf8, writeUtf8 } from '../../base/bytes.js'
-import { hashHex, joinedText } from '../../base/crypto/hash-parts.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { utf8, writeUtf8 } from '../../base/bytes.ts'
+import { hashHex, joinedText } from '../../base/crypto/hash-parts.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 const CHUNK_BYTES = 65_536
 /** The encoding of `null`, which is the most common result. */

@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { memoize } from '../../base/memoize.js'
-import type { Genesis, Height, Transaction } from '../../protocol/types/index.js'
-import { parseValue } from './block-state.js'
-import type { Registered, Registry } from './registry.js'
-import type { DeployedCode, ReadText, SystemContracts, VersionEntry } from './system-contracts.js'
+import { EtalonError } from '../../base/errors.ts'
+import { memoize } from '../../base/memoize.ts'
+import type { Genesis, Height, Transaction } from '../../protocol/types/index.ts'
+import { parseValue } from './block-state.ts'
+import type { Registered, Registry } from './registry.ts'
+import type { DeployedCode, ReadText, SystemContracts, VersionEntry } from './system-contracts.ts'
 
 /**
  * Creates the error for a missing version. The replica must stop, because any other version could produce different

@@ -1,4 +1,4 @@
-import { Type } from '../engine/type.js'
+import { Type } from '../engine/type.ts'
 
 /** Ids of regions, stations, dispensers and vehicles. */
 export const Id = Type.String({ minLength: 1, maxLength: 64, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })

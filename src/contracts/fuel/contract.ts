@@ -1,7 +1,7 @@
-import type { Contract } from '../engine/contract.js'
-import { analyse } from './methods/analyse.js'
-import { inspect } from './methods/inspect.js'
-import { commit, declare, reveal } from './methods/refuel.js'
+import type { Contract } from '../engine/contract.ts'
+import { analyse } from './methods/analyse.ts'
+import { inspect } from './methods/inspect.ts'
+import { commit, declare, reveal } from './methods/refuel.ts'
 import {
   openRegion,
   registerDispenser,
@@ -9,10 +9,10 @@ import {
   registerVehicle,
   rotateKey,
   withdrawDispenser,
-} from './methods/register.js'
-import { queries } from './queries.js'
-import { refusals } from './refusals.js'
-import { settings } from './settings.js'
+} from './methods/register.ts'
+import { queries } from './queries.ts'
+import { refusals } from './refusals.ts'
+import { settings } from './settings.ts'
 
 /**
  * Field surveillance of fuel dispensers. Vehicles measure the fuel that they receive, dispensers declare the volume

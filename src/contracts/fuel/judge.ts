@@ -1,11 +1,11 @@
-import type { DispenserFinding, DispenserVerdict, InconclusiveReason, SuspicionBasis } from './records.js'
-import type { Settings } from './settings.js'
-import { cusumMilli, eBenjaminiHochberg, eValueMilli, type Score, scoreOf, soundMilli } from './statistics/evidence.js'
-import { type Fit, fitEffects } from './statistics/fit.js'
-import { divide, squareRoot } from './statistics/integers.js'
-import { type Anchor, type Estimate, estimates } from './statistics/level.js'
-import { at, byVehicle, components, type Readings } from './statistics/readings.js'
-import { groupsOf, likelyFraud } from './statistics/shares.js'
+import type { DispenserFinding, DispenserVerdict, InconclusiveReason, SuspicionBasis } from './records.ts'
+import type { Settings } from './settings.ts'
+import { cusumMilli, eBenjaminiHochberg, eValueMilli, type Score, scoreOf, soundMilli } from './statistics/evidence.ts'
+import { type Fit, fitEffects } from './statistics/fit.ts'
+import { divide, squareRoot } from './statistics/integers.ts'
+import { type Anchor, type Estimate, estimates } from './statistics/level.ts'
+import { at, byVehicle, components, type Readings } from './statistics/readings.ts'
+import { groupsOf, likelyFraud } from './statistics/shares.ts'
 
 /** A dispenser to be judged. Its readings are passed separately. */
 export interface Suspect {

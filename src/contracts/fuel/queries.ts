@@ -1,9 +1,9 @@
-import { Hash, Limit } from '../engine/argument-types.js'
-import { defineQuery, type Json, type QueryContext, type StateView } from '../engine/contract.js'
-import { object, Type } from '../engine/type.js'
-import { Id } from './arguments.js'
-import { emptyFinding } from './methods/analyse.js'
-import { findingOf } from './methods/inspect.js'
+import { Hash, Limit } from '../engine/argument-types.ts'
+import { defineQuery, type Json, type QueryContext, type StateView } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { Id } from './arguments.ts'
+import { emptyFinding } from './methods/analyse.ts'
+import { findingOf } from './methods/inspect.ts'
 import {
   analyses,
   type DispenserFinding,
@@ -22,8 +22,8 @@ import {
   stations,
   type VehicleRecord,
   vehicles,
-} from './records.js'
-import type { Settings } from './settings.js'
+} from './records.ts'
+import type { Settings } from './settings.ts'
 
 const headOf = (state: StateView, dispenser: string): HeadRecord => heads.get(state, dispenser) ?? NO_READINGS
 

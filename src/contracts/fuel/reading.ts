@@ -1,5 +1,5 @@
-import type { FuelReading } from '../../metrology/rules/fuel/statements.js'
-import type { Moment, MutableStateView, StateView } from '../engine/contract.js'
+import type { FuelReading } from '../../metrology/rules/fuel/statements.ts'
+import type { Moment, MutableStateView, StateView } from '../engine/contract.ts'
 import {
   type DispenserRecord,
   type HeadRecord,
@@ -12,8 +12,8 @@ import {
   type ReadingList,
   type VehicleRecord,
   VISITS_MAX,
-} from './records.js'
-import type { Settings } from './settings.js'
+} from './records.ts'
+import type { Settings } from './settings.ts'
 
 /** Outcome of a reading. Every value other than `counted` gives the reason why the reading does not count. */
 export type Counting =

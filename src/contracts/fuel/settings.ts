@@ -1,6 +1,6 @@
-import { DAY_MS } from '../../base/units.js'
-import type { ContractSettings } from '../engine/contract.js'
-import { object, type Static, Type } from '../engine/type.js'
+import { DAY_MS } from '../../base/units.ts'
+import type { ContractSettings } from '../engine/contract.ts'
+import { object, type Static, Type } from '../engine/type.ts'
 
 /**
  * Maximum number of countries for which the settings list maximum permissible errors.

@@ -1,8 +1,8 @@
-import { fromHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { commitStatement, declarationStatement } from '../../metrology/rules/fuel/statements.js'
-import { type CryptographicVerdict, checkText } from '../../metrology/rules/pki/signed-record.js'
-import type { SigningKey } from '../pki/tasks.js'
+import { fromHex, utf8 } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { commitStatement, declarationStatement } from '../../metrology/rules/fuel/statements.ts'
+import { type CryptographicVerdict, checkText } from '../../metrology/rules/pki/signed-record.ts'
+import type { SigningKey } from '../pki/tasks.ts'
 
 /** The contract's tasks: signature checks that depend only on the arguments and a key. */
 

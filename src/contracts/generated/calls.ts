@@ -1,19 +1,19 @@
-// Made by scripts/codegen.mjs from the schemas and handlers of the contracts.
+// Made by scripts/generate/codegen.mjs from the schemas and handlers of the contracts.
 
-import type { ArchiveRecord } from '../../metrology/rules/pki/archive.js'
-import type { Condition } from '../../metrology/rules/pki/condition.js'
-import type { ResultFinding } from '../../metrology/rules/pki/findings/results.js'
-import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/rules/pki/key-status.js'
-import type { LegalStatus, StatusCounts } from '../../metrology/rules/pki/legal-status.js'
-import type { LicenceRecord } from '../../metrology/rules/pki/licences.js'
-import type { Registration } from '../../metrology/rules/pki/register.js'
-import type { RegisterRow } from '../../metrology/rules/pki/register-row.js'
-import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.js'
-import type { Digest } from '../../protocol/types/view.js'
-import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import type { AuditEntry } from '../engine/audit.js'
-import type { Json, Moment, Producer } from '../engine/contract.js'
-import type { Counting } from '../fuel/reading.js'
+import type { ArchiveRecord } from '../../metrology/rules/pki/archive.ts'
+import type { Condition } from '../../metrology/rules/pki/condition.ts'
+import type { ResultFinding } from '../../metrology/rules/pki/findings/results.ts'
+import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/rules/pki/key-status.ts'
+import type { LegalStatus, StatusCounts } from '../../metrology/rules/pki/legal-status.ts'
+import type { LicenceRecord } from '../../metrology/rules/pki/licences.ts'
+import type { Registration } from '../../metrology/rules/pki/register.ts'
+import type { RegisterRow } from '../../metrology/rules/pki/register-row.ts'
+import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.ts'
+import type { Digest } from '../../protocol/types/view.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import type { AuditEntry } from '../engine/audit.ts'
+import type { Json, Moment, Producer } from '../engine/contract.ts'
+import type { Counting } from '../fuel/reading.ts'
 import type {
   AnalysisRecord,
   DispenserStatus,
@@ -23,10 +23,10 @@ import type {
   RefuelRecord,
   SuspicionBasis,
   VehicleRecord,
-} from '../fuel/records.js'
-import type { JudgedStation } from '../fuel/v1-1/queries.js'
-import type { StationListing, StationRegister, SurveyRecord } from '../fuel/v1-1/records.js'
-import type { StationAnswer } from '../fuel/v1-3/queries.js'
+} from '../fuel/records.ts'
+import type { JudgedStation } from '../fuel/v1-1/queries.ts'
+import type { StationListing, StationRegister, SurveyRecord } from '../fuel/v1-1/records.ts'
+import type { StationAnswer } from '../fuel/v1-3/queries.ts'
 import type {
   CandidatesRecord,
   ParametersRecord,
@@ -34,23 +34,23 @@ import type {
   ProposalStatus,
   VersionsRecord,
   ViewRecord,
-} from '../governance/records.js'
-import type { Deployment } from '../governance/v2-4/records.js'
-import type { ObserverRecord } from '../governance/v2-5/records.js'
-import type { MemberRecord, OrganizationRecord } from '../identity/records.js'
-import type { DccItem, DccRecord, DccStatus } from '../logbook/records.js'
-import type { Finding, VersionProblem } from '../measuring/evaluation.js'
-import type { LogRecord, SoftwareRecord, SystemRecord } from '../measuring/records.js'
-import type { Attestation } from '../measuring/v1-2/records.js'
-import type { Calibration, CalibrationRecord } from '../measuring/v1-3/records.js'
-import type { ApprovalRecord, CountersRecord } from '../pki/records.js'
+} from '../governance/records.ts'
+import type { Deployment } from '../governance/v2-4/records.ts'
+import type { ObserverRecord } from '../governance/v2-5/records.ts'
+import type { MemberRecord, OrganizationRecord } from '../identity/records.ts'
+import type { DccItem, DccRecord, DccStatus } from '../logbook/records.ts'
+import type { Finding, VersionProblem } from '../measuring/evaluation.ts'
+import type { LogRecord, SoftwareRecord, SystemRecord } from '../measuring/records.ts'
+import type { Attestation } from '../measuring/v1-2/records.ts'
+import type { Calibration, CalibrationRecord } from '../measuring/v1-3/records.ts'
+import type { ApprovalRecord, CountersRecord } from '../pki/records.ts'
 import type {
   CohortRecord,
   ContributionRecord,
   Holder,
   PaillierKeyRecord,
   RecipientRecord,
-} from '../privacy/records.js'
+} from '../privacy/records.ts'
 
 /** Methods and queries of the built-in contracts, by the name of the contract. */
 export interface BuiltInCalls {

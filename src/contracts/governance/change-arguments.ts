@@ -1,7 +1,7 @@
-import { LIMITS, ROLES, SHOWN_NAME } from '../../protocol/types/index.js'
-import { PROPOSAL_BOUND_RANGES } from '../../protocol/types/proposal-bounds.js'
-import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.js'
-import { object, type Schema, Type } from '../engine/type.js'
+import { LIMITS, ROLES, SHOWN_NAME } from '../../protocol/types/index.ts'
+import { PROPOSAL_BOUND_RANGES } from '../../protocol/types/proposal-bounds.ts'
+import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.ts'
+import { object, type Schema, Type } from '../engine/type.ts'
 
 /**
  * Maximum length of the contract settings in a proposal.

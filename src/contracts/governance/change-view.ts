@@ -1,5 +1,5 @@
-import { LIMITS, type ProposalBounds } from '../../protocol/types/index.js'
-import type { Change, ReplicaRecord, ViewRecord } from './records.js'
+import { LIMITS, type ProposalBounds } from '../../protocol/types/index.ts'
+import type { Change, ReplicaRecord, ViewRecord } from './records.ts'
 
 /** Applies changes to a view's replicas, or describes why the result is not a valid view. */
 export function changedReplicas(

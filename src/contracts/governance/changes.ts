@@ -1,12 +1,12 @@
-import { utf8 } from '../../base/bytes.js'
-import type { ProposalBounds } from '../../protocol/types/index.js'
-import { parseArguments } from '../engine/arguments.js'
-import { announce } from '../engine/audit.js'
-import type { Json, MethodContext } from '../engine/contract.js'
-import { organizationEntries } from '../identity/entries.js'
-import { keyProblem } from '../identity/keys.js'
-import { memberKeys, type OrganizationRecord, organizations } from '../identity/records.js'
-import { changedBounds, changedReplicas, nextView } from './change-view.js'
+import { utf8 } from '../../base/bytes.ts'
+import type { ProposalBounds } from '../../protocol/types/index.ts'
+import { parseArguments } from '../engine/arguments.ts'
+import { announce } from '../engine/audit.ts'
+import type { Json, MethodContext } from '../engine/contract.ts'
+import { organizationEntries } from '../identity/entries.ts'
+import { keyProblem } from '../identity/keys.ts'
+import { memberKeys, type OrganizationRecord, organizations } from '../identity/records.ts'
+import { changedBounds, changedReplicas, nextView } from './change-view.ts'
 import {
   asJson,
   type Change,
@@ -21,13 +21,13 @@ import {
   VIEW_EVENT,
   type ViewRecord,
   views,
-} from './records.js'
-import { applySwitch, firstHeight, switchProblem } from './switches.js'
-import { isPossessed, releaseKey } from './v2-3/possession.js'
-import { applyDeployment, deployProblem } from './v2-4/deploy.js'
-import { applyTakeover, setTakeover, takeoverProblem } from './v2-4/takeover.js'
-import { applyToObservers, observersProblem, observerVote, voteProblem } from './v2-5/observers.js'
-import { wayBackProblem } from './v2-5/way-back.js'
+} from './records.ts'
+import { applySwitch, firstHeight, switchProblem } from './switches.ts'
+import { isPossessed, releaseKey } from './v2-3/possession.ts'
+import { applyDeployment, deployProblem } from './v2-4/deploy.ts'
+import { applyTakeover, setTakeover, takeoverProblem } from './v2-4/takeover.ts'
+import { applyToObservers, observersProblem, observerVote, voteProblem } from './v2-5/observers.ts'
+import { wayBackProblem } from './v2-5/way-back.ts'
 
 export type ChangeRefusal =
   | 'governance/bad-key'

@@ -1,12 +1,12 @@
-import type { Contract } from '../engine/contract.js'
-import { genesisEntries } from './genesis.js'
-import { announceKey } from './methods/announce-key.js'
-import { propose } from './methods/propose.js'
-import { ready } from './methods/ready.js'
-import { vote, withdraw } from './methods/vote.js'
-import { queries } from './queries.js'
-import { GOVERNANCE } from './records.js'
-import { refusals } from './refusals.js'
+import type { Contract } from '../engine/contract.ts'
+import { genesisEntries } from './genesis.ts'
+import { announceKey } from './methods/announce-key.ts'
+import { propose } from './methods/propose.ts'
+import { ready } from './methods/ready.ts'
+import { vote, withdraw } from './methods/vote.ts'
+import { queries } from './queries.ts'
+import { GOVERNANCE } from './records.ts'
+import { refusals } from './refusals.ts'
 
 /** Lets organizations vote on changes to views, organizations, and contract settings and versions. */
 export const governance = {

@@ -1,8 +1,8 @@
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { announce } from '../engine/audit.js'
-import type { MethodContext } from '../engine/contract.js'
-import { withNextKeys } from './change-view.js'
-import { applyChanges, changesProblem } from './changes.js'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { announce } from '../engine/audit.ts'
+import type { MethodContext } from '../engine/contract.ts'
+import { withNextKeys } from './change-view.ts'
+import { applyChanges, changesProblem } from './changes.ts'
 import {
   type Change,
   candidateList,
@@ -15,8 +15,8 @@ import {
   register,
   type ViewRecord,
   views,
-} from './records.js'
-import { strandedBy } from './v2-5/way-back.js'
+} from './records.ts'
+import { strandedBy } from './v2-5/way-back.ts'
 
 /** How long a joining replica's ready statement stays valid, in milliseconds of block time (rule V4). */
 export const READY_MS = 60_000

@@ -1,10 +1,10 @@
-import type { StateReader } from '../../protocol/ports.js'
-import type { Height } from '../../protocol/types/index.js'
-import { viewOf } from '../engine/block-state.js'
-import { canonicalBytes } from '../engine/canonical.js'
-import type { StateView } from '../engine/contract.js'
-import { GOVERNANCE, proposals, register } from './records.js'
-import { type Deployment, deployedNow, deployments, inForceAt } from './v2-4/records.js'
+import type { StateReader } from '../../protocol/ports.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { viewOf } from '../engine/block-state.ts'
+import { canonicalBytes } from '../engine/canonical.ts'
+import type { StateView } from '../engine/contract.ts'
+import { GOVERNANCE, proposals, register } from './records.ts'
+import { type Deployment, deployedNow, deployments, inForceAt } from './v2-4/records.ts'
 
 const DEPLOYED_NOW_KEY = `${GOVERNANCE}/${deployedNow.key}`
 

@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import { genesisBounds } from '../../protocol/types/proposal-bounds.js'
-import { STATE_VALUE_LENGTH_MAX } from '../engine/block-state.js'
-import { encodeCanonical } from '../engine/canonical.js'
-import { asJson, candidateList, type RegisterRecord, register, usedKeys, viewRecord, views } from './records.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import { genesisBounds } from '../../protocol/types/proposal-bounds.ts'
+import { STATE_VALUE_LENGTH_MAX } from '../engine/block-state.ts'
+import { encodeCanonical } from '../engine/canonical.ts'
+import { asJson, candidateList, type RegisterRecord, register, usedKeys, viewRecord, views } from './records.ts'
 
 /**
  * Returns the initial state entries: the first view, the id counters, an empty candidate list, and the founders'

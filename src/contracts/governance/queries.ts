@@ -1,9 +1,9 @@
-import { Limit, Name } from '../engine/argument-types.js'
-import { audit } from '../engine/audit.js'
-import { defineQuery } from '../engine/contract.js'
-import { object, Type } from '../engine/type.js'
-import { ProposalId } from './change-arguments.js'
-import { candidateList, contractSettings, contractVersions, proposals, register, views } from './records.js'
+import { Limit, Name } from '../engine/argument-types.ts'
+import { audit } from '../engine/audit.ts'
+import { defineQuery } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { ProposalId } from './change-arguments.ts'
+import { candidateList, contractSettings, contractVersions, proposals, register, views } from './records.ts'
 
 export const queries = {
   view: defineQuery({

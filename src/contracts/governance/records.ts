@@ -1,6 +1,6 @@
-import type { Member, ProposalBounds, ReplicaId, ReplicaInfo, Role, ScheduledView } from '../../protocol/types/index.js'
-import type { Json } from '../engine/contract.js'
-import { cell, table } from '../engine/table.js'
+import type { Member, ProposalBounds, ReplicaId, ReplicaInfo, Role, ScheduledView } from '../../protocol/types/index.ts'
+import type { Json } from '../engine/contract.ts'
+import { cell, table } from '../engine/table.ts'
 
 /** The contract's state. Replicas read the views to determine the voters at each height. */
 

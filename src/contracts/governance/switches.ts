@@ -1,9 +1,9 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { Call } from '../engine/call.js'
-import type { MethodContext } from '../engine/contract.js'
-import { compareVersions } from '../engine/next-version.js'
-import { type ApprovedVersion, type Change, contractVersions, type VersionsRecord } from './records.js'
-import { deployments } from './v2-4/records.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Call } from '../engine/call.ts'
+import type { MethodContext } from '../engine/contract.ts'
+import { compareVersions } from '../engine/next-version.ts'
+import { type ApprovedVersion, type Change, contractVersions, type VersionsRecord } from './records.ts'
+import { deployments } from './v2-4/records.ts'
 
 /** Changes that schedule a contract's switch to another version, or cancel one. */
 

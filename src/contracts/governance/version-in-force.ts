@@ -1,6 +1,6 @@
-import type { Genesis, Height } from '../../protocol/types/index.js'
-import { compareVersions } from '../engine/next-version.js'
-import type { VersionsRecord } from './records.js'
+import type { Genesis, Height } from '../../protocol/types/index.ts'
+import { compareVersions } from '../engine/next-version.ts'
+import type { VersionsRecord } from './records.ts'
 
 interface Schedule {
   readonly genesis: Genesis

@@ -1,10 +1,10 @@
-import type { StateReader } from '../../protocol/ports.js'
-import type { ContractVersion, Digest, Height, TimeMs } from '../../protocol/types/index.js'
-import { viewOf } from '../engine/block-state.js'
-import type { StateView } from '../engine/contract.js'
-import { ENGINE } from '../sandbox/engine.js'
-import { type Change, contractVersions, GOVERNANCE, proposals, register } from './records.js'
-import { deployedNow, inForceAt } from './v2-4/records.js'
+import type { StateReader } from '../../protocol/ports.ts'
+import type { ContractVersion, Digest, Height, TimeMs } from '../../protocol/types/index.ts'
+import { viewOf } from '../engine/block-state.ts'
+import type { StateView } from '../engine/contract.ts'
+import { ENGINE } from '../sandbox/engine.ts'
+import { type Change, contractVersions, GOVERNANCE, proposals, register } from './records.ts'
+import { deployedNow, inForceAt } from './v2-4/records.ts'
 
 /** A contract version that replicas need, or will need if a proposal is approved. */
 export interface WantedVersion extends ContractVersion {

@@ -1,9 +1,9 @@
-import type { Contract } from '../engine/contract.js'
-import { genesisEntries } from './genesis.js'
-import { enroll, retire, rotate } from './methods.js'
-import { queries } from './queries.js'
-import { IDENTITY } from './records.js'
-import { refusals } from './refusals.js'
+import type { Contract } from '../engine/contract.ts'
+import { genesisEntries } from './genesis.ts'
+import { enroll, retire, rotate } from './methods.ts'
+import { queries } from './queries.ts'
+import { IDENTITY } from './records.ts'
+import { refusals } from './refusals.ts'
 
 /**
  * Organizations with their roles, members and keys. Organizations come from the genesis document and from votes

@@ -1,9 +1,9 @@
-import { multikeyOf } from '../../metrology/formats/frozen/public-key.js'
-import { LIMITS } from '../../protocol/types/index.js'
-import { Limit, Name, PAGE_MAX } from '../engine/argument-types.js'
-import { defineQuery, type Json } from '../engine/contract.js'
-import { object, Type } from '../engine/type.js'
-import { type MemberRecord, members, organizations } from './records.js'
+import { multikeyOf } from '../../metrology/formats/frozen/public-key.ts'
+import { LIMITS } from '../../protocol/types/index.ts'
+import { Limit, Name, PAGE_MAX } from '../engine/argument-types.ts'
+import { defineQuery, type Json } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { type MemberRecord, members, organizations } from './records.ts'
 
 /**
  * Decentralized identifiers (DIDs) of organizations and members, in the form

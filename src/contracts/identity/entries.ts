@@ -1,5 +1,5 @@
-import type { GenesisOrganization, Member } from '../../protocol/types/index.js'
-import type { Json, Moment } from '../engine/contract.js'
+import type { GenesisOrganization, Member } from '../../protocol/types/index.ts'
+import type { Json, Moment } from '../engine/contract.ts'
 import {
   type KeyRecord,
   type MemberRecord,
@@ -7,7 +7,7 @@ import {
   members,
   type OrganizationRecord,
   organizations,
-} from './records.js'
+} from './records.ts'
 
 export interface Entry {
   readonly key: string

@@ -1,9 +1,9 @@
 import { Value } from 'typebox/value'
-import { EtalonError } from '../../base/errors.js'
-import { type Genesis, type GenesisOrganization, ROLES } from '../../protocol/types/index.js'
-import { Name } from '../engine/argument-types.js'
-import { type Entry, organizationEntries } from './entries.js'
-import { keyProblem } from './keys.js'
+import { EtalonError } from '../../base/errors.ts'
+import { type Genesis, type GenesisOrganization, ROLES } from '../../protocol/types/index.ts'
+import { Name } from '../engine/argument-types.ts'
+import { type Entry, organizationEntries } from './entries.ts'
+import { keyProblem } from './keys.ts'
 
 /**
  * Returns the state entries for the founding organizations and their members.

@@ -1,7 +1,7 @@
-import { fromHex } from '../../base/bytes.js'
-import { passesGate } from '../../base/crypto/ed25519-gate.js'
-import { p256Point } from '../../base/crypto/p256.js'
-import type { KeyType } from '../../protocol/types/index.js'
+import { fromHex } from '../../base/bytes.ts'
+import { passesGate } from '../../base/crypto/ed25519-gate.ts'
+import { p256Point } from '../../base/crypto/p256.ts'
+import type { KeyType } from '../../protocol/types/index.ts'
 
 /** Describes why a public key cannot be enrolled. Returns `undefined` if it is valid. */
 export function keyProblem(keyType: KeyType, publicKey: string): string | undefined {

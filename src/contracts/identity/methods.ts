@@ -1,11 +1,11 @@
-import type { KeyType } from '../../protocol/types/index.js'
-import { Name, PublicKey } from '../engine/argument-types.js'
-import { announce } from '../engine/audit.js'
-import { defineMethod, type MethodContext } from '../engine/contract.js'
-import { object, Type } from '../engine/type.js'
-import { memberEntries } from './entries.js'
-import { keyProblem } from './keys.js'
-import { memberKeys, members, organizations } from './records.js'
+import type { KeyType } from '../../protocol/types/index.ts'
+import { Name, PublicKey } from '../engine/argument-types.ts'
+import { announce } from '../engine/audit.ts'
+import { defineMethod, type MethodContext } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { memberEntries } from './entries.ts'
+import { keyProblem } from './keys.ts'
+import { memberKeys, members, organizations } from './records.ts'
 
 export const enroll = defineMethod({
   summary: "Enrolls a new member with a key in the caller's organization. Names and keys cannot be reused.",

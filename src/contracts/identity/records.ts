@@ -1,5 +1,5 @@
-import type { KeyType, Member, Role } from '../../protocol/types/index.js'
-import { table } from '../engine/table.js'
+import type { KeyType, Member, Role } from '../../protocol/types/index.ts'
+import { table } from '../engine/table.ts'
 
 /** The contract's state. The runtime reads it to identify callers. */
 

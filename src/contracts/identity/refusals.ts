@@ -1,5 +1,5 @@
-import type { Refusals } from '../engine/contract.js'
-import { RUNTIME_REFUSALS } from '../engine/describe.js'
+import type { Refusals } from '../engine/contract.ts'
+import { RUNTIME_REFUSALS } from '../engine/describe.ts'
 
 /** The contract's refusals, with their remedies. */
 export const refusals = {

@@ -1,10 +1,10 @@
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { REPLICA_CLIENT } from '../../protocol/types/transaction.js'
-import { Count, Hash, HeightArgument } from '../engine/argument-types.js'
-import { type Contract, defineMethod, type Method } from '../engine/contract.js'
-import { object } from '../engine/type.js'
-import { GOVERNANCE, register, views } from '../governance/records.js'
-import { ATTESTATIONS_MAX, attestations, isSameCheckpoint, STABLE_CHECKPOINTS, stableCheckpoints } from './records.js'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { REPLICA_CLIENT } from '../../protocol/types/transaction.ts'
+import { Count, Hash, HeightArgument } from '../engine/argument-types.ts'
+import { type Contract, defineMethod, type Method } from '../engine/contract.ts'
+import { object } from '../engine/type.ts'
+import { GOVERNANCE, register, views } from '../governance/records.ts'
+import { ATTESTATIONS_MAX, attestations, isSameCheckpoint, STABLE_CHECKPOINTS, stableCheckpoints } from './records.ts'
 
 /** Stored ledgers depend on what this method computes, so it must never change. */
 const attestOf = (log: string, checkpointEvery: number): Method =>

@@ -1,9 +1,9 @@
-import { assert } from '../../base/assert.js'
-import { ATTEST_METHOD, LOG_METHOD } from '../../protocol/codec/commands.js'
-import type { Contract, Method } from '../engine/contract.js'
-import { assertFields } from '../engine/define-contract.js'
-import { object } from '../engine/type.js'
-import { checkpointing } from './attest.js'
+import { assert } from '../../base/assert.ts'
+import { ATTEST_METHOD, LOG_METHOD } from '../../protocol/codec/commands.ts'
+import type { Contract, Method } from '../engine/contract.ts'
+import { assertFields } from '../engine/define-contract.ts'
+import { object } from '../engine/type.ts'
+import { checkpointing } from './attest.ts'
 
 /** The options of {@link defineLog}. Only `name` is required. */
 export interface LogOutline extends Pick<Contract, 'name' | 'byVotes'>, Partial<Pick<Method, 'roles'>> {

@@ -1,5 +1,5 @@
-import type { Digest, Height } from '../../protocol/types/index.js'
-import { cell, table } from '../engine/table.js'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import { cell, table } from '../engine/table.ts'
 
 /** The state of a log with checkpoints. */
 

@@ -1,8 +1,8 @@
-import type { Contract } from '../engine/contract.js'
-import { registerDcc, revokeDcc } from './methods/dcc.js'
-import { append, record } from './methods/entries.js'
-import { queries } from './queries.js'
-import { refusals } from './refusals.js'
+import type { Contract } from '../engine/contract.ts'
+import { registerDcc, revokeDcc } from './methods/dcc.ts'
+import { append, record } from './methods/entries.ts'
+import { queries } from './queries.ts'
+import { refusals } from './refusals.ts'
 
 /**
  * An immutable log, and a registry of digital calibration certificates. An entry is proved by its receipt. `append`

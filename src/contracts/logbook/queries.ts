@@ -1,9 +1,9 @@
-import { Hash, Limit, Name, PAGE_MAX } from '../engine/argument-types.js'
-import { defineQuery, type QueryContext } from '../engine/contract.js'
-import { hashText } from '../engine/text.js'
-import { object, Type } from '../engine/type.js'
-import { DCC_IDENTIFIER_BYTES_MAX, DccIdentifier } from './methods/dcc.js'
-import { Category, Subject } from './methods/entries.js'
+import { Hash, Limit, Name, PAGE_MAX } from '../engine/argument-types.ts'
+import { defineQuery, type QueryContext } from '../engine/contract.ts'
+import { hashText } from '../engine/text.ts'
+import { object, Type } from '../engine/type.ts'
+import { DCC_IDENTIFIER_BYTES_MAX, DccIdentifier } from './methods/dcc.ts'
+import { Category, Subject } from './methods/entries.ts'
 import {
   type ChainRecord,
   categories,
@@ -12,7 +12,7 @@ import {
   certificates,
   dccStatus,
   subjects,
-} from './records.js'
+} from './records.ts'
 
 /** Lists chains. Their records do not contain the subject or category name, so it is taken from the key. */
 async function chainsOf(ctx: QueryContext, chains: typeof subjects, limit: number, after: string | undefined) {

@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.js'
-import type { Moment } from '../engine/contract.js'
-import { table } from '../engine/table.js'
+import { assert } from '../../base/assert.ts'
+import type { Moment } from '../engine/contract.ts'
+import { table } from '../engine/table.ts'
 
 /** The contract's state. */
 

@@ -1,8 +1,8 @@
-import type { Contract } from '../engine/contract.js'
-import { approve, propose, withdraw } from './methods/software.js'
-import { measure, register, retire } from './methods/systems.js'
-import { queries } from './queries.js'
-import { refusals } from './refusals.js'
+import type { Contract } from '../engine/contract.ts'
+import { approve, propose, withdraw } from './methods/software.ts'
+import { measure, register, retire } from './methods/systems.ts'
+import { queries } from './queries.ts'
+import { refusals } from './refusals.ts'
 
 /**
  * Distributed measuring systems. Sensors send raw data, and every replica computes the result with an approved version

@@ -1,12 +1,12 @@
-import { Hash, HeightArgument, Limit, Name } from '../engine/argument-types.js'
-import { defineQuery, type StateView } from '../engine/contract.js'
-import { object, Type } from '../engine/type.js'
-import { ALGORITHMS } from './algorithms.js'
-import { evaluate, findingHash, inputHash, isShipped, versionProblem } from './evaluation.js'
-import { Version } from './methods/software.js'
-import { System } from './methods/systems.js'
-import { logs, type SoftwareRecord, softwareVersions, systems } from './records.js'
-import { Inputs } from './schemas.js'
+import { Hash, HeightArgument, Limit, Name } from '../engine/argument-types.ts'
+import { defineQuery, type StateView } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { ALGORITHMS } from './algorithms.ts'
+import { evaluate, findingHash, inputHash, isShipped, versionProblem } from './evaluation.ts'
+import { Version } from './methods/software.ts'
+import { System } from './methods/systems.ts'
+import { logs, type SoftwareRecord, softwareVersions, systems } from './records.ts'
+import { Inputs } from './schemas.ts'
 
 /** Creates the `identify` query. WELMEC 7.2 (P1/U2) requires software to identify itself on request. */
 export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) => boolean) =>

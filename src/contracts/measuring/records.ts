@@ -1,7 +1,7 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { Moment } from '../engine/contract.js'
-import { table } from '../engine/table.js'
-import type { ParametersOf } from './schemas.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Moment } from '../engine/contract.ts'
+import { table } from '../engine/table.ts'
+import type { ParametersOf } from './schemas.ts'
 
 /** The records and tables that make up the state of the `measuring` contract. */
 

@@ -1,5 +1,5 @@
-import { Name, Time } from '../engine/argument-types.js'
-import { object, type Static, Type } from '../engine/type.js'
+import { Name, Time } from '../engine/argument-types.ts'
+import { object, type Static, Type } from '../engine/type.ts'
 
 /** Inputs and parameters of the algorithms: integers in named units. */
 

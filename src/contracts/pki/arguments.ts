@@ -1,8 +1,8 @@
-import { PEM_LENGTH_MAX } from '../../metrology/formats/frozen/public-key.js'
-import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
-import { KEY_USAGES } from '../../metrology/rules/pki/key-status.js'
-import { Time } from '../engine/argument-types.js'
-import { object, Type } from '../engine/type.js'
+import { PEM_LENGTH_MAX } from '../../metrology/formats/frozen/public-key.ts'
+import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.ts'
+import { KEY_USAGES } from '../../metrology/rules/pki/key-status.ts'
+import { Time } from '../engine/argument-types.ts'
+import { object, Type } from '../engine/type.ts'
 
 /** The contract's argument schemas. */
 

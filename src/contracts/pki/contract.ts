@@ -1,13 +1,13 @@
-import type { Contract } from '../engine/contract.js'
-import { anchor, anchorBatch } from './methods/anchor.js'
-import { approveType, withdrawType } from './methods/approval.js'
-import { resume, retire, revoke, suspend } from './methods/lifecycle.js'
-import { addKey, endorse, propose } from './methods/proposal.js'
-import { emergencyRotate, rotate } from './methods/rotation.js'
-import { breakSeal, renewSeal } from './methods/seal.js'
-import { queries } from './queries.js'
-import { refusals } from './refusals.js'
-import { settings } from './settings.js'
+import type { Contract } from '../engine/contract.ts'
+import { anchor, anchorBatch } from './methods/anchor.ts'
+import { approveType, withdrawType } from './methods/approval.ts'
+import { resume, retire, revoke, suspend } from './methods/lifecycle.ts'
+import { addKey, endorse, propose } from './methods/proposal.ts'
+import { emergencyRotate, rotate } from './methods/rotation.ts'
+import { breakSeal, renewSeal } from './methods/seal.ts'
+import { queries } from './queries.ts'
+import { refusals } from './refusals.ts'
+import { settings } from './settings.ts'
 
 /**
  * Manages the keys and seals of measuring instruments, and the records that they sign. A key needs either a proof of

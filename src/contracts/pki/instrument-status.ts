@@ -1,8 +1,8 @@
-import { defaultKey, type KeyStatus, type KeyUsage, keyOf, statusAt } from '../../metrology/rules/pki/key-status.js'
-import { isVerificationOver } from '../../metrology/rules/pki/legal-life.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import type { QueryContext } from '../engine/contract.js'
-import { instruments } from './records.js'
+import { defaultKey, type KeyStatus, type KeyUsage, keyOf, statusAt } from '../../metrology/rules/pki/key-status.ts'
+import { isVerificationOver } from '../../metrology/rules/pki/legal-life.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import type { QueryContext } from '../engine/contract.ts'
+import { instruments } from './records.ts'
 
 /** Arguments for {@link instrumentStatus}. The `statusAt` query of `pki` takes them too. */
 export interface InstrumentQuestion {

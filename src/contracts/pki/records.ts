@@ -1,9 +1,9 @@
-import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
-import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
-import type { RegisterValue } from '../../metrology/rules/pki/session-quality.js'
-import type { Digest, TimeMs } from '../../protocol/types/index.js'
-import type { Moment } from '../engine/contract.js'
-import { table } from '../engine/table.js'
+import type { KeyCurve } from '../../metrology/formats/frozen/public-key.ts'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
+import type { RegisterValue } from '../../metrology/rules/pki/session-quality.ts'
+import type { Digest, TimeMs } from '../../protocol/types/index.ts'
+import type { Moment } from '../engine/contract.ts'
+import { table } from '../engine/table.ts'
 
 /**
  * The contract's state. `InstrumentRecord` is defined in metrology/rules/pki/key-status.ts, because clients read it

@@ -1,4 +1,4 @@
-import { object, type Static, Type } from '../engine/type.js'
+import { object, type Static, Type } from '../engine/type.ts'
 
 /** Settings that organizations change by vote. */
 export const settings = {

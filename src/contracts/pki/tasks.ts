@@ -1,8 +1,8 @@
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
-import { type CurveKey, type KeyCurve, parsePublicKey } from '../../metrology/formats/frozen/public-key.js'
-import { readAnyRecord, readIsoTimedRecord } from '../../metrology/rules/pki/any-record.js'
-import type { InstrumentKey, KeyPossession } from '../../metrology/rules/pki/key-status.js'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.ts'
+import { type CurveKey, type KeyCurve, parsePublicKey } from '../../metrology/formats/frozen/public-key.ts'
+import { readAnyRecord, readIsoTimedRecord } from '../../metrology/rules/pki/any-record.ts'
+import type { InstrumentKey, KeyPossession } from '../../metrology/rules/pki/key-status.ts'
 import {
   type BareRecord,
   type CryptographicVerdict,
@@ -12,10 +12,10 @@ import {
   type RecordReader,
   readRecord,
   type SignedRecord,
-} from '../../metrology/rules/pki/signed-record.js'
-import { possessionStatement } from '../../metrology/rules/pki/statements.js'
-import type { Digest } from '../../protocol/types/index.js'
-import { hashText } from '../engine/text.js'
+} from '../../metrology/rules/pki/signed-record.ts'
+import { possessionStatement } from '../../metrology/rules/pki/statements.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import { hashText } from '../engine/text.ts'
 
 /** The contract's tasks: parsing and signature checks that depend only on the arguments and a key. */
 

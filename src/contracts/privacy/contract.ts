@@ -1,10 +1,10 @@
-import type { Contract } from '../engine/contract.js'
-import { closeCohort, contribute, createCohort, openCohort } from './methods/cohorts.js'
-import { destroyKey, publish, registerRecipient } from './methods/documents.js'
-import { registerKey } from './methods/keys.js'
-import { queries } from './queries.js'
-import { refusals } from './refusals.js'
-import { settings } from './settings.js'
+import type { Contract } from '../engine/contract.ts'
+import { closeCohort, contribute, createCohort, openCohort } from './methods/cohorts.ts'
+import { destroyKey, publish, registerRecipient } from './methods/documents.ts'
+import { registerKey } from './methods/keys.ts'
+import { queries } from './queries.ts'
+import { refusals } from './refusals.ts'
+import { settings } from './settings.ts'
 
 /**
  * Private sums, whose individual readings are never published, and documents that only selected recipients can read.

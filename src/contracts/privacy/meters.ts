@@ -1,9 +1,9 @@
-import { defaultKey, statusAt } from '../../metrology/rules/pki/key-status.js'
-import { checkText } from '../../metrology/rules/pki/signed-record.js'
-import { contributionStatement } from '../../metrology/rules/privacy/statements.js'
-import type { MethodContext } from '../engine/contract.js'
-import { Instrument, Signature } from '../pki/arguments.js'
-import { instruments } from '../pki/records.js'
+import { defaultKey, statusAt } from '../../metrology/rules/pki/key-status.ts'
+import { checkText } from '../../metrology/rules/pki/signed-record.ts'
+import { contributionStatement } from '../../metrology/rules/privacy/statements.ts'
+import type { MethodContext } from '../engine/contract.ts'
+import { Instrument, Signature } from '../pki/arguments.ts'
+import { instruments } from '../pki/records.ts'
 
 /** Meters are instruments registered in the `pki` contract. */
 export const Meter = Instrument

@@ -1,10 +1,10 @@
-import { Limit, Name } from '../engine/argument-types.js'
-import { defineQuery } from '../engine/contract.js'
-import { object, Type } from '../engine/type.js'
-import { Meter } from './meters.js'
-import { Cohort } from './methods/cohorts.js'
-import { DocumentName } from './methods/documents.js'
-import { cohorts, contributions, documents, isErased, paillierKeys, recipientKeys } from './records.js'
+import { Limit, Name } from '../engine/argument-types.ts'
+import { defineQuery } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { Meter } from './meters.ts'
+import { Cohort } from './methods/cohorts.ts'
+import { DocumentName } from './methods/documents.ts'
+import { cohorts, contributions, documents, isErased, paillierKeys, recipientKeys } from './records.ts'
 
 export const queries = {
   key: defineQuery({

@@ -1,6 +1,6 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { Moment } from '../engine/contract.js'
-import { cell, table } from '../engine/table.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Moment } from '../engine/contract.ts'
+import { cell, table } from '../engine/table.ts'
 
 /** The contract's state. Numbers modulo N and N² are stored as fixed-length lower-case hexadecimal. */
 

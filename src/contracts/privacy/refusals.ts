@@ -1,4 +1,4 @@
-import type { Refusals } from '../engine/contract.js'
+import type { Refusals } from '../engine/contract.ts'
 
 /** The contract's refusals, with their remedies. */
 export const refusals = {

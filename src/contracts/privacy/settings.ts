@@ -1,6 +1,6 @@
-import type { MethodContext } from '../engine/contract.js'
-import { object, type Static, Type } from '../engine/type.js'
-import { work } from './records.js'
+import type { MethodContext } from '../engine/contract.ts'
+import { object, type Static, Type } from '../engine/type.ts'
+import { work } from './records.ts'
 
 const schema = object({
   /** The smallest `minimum` number of contributions that a new cohort may require. Existing cohorts keep their own. */

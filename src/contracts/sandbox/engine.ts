@@ -1,11 +1,11 @@
-import { toHex } from '../../base/bytes.js'
-import { nobleSuite } from '../../base/crypto/noble.js'
-import { readEngineFile } from '../../base/engine-file.js'
-import { SandboxFailed } from './faults.js'
+import { toHex } from '../../base/bytes.ts'
+import { nobleSuite } from '../../base/crypto/noble.ts'
+import { readEngineFile } from '../../base/engine-file.ts'
+import { SandboxFailed } from './faults.ts'
 
 /**
  * The sandbox engine's number. The engine is QuickJS compiled to WebAssembly and instrumented by
- * scripts/meter-wasm.mjs. Results and fuel depend on the engine and on every file in this folder outside `guest/`, so
+ * scripts/build/meter-wasm.mjs. Results and fuel depend on the engine and on every file in this folder outside `guest/`, so
  * none of these may behave differently in a later release. A changed engine gets the next number.
  */
 export const ENGINE = 1

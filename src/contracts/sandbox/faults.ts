@@ -1,5 +1,5 @@
-import { StateUnreadable } from '../engine/block-state.js'
-import { AgreedFault } from '../engine/mistakes.js'
+import { StateUnreadable } from '../engine/block-state.ts'
+import { AgreedFault } from '../engine/mistakes.ts'
 
 export type FaultKind = 'fuel' | 'depth' | 'memory' | 'threw' | 'crashed'
 

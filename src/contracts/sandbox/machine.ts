@@ -1,8 +1,8 @@
-import { fromUtf8, utf8 } from '../../base/bytes.js'
-import { engineModule, LAYOUT } from './engine.js'
-import { assertSpareStack, SandboxFailed, SandboxFault } from './faults.js'
-import { type Image, Memory } from './memory.js'
-import { NO_CLOCK, PRELUDE } from './prelude.js'
+import { fromUtf8, utf8 } from '../../base/bytes.ts'
+import { engineModule, LAYOUT } from './engine.ts'
+import { assertSpareStack, SandboxFailed, SandboxFault } from './faults.ts'
+import { type Image, Memory } from './memory.ts'
+import { NO_CLOCK, PRELUDE } from './prelude.ts'
 
 /**
  * Maximum depth of the sandbox engine's call stack. A JavaScript call takes four or more units, and each level of

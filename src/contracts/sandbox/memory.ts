@@ -1,4 +1,4 @@
-import { LAYOUT } from './engine.js'
+import { LAYOUT } from './engine.ts'
 
 const PAGE_BYTES = 1 << LAYOUT.pageBits
 const PAGE_WORDS = PAGE_BYTES >> 2

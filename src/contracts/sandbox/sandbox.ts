@@ -1,11 +1,11 @@
-import type { Digest } from '../../protocol/types/index.js'
-import { StateUnreadable } from '../engine/block-state.js'
-import { Refusal } from '../engine/call.js'
-import { faultText, NotCanonical } from '../engine/canonical.js'
-import { ContractMistake } from '../engine/mistakes.js'
-import { SandboxFailed, SandboxFault } from './faults.js'
-import { Machine } from './machine.js'
-import { bytesOf, type Image } from './memory.js'
+import type { Digest } from '../../protocol/types/index.ts'
+import { StateUnreadable } from '../engine/block-state.ts'
+import { Refusal } from '../engine/call.ts'
+import { faultText, NotCanonical } from '../engine/canonical.ts'
+import { ContractMistake } from '../engine/mistakes.ts'
+import { SandboxFailed, SandboxFault } from './faults.ts'
+import { Machine } from './machine.ts'
+import { bytesOf, type Image } from './memory.ts'
 
 /** Fuel granted per unit of a method's cost. */
 export const FUEL_PER_COST = 10_000

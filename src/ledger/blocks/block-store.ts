@@ -1,9 +1,9 @@
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { unlessDamaged } from '../../base/damage.js'
-import { decodeFinality, decodeHeader, decodeReceipt, encodeCertificate } from '../../protocol/codec/block.js'
-import type { NewBlock } from '../../protocol/ports.js'
-import type { Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
-import { corrupt } from '../corrupt.js'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { unlessDamaged } from '../../base/damage.ts'
+import { decodeFinality, decodeHeader, decodeReceipt, encodeCertificate } from '../../protocol/codec/block.ts'
+import type { NewBlock } from '../../protocol/ports.ts'
+import type { Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.ts'
+import { corrupt } from '../corrupt.ts'
 import {
   describeKey,
   type HeightSpace,
@@ -13,10 +13,10 @@ import {
   readHeight,
   spaceRange,
   writeHeight,
-} from '../keyspaces.js'
-import type { BothDatabases, Database, RowReader, WriteBatch } from '../level/database.js'
-import { malformed, readRow, sealRow } from '../level/rows.js'
-import { ContentStore } from './content-store.js'
+} from '../keyspaces.ts'
+import type { BothDatabases, Database, RowReader, WriteBatch } from '../level/database.ts'
+import { malformed, readRow, sealRow } from '../level/rows.ts'
+import { ContentStore } from './content-store.ts'
 
 /** Height and hash of the newest block, as stored in the database. */
 export interface Tip {

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 import {
   areHeightRanges,
   difference,
@@ -7,12 +7,12 @@ import {
   heightsFrom,
   intersection,
   union,
-} from '../../protocol/types/index.js'
-import { metaKey, readHeight, writeHeight } from '../keyspaces.js'
-import { putFormat } from '../ledger-format.js'
-import type { Database, RowReader, WriteBatch } from '../level/database.js'
-import { malformed, readRow } from '../level/rows.js'
-import { putRow } from './block-store.js'
+} from '../../protocol/types/index.ts'
+import { metaKey, readHeight, writeHeight } from '../keyspaces.ts'
+import { putFormat } from '../ledger-format.ts'
+import type { Database, RowReader, WriteBatch } from '../level/database.ts'
+import { malformed, readRow } from '../level/rows.ts'
+import { putRow } from './block-store.ts'
 
 interface ExtentParts {
   /** Heights whose whole block is held. The last range includes the tip and is open-ended. */

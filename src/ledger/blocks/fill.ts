@@ -1,13 +1,13 @@
-import { assert } from '../../base/assert.js'
-import { isCertificateOf } from '../../protocol/chain/index.js'
-import type { WholeBlock } from '../../protocol/codec/snapshot.js'
-import { hasHeight, heightsFrom } from '../../protocol/types/index.js'
-import type { WriteBatch } from '../level/database.js'
-import { putFilled } from '../transactions/fill-index.js'
-import { type BlockStore, transactionsOf } from './block-store.js'
-import type { BlockContent } from './content-store.js'
-import type { Extent } from './extent.js'
-import type { WrittenChain } from './written-chain.js'
+import { assert } from '../../base/assert.ts'
+import { isCertificateOf } from '../../protocol/chain/index.ts'
+import type { WholeBlock } from '../../protocol/codec/snapshot.ts'
+import { hasHeight, heightsFrom } from '../../protocol/types/index.ts'
+import type { WriteBatch } from '../level/database.ts'
+import { putFilled } from '../transactions/fill-index.ts'
+import { type BlockStore, transactionsOf } from './block-store.ts'
+import type { BlockContent } from './content-store.ts'
+import type { Extent } from './extent.ts'
+import type { WrittenChain } from './written-chain.ts'
 
 export interface StagedFill {
   /** Block bodies and receipts, which must be durable before the batch is written. */

@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { type Digest, difference, type Height } from '../../protocol/types/index.js'
-import { fillIndexKey } from '../keyspaces.js'
-import { type Database, DELETED_AT_ONCE, SYNCED } from '../level/database.js'
-import { type BlockStore, transactionsOf } from './block-store.js'
-import type { Extent } from './extent.js'
+import { EtalonError } from '../../base/errors.ts'
+import { type Digest, difference, type Height } from '../../protocol/types/index.ts'
+import { fillIndexKey } from '../keyspaces.ts'
+import { type Database, DELETED_AT_ONCE, SYNCED } from '../level/database.ts'
+import { type BlockStore, transactionsOf } from './block-store.ts'
+import type { Extent } from './extent.ts'
 
 interface Pruning {
   readonly before: Extent

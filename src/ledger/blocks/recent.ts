@@ -1,5 +1,5 @@
-import { evictOldest } from '../../base/evict-oldest.js'
-import type { Height } from '../../protocol/types/index.js'
+import { evictOldest } from '../../base/evict-oldest.ts'
+import type { Height } from '../../protocol/types/index.ts'
 
 /**
  * A small cache of values by height.

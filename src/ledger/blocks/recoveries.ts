@@ -1,13 +1,13 @@
-import { toHex } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { viewHash } from '../../protocol/codec/block.js'
-import { decodeStoredLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
-import type { Digest, Height, ViewLink } from '../../protocol/types/index.js'
-import { corrupt } from '../corrupt.js'
-import { metaKey } from '../keyspaces.js'
-import { type Database, SYNCED } from '../level/database.js'
-import { readRow } from '../level/rows.js'
-import { putRow } from './block-store.js'
+import { toHex } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { viewHash } from '../../protocol/codec/block.ts'
+import { decodeStoredLinks, encodeViewLinks } from '../../protocol/codec/view-links.ts'
+import type { Digest, Height, ViewLink } from '../../protocol/types/index.ts'
+import { corrupt } from '../corrupt.ts'
+import { metaKey } from '../keyspaces.ts'
+import { type Database, SYNCED } from '../level/database.ts'
+import { readRow } from '../level/rows.ts'
+import { putRow } from './block-store.ts'
 
 type Sha256 = CryptoSuite['sha256']
 

@@ -1,6 +1,6 @@
-import { unlessDamaged } from '../../base/damage.js'
-import type { WholeBlock } from '../../protocol/codec/snapshot.js'
-import type { NewBlock } from '../../protocol/ports.js'
+import { unlessDamaged } from '../../base/damage.ts'
+import type { WholeBlock } from '../../protocol/codec/snapshot.ts'
+import type { NewBlock } from '../../protocol/ports.ts'
 import {
   type Digest,
   type Finality,
@@ -9,12 +9,12 @@ import {
   hasHeight,
   LIMITS,
   type SealedHeader,
-} from '../../protocol/types/index.js'
-import type { DamageMarks } from '../damage/marks.js'
-import type { HeightSpace } from '../keyspaces.js'
-import { type BlockStore, missing } from './block-store.js'
-import type { Extent } from './extent.js'
-import { Recent } from './recent.js'
+} from '../../protocol/types/index.ts'
+import type { DamageMarks } from '../damage/marks.ts'
+import type { HeightSpace } from '../keyspaces.ts'
+import { type BlockStore, missing } from './block-store.ts'
+import type { Extent } from './extent.ts'
+import { Recent } from './recent.ts'
 
 /** Maximum number of headers, and of certificates, kept in memory. */
 const RECENT_BLOCKS_MAX = 512

@@ -1,5 +1,5 @@
 import { closeSync, fsyncSync, openSync, readSync, writeFileSync } from 'node:fs'
-import { OWNER_ONLY } from '../../platform/private-files.js'
+import { OWNER_ONLY } from '../../platform/private-files.ts'
 
 const COPY_CHUNK_BYTES = 1024 * 1024
 

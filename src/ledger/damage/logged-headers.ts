@@ -1,10 +1,10 @@
-import { describeKey } from '../keyspaces.js'
-import { damagedLogsOf, intactWritesIn } from '../level/damaged-logs.js'
-import type { BothDatabases } from '../level/database.js'
-import { rowsOf } from '../level/log-records.js'
-import { isSealed } from '../level/rows.js'
-import { restoreRows } from '../tables/restore-rows.js'
-import type { Entry } from '../tables/table-format.js'
+import { describeKey } from '../keyspaces.ts'
+import { damagedLogsOf, intactWritesIn } from '../level/damaged-logs.ts'
+import type { BothDatabases } from '../level/database.ts'
+import { rowsOf } from '../level/log-records.ts'
+import { isSealed } from '../level/rows.ts'
+import { restoreRows } from '../tables/restore-rows.ts'
+import type { Entry } from '../tables/table-format.ts'
 
 /**
  * Adds the headers and certificates from the damaged logs that a ledger keeps, so that an import finds the blocks behind

@@ -1,8 +1,8 @@
-import { assert } from '../../base/assert.js'
-import { isDamage } from '../../base/damage.js'
-import { EtalonError } from '../../base/errors.js'
-import { SerialQueue } from '../../base/serial-queue.js'
-import type { Damage } from '../../protocol/ports.js'
+import { assert } from '../../base/assert.ts'
+import { isDamage } from '../../base/damage.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { SerialQueue } from '../../base/serial-queue.ts'
+import type { Damage } from '../../protocol/ports.ts'
 import {
   areHeightRanges,
   difference,
@@ -12,8 +12,8 @@ import {
   heightsFrom,
   intersection,
   union,
-} from '../../protocol/types/index.js'
-import { DAMAGE_NOTE, type Notes } from './notes.js'
+} from '../../protocol/types/index.ts'
+import { DAMAGE_NOTE, type Notes } from './notes.ts'
 
 /**
  * Maximum number of separate ranges of blocks that are marked as damaged.

@@ -1,5 +1,5 @@
-import type { Logger } from '../../protocol/ports.js'
-import type { NoteName, Notes } from './notes.js'
+import type { Logger } from '../../protocol/ports.ts'
+import type { NoteName, Notes } from './notes.ts'
 
 /**
  * Logs and counts failed writes of notes, the small JSON files that hold damage marks and scrub progress. A replica

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncFolderInBackground } from '../../platform/files.js'
-import { OWNER_ONLY } from '../../platform/private-files.js'
-import type { Database } from '../level/database.js'
+import { syncFolderInBackground } from '../../platform/files.ts'
+import { OWNER_ONLY } from '../../platform/private-files.ts'
+import type { Database } from '../level/database.ts'
 
 export const DAMAGE_NOTE = 'DAMAGE'
 export const SCRUB_NOTE = 'SCRUB'

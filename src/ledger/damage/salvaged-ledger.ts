@@ -1,6 +1,6 @@
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { isDamage, unlessDamaged } from '../../base/damage.js'
-import type { WholeBlock } from '../../protocol/codec/snapshot.js'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { isDamage, unlessDamaged } from '../../base/damage.ts'
+import type { WholeBlock } from '../../protocol/codec/snapshot.ts'
 import {
   type Digest,
   type Finality,
@@ -10,19 +10,19 @@ import {
   intersection,
   type SealedHeader,
   type ViewLink,
-} from '../../protocol/types/index.js'
-import { BlockStore } from '../blocks/block-store.js'
-import { Extent } from '../blocks/extent.js'
-import { readRecoveries } from '../blocks/recoveries.js'
-import { WrittenChain } from '../blocks/written-chain.js'
-import { openCopy } from '../copy/linked-copy.js'
-import { asDamage } from '../corrupt.js'
-import { describeKey, type HeightSpace, spaceRange } from '../keyspaces.js'
-import { readFormat } from '../ledger-format.js'
-import type { Database } from '../level/database.js'
-import { isSealed } from '../level/rows.js'
-import { type Databases, markedNetwork, reading } from '../level/storage.js'
-import { otherNetwork } from '../open-ledger.js'
+} from '../../protocol/types/index.ts'
+import { BlockStore } from '../blocks/block-store.ts'
+import { Extent } from '../blocks/extent.ts'
+import { readRecoveries } from '../blocks/recoveries.ts'
+import { WrittenChain } from '../blocks/written-chain.ts'
+import { openCopy } from '../copy/linked-copy.ts'
+import { asDamage } from '../corrupt.ts'
+import { describeKey, type HeightSpace, spaceRange } from '../keyspaces.ts'
+import { readFormat } from '../ledger-format.ts'
+import type { Database } from '../level/database.ts'
+import { isSealed } from '../level/rows.ts'
+import { type Databases, markedNetwork, reading } from '../level/storage.ts'
+import { otherNetwork } from '../open-ledger.ts'
 
 /**
  * The intact blocks of a stopped replica's ledger or a backup, however damaged the rest is. The caller must verify

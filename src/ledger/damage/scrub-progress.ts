@@ -1,7 +1,7 @@
-import { SerialQueue } from '../../base/serial-queue.js'
-import type { ScrubTimes } from '../../protocol/ports.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import { type Notes, SCRUB_NOTE } from './notes.js'
+import { SerialQueue } from '../../base/serial-queue.ts'
+import type { ScrubTimes } from '../../protocol/ports.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import { type Notes, SCRUB_NOTE } from './notes.ts'
 
 /** Minimum interval between saves of the position during a scrub, in ms. A crash loses about this much progress. */
 const SAVE_MS = 30_000

@@ -1,5 +1,5 @@
-import { isDamage } from '../../base/damage.js'
-import type { Damage, ScrubOptions, ScrubStep } from '../../protocol/ports.js'
+import { isDamage } from '../../base/damage.ts'
+import type { Damage, ScrubOptions, ScrubStep } from '../../protocol/ports.ts'
 import {
   complement,
   type Height,
@@ -9,16 +9,16 @@ import {
   LIMITS,
   nextHeight,
   union,
-} from '../../protocol/types/index.js'
-import { missing } from '../blocks/block-store.js'
-import { asDamage } from '../corrupt.js'
-import { spaceRange } from '../keyspaces.js'
-import { freeze } from '../level/database.js'
-import type { Databases } from '../level/storage.js'
-import { filledProblem } from '../transactions/fill-index.js'
-import { RowCheck } from './row-check.js'
-import { type ScrubPosition, ScrubProgress } from './scrub-progress.js'
-import { type LiveLedger, verifyStoredBlock } from './stored-block.js'
+} from '../../protocol/types/index.ts'
+import { missing } from '../blocks/block-store.ts'
+import { asDamage } from '../corrupt.ts'
+import { spaceRange } from '../keyspaces.ts'
+import { freeze } from '../level/database.ts'
+import type { Databases } from '../level/storage.ts'
+import { filledProblem } from '../transactions/fill-index.ts'
+import { RowCheck } from './row-check.ts'
+import { type ScrubPosition, ScrubProgress } from './scrub-progress.ts'
+import { type LiveLedger, verifyStoredBlock } from './stored-block.ts'
 
 /** A scrub step ends early once it has read this many bytes of rows. */
 const STEP_BYTES_MAX = 2 * 1024 * 1024

@@ -1,8 +1,8 @@
 import { copyFileSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { copyFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { untilSuccess } from '../../base/until-success.js'
-import type { Database, RowReader } from './database.js'
+import { untilSuccess } from '../../base/until-success.ts'
+import type { Database, RowReader } from './database.ts'
 
 /** A point-in-time view of a database. Unlike a LevelDB snapshot, it can safely stay open for a long time (ADR 18). */
 export interface Checkpoint {

@@ -1,12 +1,12 @@
 import { closeSync, existsSync, fstatSync, fsyncSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { syncFolderOf } from '../../platform/files.js'
-import { writeNewSynced } from '../../platform/private-files.js'
-import { namesIn } from '../tables/kept-files.js'
-import { LOG } from './checkpoint.js'
-import { isMissing } from './keep-file.js'
-import { type LevelManifest, readManifest } from './level-manifest.js'
-import { encodeLog, readLog } from './log-records.js'
+import { syncFolderOf } from '../../platform/files.ts'
+import { writeNewSynced } from '../../platform/private-files.ts'
+import { namesIn } from '../tables/kept-files.ts'
+import { LOG } from './checkpoint.ts'
+import { isMissing } from './keep-file.ts'
+import { type LevelManifest, readManifest } from './level-manifest.ts'
+import { encodeLog, readLog } from './log-records.ts'
 
 /**
  * The mark of a clean stop, which says how long the manifest and the logs were when the database closed (ADR 24). No

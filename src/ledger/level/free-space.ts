@@ -1,13 +1,13 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { MIB } from '../../base/units.js'
-import type { HeightRanges } from '../../protocol/types/index.js'
-import { ContentStore } from '../blocks/content-store.js'
-import { CONTENTS_FOLDER } from '../tables/table-list.js'
-import { LOG, tableLink } from './checkpoint.js'
-import type { Database } from './database.js'
-import { lockLedger, openDatabase } from './open-database.js'
-import { CONTENT_OPTIONS, reclaim } from './storage.js'
+import { MIB } from '../../base/units.ts'
+import type { HeightRanges } from '../../protocol/types/index.ts'
+import { ContentStore } from '../blocks/content-store.ts'
+import { CONTENTS_FOLDER } from '../tables/table-list.ts'
+import { LOG, tableLink } from './checkpoint.ts'
+import type { Database } from './database.ts'
+import { lockLedger, openDatabase } from './open-database.ts'
+import { CONTENT_OPTIONS, reclaim } from './storage.ts'
 
 /** Frees the disk space of old blocks in a closed ledger. It opens only the contents, which need little room. */
 

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { syncFolderOf } from '../../platform/files.js'
-import { LOG } from './checkpoint.js'
-import { isMissing, linkOrCopy } from './keep-file.js'
-import { usableManifest } from './level-manifest.js'
-import { lastSequenceIn } from './log-records.js'
+import { syncFolderOf } from '../../platform/files.ts'
+import { LOG } from './checkpoint.ts'
+import { isMissing, linkOrCopy } from './keep-file.ts'
+import { usableManifest } from './level-manifest.ts'
+import { lastSequenceIn } from './log-records.ts'
 
 /** The second name of a log. LevelDB ignores it. */
 export const KEPT_LOG = /^[0-9]+\.log\.kept$/

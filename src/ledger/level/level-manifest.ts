@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isDamage } from '../../base/damage.js'
-import { corrupt } from '../corrupt.js'
-import { ByteCursor } from '../tables/byte-cursor.js'
-import { userKey } from '../tables/table-format.js'
-import { isMissing } from './keep-file.js'
-import { readLog } from './log-records.js'
+import { isDamage } from '../../base/damage.ts'
+import { corrupt } from '../corrupt.ts'
+import { ByteCursor } from '../tables/byte-cursor.ts'
+import { userKey } from '../tables/table-format.ts'
+import { isMissing } from './keep-file.ts'
+import { readLog } from './log-records.ts'
 
 export interface KeyBounds {
   readonly smallest: Buffer

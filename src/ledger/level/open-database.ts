@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { corrupt } from '../corrupt.js'
-import type { Database } from './database.js'
-import { type OpenOptions, openLevel } from './open-level.js'
-import { isStoreError } from './store-error.js'
-import { lockStore, refuseLocked, type StoreLock } from './store-lock.js'
+import { EtalonError } from '../../base/errors.ts'
+import { corrupt } from '../corrupt.ts'
+import type { Database } from './database.ts'
+import { type OpenOptions, openLevel } from './open-level.ts'
+import { isStoreError } from './store-error.ts'
+import { lockStore, refuseLocked, type StoreLock } from './store-lock.ts'
 
 /** Locks and opens the databases of a ledger, and reports failures with the ledger's error codes. */
 

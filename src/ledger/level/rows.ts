@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib'
-import { asDamage, corrupt } from '../corrupt.js'
-import { describeKey } from '../keyspaces.js'
-import type { ScratchBuffer } from '../scratch-buffer.js'
-import type { RowReader } from './database.js'
+import { asDamage, corrupt } from '../corrupt.ts'
+import { describeKey } from '../keyspaces.ts'
+import type { ScratchBuffer } from '../scratch-buffer.ts'
+import type { RowReader } from './database.ts'
 
 /**
  * LevelDB does not detect flipped bits, so every value ends with a CRC-32. The checksum also covers the key and its

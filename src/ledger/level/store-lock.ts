@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
-import { StoreError } from './store-error.js'
+import { StoreError } from './store-error.ts'
 
 /**
  * Keeps a store's folder for one user (ADR 24). LevelDB's own lock comes too late, because LevelDB changes files before

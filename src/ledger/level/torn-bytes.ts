@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { syncFolderOf } from '../../platform/files.js'
-import { writeNewSynced } from '../../platform/private-files.js'
+import { syncFolderOf } from '../../platform/files.ts'
+import { writeNewSynced } from '../../platform/private-files.ts'
 
 /**
  * Holds what was left of a database's newest torn write. After a crash, damage to the last write looks the same, and

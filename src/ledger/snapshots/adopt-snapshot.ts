@@ -1,6 +1,6 @@
-import { toHex } from '../../base/bytes.js'
-import { stateKeyHash } from '../../base/crypto/sparse-merkle.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { toHex } from '../../base/bytes.ts'
+import { stateKeyHash } from '../../base/crypto/sparse-merkle.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import {
   decodeChunk,
   decodeManifest,
@@ -8,11 +8,11 @@ import {
   encodeManifest,
   type SnapshotManifest,
   type WholeBlock,
-} from '../../protocol/codec/snapshot.js'
-import type { Height } from '../../protocol/types/index.js'
-import { BlockStore, putRow, transactionsOf } from '../blocks/block-store.js'
-import { Extent } from '../blocks/extent.js'
-import { corrupt } from '../corrupt.js'
+} from '../../protocol/codec/snapshot.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { BlockStore, putRow, transactionsOf } from '../blocks/block-store.ts'
+import { Extent } from '../blocks/extent.ts'
+import { corrupt } from '../corrupt.ts'
 import {
   chunkKey,
   heightKey,
@@ -23,15 +23,15 @@ import {
   stateHashKey,
   stateKey,
   writeHeight,
-} from '../keyspaces.js'
-import { putFormat } from '../ledger-format.js'
-import { clearSynced, type Database, SYNCED } from '../level/database.js'
-import { readRow } from '../level/rows.js'
-import type { Databases } from '../level/storage.js'
-import { putPages } from '../state/page-journal.js'
-import { type IndexSizes, TransactionIndex } from '../transactions/transaction-index.js'
-import { chunkName, clearFetched } from './fetched-snapshot.js'
-import { foldChunks, openChunk } from './snapshot-tree.js'
+} from '../keyspaces.ts'
+import { putFormat } from '../ledger-format.ts'
+import { clearSynced, type Database, SYNCED } from '../level/database.ts'
+import { readRow } from '../level/rows.ts'
+import type { Databases } from '../level/storage.ts'
+import { putPages } from '../state/page-journal.ts'
+import { type IndexSizes, TransactionIndex } from '../transactions/transaction-index.ts'
+import { chunkName, clearFetched } from './fetched-snapshot.ts'
+import { foldChunks, openChunk } from './snapshot-tree.ts'
 
 type Sha256 = CryptoSuite['sha256']
 

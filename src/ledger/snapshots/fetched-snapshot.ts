@@ -1,13 +1,13 @@
-import { toHex } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { type ChunkRoot, encodeChunk, type StateChunk } from '../../protocol/codec/snapshot.js'
-import type { SnapshotStaging } from '../../protocol/ports.js'
-import type { Height } from '../../protocol/types/index.js'
-import { putRow } from '../blocks/block-store.js'
-import { chunkKey, heightKey, keyText, spaceRange } from '../keyspaces.js'
-import { clearSynced, type Database, SYNCED } from '../level/database.js'
-import { readRow } from '../level/rows.js'
-import { foldChunks, openChunk } from './snapshot-tree.js'
+import { toHex } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { type ChunkRoot, encodeChunk, type StateChunk } from '../../protocol/codec/snapshot.ts'
+import type { SnapshotStaging } from '../../protocol/ports.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import { putRow } from '../blocks/block-store.ts'
+import { chunkKey, heightKey, keyText, spaceRange } from '../keyspaces.ts'
+import { clearSynced, type Database, SYNCED } from '../level/database.ts'
+import { readRow } from '../level/rows.ts'
+import { foldChunks, openChunk } from './snapshot-tree.ts'
 
 /** Runs a write under the ledger's write lock. If it fails, the ledger refuses all further writes. */
 type Write = (task: () => Promise<void>) => Promise<void>

@@ -1,7 +1,7 @@
-import { putFormat } from '../ledger-format.js'
-import type { Database, WriteBatch } from '../level/database.js'
-import { type JournalSizes, PageJournal, type Pages } from './page-journal.js'
-import type { StatePage } from './state-page.js'
+import { putFormat } from '../ledger-format.ts'
+import type { Database, WriteBatch } from '../level/database.ts'
+import { type JournalSizes, PageJournal, type Pages } from './page-journal.ts'
+import type { StatePage } from './state-page.ts'
 
 /**
  * Tracks an open ledger's page journal across writes.

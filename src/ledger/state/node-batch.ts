@@ -1,5 +1,5 @@
-import { assert } from '../../base/assert.js'
-import { HASH_LENGTH, hashPairs, PAIR_LENGTH, type Sha256 } from '../../base/crypto/hash-parts.js'
+import { assert } from '../../base/assert.ts'
+import { HASH_LENGTH, hashPairs, PAIR_LENGTH, type Sha256 } from '../../base/crypto/hash-parts.ts'
 
 interface Destination {
   readonly hash: Uint8Array

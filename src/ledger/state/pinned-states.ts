@@ -1,9 +1,9 @@
-import { compareUtf8 } from '../../base/bytes.js'
-import { EtalonError } from '../../base/errors.js'
-import type { PinnedState, StateChange, StateEntry } from '../../protocol/ports.js'
-import { stateKey } from '../keyspaces.js'
-import type { RowReader } from '../level/database.js'
-import { openRow } from '../level/rows.js'
+import { compareUtf8 } from '../../base/bytes.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { PinnedState, StateChange, StateEntry } from '../../protocol/ports.ts'
+import { stateKey } from '../keyspaces.ts'
+import type { RowReader } from '../level/database.ts'
+import { openRow } from '../level/rows.ts'
 
 /**
  * A query must see the state at a single height, but may not hold a LevelDB snapshot (ADR 18). Instead it reads the

@@ -1,12 +1,12 @@
-import { equalBytes } from '../../base/bytes.js'
-import { stateKeyHash, stateValueHash } from '../../base/crypto/sparse-merkle.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { StateProof } from '../../protocol/ports.js'
-import { corrupt } from '../corrupt.js'
-import { stateKey } from '../keyspaces.js'
-import type { RowReader } from '../level/database.js'
-import { readRow } from '../level/rows.js'
-import type { StateTree } from './state-tree.js'
+import { equalBytes } from '../../base/bytes.ts'
+import { stateKeyHash, stateValueHash } from '../../base/crypto/sparse-merkle.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { StateProof } from '../../protocol/ports.ts'
+import { corrupt } from '../corrupt.ts'
+import { stateKey } from '../keyspaces.ts'
+import type { RowReader } from '../level/database.ts'
+import { readRow } from '../level/rows.ts'
+import type { StateTree } from './state-tree.ts'
 
 /**
  * Returns a key's value with its Merkle proof, or a proof of absence if the key has no value.

@@ -1,8 +1,8 @@
-import { assert } from '../../base/assert.js'
-import { toHex } from '../../base/bytes.js'
-import type { StagedState, StateChange } from '../../protocol/ports.js'
-import type { Digest } from '../../protocol/types/index.js'
-import type { StatePage } from './state-page.js'
+import { assert } from '../../base/assert.ts'
+import { toHex } from '../../base/bytes.ts'
+import type { StagedState, StateChange } from '../../protocol/ports.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import type { StatePage } from './state-page.ts'
 
 export interface MovedKey {
   readonly key: string

@@ -1,8 +1,8 @@
-import { assert } from '../../base/assert.js'
-import { copyFew } from '../../base/bytes.js'
-import { HASH_LENGTH, type Sha256 } from '../../base/crypto/hash-parts.js'
-import { EMPTY_HASH, LEAF_TAG, NODE_TAG } from '../../base/crypto/sparse-merkle.js'
-import { NodeBatch } from './node-batch.js'
+import { assert } from '../../base/assert.ts'
+import { copyFew } from '../../base/bytes.ts'
+import { HASH_LENGTH, type Sha256 } from '../../base/crypto/hash-parts.ts'
+import { EMPTY_HASH, LEAF_TAG, NODE_TAG } from '../../base/crypto/sparse-merkle.ts'
+import { NodeBatch } from './node-batch.ts'
 
 /**
  * Content of a slot: nothing; a leaf, as key hash and value hash (64 bytes); or the hash of the page below (32 bytes).

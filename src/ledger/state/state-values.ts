@@ -1,11 +1,11 @@
-import { utf8 } from '../../base/bytes.js'
-import type { StateChange } from '../../protocol/ports.js'
-import { putRow } from '../blocks/block-store.js'
-import { stateHashKey, stateKey } from '../keyspaces.js'
-import type { RowReader, WriteBatch } from '../level/database.js'
-import { openRow, readRow } from '../level/rows.js'
-import { Cache } from './cache.js'
-import type { StateRows } from './staged-tree.js'
+import { utf8 } from '../../base/bytes.ts'
+import type { StateChange } from '../../protocol/ports.ts'
+import { putRow } from '../blocks/block-store.ts'
+import { stateHashKey, stateKey } from '../keyspaces.ts'
+import type { RowReader, WriteBatch } from '../level/database.ts'
+import { openRow, readRow } from '../level/rows.ts'
+import { Cache } from './cache.ts'
+import type { StateRows } from './staged-tree.ts'
 
 /**
  * Size of the value cache, in bytes. Each of its two generations gets half, which holds the state needed to process

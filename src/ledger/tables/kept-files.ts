@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type HeightRanges, heightsFrom } from '../../protocol/types/index.js'
-import { isMissing } from '../level/keep-file.js'
-import type { DatabaseFolder } from './table-list.js'
+import { type HeightRanges, heightsFrom } from '../../protocol/types/index.ts'
+import { isMissing } from '../level/keep-file.ts'
+import type { DatabaseFolder } from './table-list.ts'
 
 /**
  * The subfolder of a database that keeps the originals of replaced tables. LevelDB's repair moves the tables that it

@@ -1,12 +1,12 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { unlessDamaged } from '../../base/damage.js'
-import { BlockStore, transactionsOf } from '../blocks/block-store.js'
-import { decodeContent } from '../blocks/content-store.js'
-import { describeKey } from '../keyspaces.js'
-import { type BothDatabases, SYNCED } from '../level/database.js'
-import { openRow, readRow } from '../level/rows.js'
-import { checkReceipts } from '../verify/check-block.js'
-import type { Entry } from './table-format.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { unlessDamaged } from '../../base/damage.ts'
+import { BlockStore, transactionsOf } from '../blocks/block-store.ts'
+import { decodeContent } from '../blocks/content-store.ts'
+import { describeKey } from '../keyspaces.ts'
+import { type BothDatabases, SYNCED } from '../level/database.ts'
+import { openRow, readRow } from '../level/rows.ts'
+import { checkReceipts } from '../verify/check-block.ts'
+import type { Entry } from './table-format.ts'
 
 /**
  * Writes salvaged rows back to the database. A transaction could contain bytes crafted to look like a row, so three

@@ -1,7 +1,7 @@
-import { describeKey, heightKey } from '../keyspaces.js'
-import { isSealed } from '../level/rows.js'
-import { ByteCursor } from './byte-cursor.js'
-import { decompress } from './snappy.js'
+import { describeKey, heightKey } from '../keyspaces.ts'
+import { isSealed } from '../level/rows.ts'
+import { ByteCursor } from './byte-cursor.ts'
+import { decompress } from './snappy.ts'
 import {
   type Entry,
   entriesIn,
@@ -11,7 +11,7 @@ import {
   pagesIn,
   readFooter,
   userKey,
-} from './table-format.js'
+} from './table-format.ts'
 
 /** The key spaces whose rows never change, so that salvaging a row cannot revive an outdated value. */
 export const BLOCK_SPACES = ['certificate', 'header', 'content'] as const

@@ -1,4 +1,4 @@
-import { ByteCursor } from './byte-cursor.js'
+import { ByteCursor } from './byte-cursor.ts'
 
 /** Snappy's maximum expansion ratio, rounded up: a 3-byte copy element can produce 64 bytes. */
 const EXPANSION = 22

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs'
-import { isOwnFile } from '../../platform/private-files.js'
-import type { HeightRanges } from '../../protocol/types/index.js'
-import { DamageMarks } from '../damage/marks.js'
-import { notesIn } from '../damage/notes.js'
-import { orUnavailable } from '../level/open-database.js'
-import { allTables, pathOf } from './table-list.js'
-import { findDamage } from './table-loss.js'
+import { isOwnFile } from '../../platform/private-files.ts'
+import type { HeightRanges } from '../../protocol/types/index.ts'
+import { DamageMarks } from '../damage/marks.ts'
+import { notesIn } from '../damage/notes.ts'
+import { orUnavailable } from '../level/open-database.ts'
+import { allTables, pathOf } from './table-list.ts'
+import { findDamage } from './table-loss.ts'
 
 /**
  * The result of searching the table files for the cause of a crash. LevelDB maps its tables into memory, so a page that

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { tableLink } from '../level/checkpoint.js'
-import { type KeyBounds, usableManifest } from '../level/level-manifest.js'
+import { tableLink } from '../level/checkpoint.ts'
+import { type KeyBounds, usableManifest } from '../level/level-manifest.ts'
 
 /** Name of the subfolder of the main database that holds the content database. */
 export const CONTENTS_FOLDER = 'contents'

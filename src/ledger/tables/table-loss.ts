@@ -1,9 +1,9 @@
-import { type HeightRanges, heightsFrom, union } from '../../protocol/types/index.js'
-import { ANY_BLOCK, HIGHEST } from '../damage/marks.js'
-import { type HeightSpace, heightKey, readHeight, spaceRange } from '../keyspaces.js'
-import { inspectTable, type LostPart, readTable, type TableDamage } from './inspect-table.js'
-import { BLOCK_SPACES } from './salvage-rows.js'
-import { pathOf, type Table } from './table-list.js'
+import { type HeightRanges, heightsFrom, union } from '../../protocol/types/index.ts'
+import { ANY_BLOCK, HIGHEST } from '../damage/marks.ts'
+import { type HeightSpace, heightKey, readHeight, spaceRange } from '../keyspaces.ts'
+import { inspectTable, type LostPart, readTable, type TableDamage } from './inspect-table.ts'
+import { BLOCK_SPACES } from './salvage-rows.ts'
+import { pathOf, type Table } from './table-list.ts'
 
 /** Describes what the ledger may have lost with a damaged table. */
 export interface TableLoss {

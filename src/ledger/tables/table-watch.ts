@@ -1,10 +1,10 @@
-import type { HeightRanges } from '../../protocol/types/index.js'
-import { corrupt } from '../corrupt.js'
-import type { DamageMarks } from '../damage/marks.js'
-import { heightKey } from '../keyspaces.js'
-import { BLOCK_SPACES } from './salvage-rows.js'
-import { allTables, type Table, tablesOf } from './table-list.js'
-import { findDamage, lossText } from './table-loss.js'
+import type { HeightRanges } from '../../protocol/types/index.ts'
+import { corrupt } from '../corrupt.ts'
+import type { DamageMarks } from '../damage/marks.ts'
+import { heightKey } from '../keyspaces.ts'
+import { BLOCK_SPACES } from './salvage-rows.ts'
+import { allTables, type Table, tablesOf } from './table-list.ts'
+import { findDamage, lossText } from './table-loss.ts'
 
 /**
  * Number of consecutive scrub attempts, a minute apart, in which a table with state may fail with an I/O error.

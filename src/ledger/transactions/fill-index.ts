@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import type { TransactionLocation } from '../../protocol/ports.js'
-import type { Digest, Height } from '../../protocol/types/index.js'
-import { putRow } from '../blocks/block-store.js'
-import { fillIndexKey } from '../keyspaces.js'
-import type { RowReader, WriteBatch } from '../level/database.js'
-import { malformed, readRow } from '../level/rows.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { TransactionLocation } from '../../protocol/ports.ts'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import { putRow } from '../blocks/block-store.ts'
+import { fillIndexKey } from '../keyspaces.ts'
+import type { RowReader, WriteBatch } from '../level/database.ts'
+import { malformed, readRow } from '../level/rows.ts'
 
 /**
  * The transaction index for backfilled blocks. The main index can only grow upwards, so each backfilled transaction

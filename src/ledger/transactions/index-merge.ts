@@ -1,8 +1,8 @@
-import { putRow } from '../blocks/block-store.js'
-import { indexKey } from '../keyspaces.js'
-import type { WriteBatch } from '../level/database.js'
-import { splitEntries } from './index-page.js'
-import { dueMerge, type IndexPage, type IndexRun, withMerged } from './index-runs.js'
+import { putRow } from '../blocks/block-store.ts'
+import { indexKey } from '../keyspaces.ts'
+import type { WriteBatch } from '../level/database.ts'
+import { splitEntries } from './index-page.ts'
+import { dueMerge, type IndexPage, type IndexRun, withMerged } from './index-runs.ts'
 
 export interface MergeOptions {
   /** 2^`mergeBits` runs are merged at once. */

@@ -1,7 +1,7 @@
-import { copyWords, wordsOf } from '../../base/bytes.js'
-import { joinedDigests } from '../../protocol/codec/statements.js'
-import type { TransactionLocation } from '../../protocol/ports.js'
-import { type Digest, type Height, type HeightRanges, hasHeight } from '../../protocol/types/index.js'
+import { copyWords, wordsOf } from '../../base/bytes.ts'
+import { joinedDigests } from '../../protocol/codec/statements.ts'
+import type { TransactionLocation } from '../../protocol/ports.ts'
+import { type Digest, type Height, type HeightRanges, hasHeight } from '../../protocol/types/index.ts'
 
 /**
  * A transaction index page is an unordered sequence of entries. Each holds the transaction id (32 bytes), the height

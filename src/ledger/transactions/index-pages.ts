@@ -1,12 +1,12 @@
-import { EtalonError } from '../../base/errors.js'
-import { type Digest, type Height, type HeightRanges, nextHeight } from '../../protocol/types/index.js'
-import { type BlockStore, transactionsOf } from '../blocks/block-store.js'
-import { corrupt } from '../corrupt.js'
-import { describeKey, indexKey } from '../keyspaces.js'
-import type { RowReader } from '../level/database.js'
-import { readRow } from '../level/rows.js'
-import { GrowingPage, prefixOf } from './index-page.js'
-import type { IndexPage } from './index-runs.js'
+import { EtalonError } from '../../base/errors.ts'
+import { type Digest, type Height, type HeightRanges, nextHeight } from '../../protocol/types/index.ts'
+import { type BlockStore, transactionsOf } from '../blocks/block-store.ts'
+import { corrupt } from '../corrupt.ts'
+import { describeKey, indexKey } from '../keyspaces.ts'
+import type { RowReader } from '../level/database.ts'
+import { readRow } from '../level/rows.ts'
+import { GrowingPage, prefixOf } from './index-page.ts'
+import type { IndexPage } from './index-runs.ts'
 
 export interface IndexModules {
   /** Returns the current source for reading index rows. */

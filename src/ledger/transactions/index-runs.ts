@@ -1,6 +1,6 @@
-import type { Height } from '../../protocol/types/index.js'
-import { type PageKey, readHeight, writeHeight } from '../keyspaces.js'
-import { PAGE_BITS_MAX } from './index-page.js'
+import type { Height } from '../../protocol/types/index.ts'
+import { type PageKey, readHeight, writeHeight } from '../keyspaces.ts'
+import { PAGE_BITS_MAX } from './index-page.ts'
 
 /** Consecutive blocks whose transactions are indexed together, in 2^`bits` pages. */
 export interface IndexRun {

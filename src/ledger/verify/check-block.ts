@@ -1,8 +1,8 @@
-import { toHex } from '../../base/bytes.js'
-import { MerkleTree } from '../../base/crypto/merkle.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { EtalonError } from '../../base/errors.js'
-import { isCertificateOf } from '../../protocol/chain/index.js'
+import { toHex } from '../../base/bytes.ts'
+import { MerkleTree } from '../../base/crypto/merkle.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { isCertificateOf } from '../../protocol/chain/index.ts'
 import {
   type BlockRecord,
   type Digest,
@@ -10,10 +10,10 @@ import {
   type Height,
   LIMITS,
   type SealedHeader,
-} from '../../protocol/types/index.js'
-import { type BlockStore, missing, transactionsOf } from '../blocks/block-store.js'
-import type { RecoveredHeights } from '../blocks/recoveries.js'
-import { corrupt } from '../corrupt.js'
+} from '../../protocol/types/index.ts'
+import { type BlockStore, missing, transactionsOf } from '../blocks/block-store.ts'
+import type { RecoveredHeights } from '../blocks/recoveries.ts'
+import { corrupt } from '../corrupt.ts'
 
 export type ProblemCode =
   /** A row is missing, is malformed, or fails its checksum. */

@@ -1,11 +1,11 @@
-import { assert } from '../../base/assert.js'
-import { equalBytes } from '../../base/bytes.js'
-import { isCertificateOf } from '../../protocol/chain/index.js'
-import type { NewBlock } from '../../protocol/ports.js'
-import type { SealedHeader } from '../../protocol/types/index.js'
-import type { RecoveredHeights } from '../blocks/recoveries.js'
-import { StagedTree } from '../state/staged-tree.js'
-import { endsView } from './check-block.js'
+import { assert } from '../../base/assert.ts'
+import { equalBytes } from '../../base/bytes.ts'
+import { isCertificateOf } from '../../protocol/chain/index.ts'
+import type { NewBlock } from '../../protocol/ports.ts'
+import type { SealedHeader } from '../../protocol/types/index.ts'
+import type { RecoveredHeights } from '../blocks/recoveries.ts'
+import { StagedTree } from '../state/staged-tree.ts'
+import { endsView } from './check-block.ts'
 
 /** The written state on which a run of blocks must build. */
 export interface RunBase {

@@ -1,4 +1,4 @@
-import { type Height, LIMITS } from '../../protocol/types/index.js'
+import { type Height, LIMITS } from '../../protocol/types/index.ts'
 
 /** Facts about one height, supplied in ascending order. */
 export interface CoverageStep {

@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib'
-import { assert } from '../../base/assert.js'
-import { EtalonError } from '../../base/errors.js'
-import { newerRelease } from '../../base/file-formats.js'
-import { lengthOfParts, type Parts, writeParts } from '../../base/parts.js'
-import type { ScratchBuffer } from '../scratch-buffer.js'
+import { assert } from '../../base/assert.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { newerRelease } from '../../base/file-formats.ts'
+import { lengthOfParts, type Parts, writeParts } from '../../base/parts.ts'
+import type { ScratchBuffer } from '../scratch-buffer.ts'
 
 /**
  * The file format of the write-ahead log. Header: magic (8), u32 version, u32 salt, u32 CRC-32 of these 16 bytes. Then

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import { isDiskFull } from '../../base/disk-full.js'
-import { type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
+import { isDiskFull } from '../../base/disk-full.ts'
+import { type LogFileSystem, nodeLogFileSystem } from './log-file-system.ts'
 
 /** Size of each write that fills the reserve file, in bytes. */
 const PIECE_BYTES = 1024 * 1024

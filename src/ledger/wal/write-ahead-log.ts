@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { assert } from '../../base/assert.js'
-import { EtalonError } from '../../base/errors.js'
-import type { Parts } from '../../base/parts.js'
-import type { Logger, WriteAheadLog } from '../../protocol/ports.js'
-import { ScratchBuffer } from '../scratch-buffer.js'
-import { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
-import { assertRecord, decodeLog, encodeCleanStop, encodeGroup, encodeLogHeader } from './log-format.js'
-import { LogReserve } from './log-reserve.js'
+import { assert } from '../../base/assert.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { Parts } from '../../base/parts.ts'
+import type { Logger, WriteAheadLog } from '../../protocol/ports.ts'
+import { ScratchBuffer } from '../scratch-buffer.ts'
+import { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-system.ts'
+import { assertRecord, decodeLog, encodeCleanStop, encodeGroup, encodeLogHeader } from './log-format.ts'
+import { LogReserve } from './log-reserve.ts'
 
 export interface WriteAheadLogOptions {
   readonly path: string

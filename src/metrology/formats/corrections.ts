@@ -1,8 +1,8 @@
-import type { Problem } from './frozen/problem.js'
-import type { RegisterCorrection } from './frozen/records/isa-edl40.js'
-import { readWithIsoTimes } from './frozen/records/iso-times.js'
-import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './frozen/records/record.js'
-import { readSml } from './frozen/records/sml.js'
+import type { Problem } from './frozen/problem.ts'
+import type { RegisterCorrection } from './frozen/records/isa-edl40.ts'
+import { readWithIsoTimes } from './frozen/records/iso-times.ts'
+import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './frozen/records/record.ts'
+import { readSml } from './frozen/records/sml.ts'
 
 /**
  * Truncates each field of an ISA-EDL40P register to the width that the meter signs. SML allows wider integers, so anyone

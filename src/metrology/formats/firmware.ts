@@ -1,6 +1,6 @@
-import { toHex } from '../../base/bytes.js'
-import type { MeterRecord } from './frozen/records/record.js'
-import { fieldOf, ocmfMembers } from './user.js'
+import { toHex } from '../../base/bytes.ts'
+import type { MeterRecord } from './frozen/records/record.ts'
+import { fieldOf, ocmfMembers } from './user.ts'
 
 /** Finds changes in the firmware versions that records sign. A change is a notice, and affects no verdict. */
 

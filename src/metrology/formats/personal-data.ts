@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import { mayNameUser } from './user.js'
+import { EtalonError } from '../../base/errors.ts'
+import { mayNameUser } from './user.ts'
 
 /** Keeps personal data off the ledger, which stores a call's arguments for ever, even if the contract refuses it. */
 

@@ -1,5 +1,5 @@
-import type { QuantityText } from './frozen/quantity.js'
-import { parseUnit } from './frozen/units.js'
+import type { QuantityText } from './frozen/quantity.ts'
+import { parseUnit } from './frozen/units.ts'
 
 /** Returns the symbol of a D-SI unit, and any other text unchanged. */
 export function unitSymbol(unit: string): string {

@@ -1,12 +1,12 @@
-import { toHex } from '../../base/bytes.js'
-import { readCorrected } from './corrections.js'
-import { isJsonObject, parseJsonText } from './frozen/json-text.js'
-import { isProblem } from './frozen/problem.js'
-import type { Reading } from './frozen/reading.js'
-import { CUSTOMER_LENGTH } from './frozen/records/edl40.js'
-import { meterFormatOf } from './frozen/records/formats.js'
-import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
-import { EDL40_FORMATS, type Message, mayBeEdl40, showsUser } from './user-fields.js'
+import { toHex } from '../../base/bytes.ts'
+import { readCorrected } from './corrections.ts'
+import { isJsonObject, parseJsonText } from './frozen/json-text.ts'
+import { isProblem } from './frozen/problem.ts'
+import type { Reading } from './frozen/reading.ts'
+import { CUSTOMER_LENGTH } from './frozen/records/edl40.ts'
+import { meterFormatOf } from './frozen/records/formats.ts'
+import type { MeterFormatName, MeterRecord } from './frozen/records/record.ts'
+import { EDL40_FORMATS, type Message, mayBeEdl40, showsUser } from './user-fields.ts'
 
 /**
  * Extracts details of a charging session that the frozen parsers do not expose: the user, which is personal data, and

@@ -1,8 +1,8 @@
-import { concatBytes, toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import type { Digest, ViewId } from '../../protocol/types/index.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { canonical, type SignedRawData } from './raw-data-statement.js'
+import { concatBytes, toHex, utf8 } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import type { Digest, ViewId } from '../../protocol/types/index.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { canonical, type SignedRawData } from './raw-data-statement.ts'
 
 /** Rules for attesting the results of measuring programs, shared by the contract, the replicas and the clients. */
 

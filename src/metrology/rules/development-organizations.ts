@@ -1,4 +1,4 @@
-import type { Role } from '../../protocol/types/index.js'
+import type { Role } from '../../protocol/types/index.ts'
 
 /** The organizations in a development network, which one person sets up for testing. */
 export const DEVELOPMENT_ORGANIZATIONS: readonly {

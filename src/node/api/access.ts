@@ -1,11 +1,11 @@
 import cors from '@fastify/cors'
 import rateLimit from '@fastify/rate-limit'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import { PROBES } from './health.js'
-import { type ApiModules, type ApiOptions, clientNamed } from './modules.js'
-import { ProblemError } from './problems.js'
-import { RequestCounts } from './request-counts.js'
+import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.ts'
+import { PROBES } from './health.ts'
+import { type ApiModules, type ApiOptions, clientNamed } from './modules.ts'
+import { ProblemError } from './problems.ts'
+import { RequestCounts } from './request-counts.ts'
 
 /**
  * Default rate limit per client. A client is identified by its bearer token, or else by its address.

@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import Type from 'typebox'
-import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../metrology/rules/attestation.js'
-import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
-import { ProblemError } from './problems.js'
-import { requireReader } from './readers.js'
-import type { AttestationAnswer } from './responses.js'
+import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../metrology/rules/attestation.ts'
+import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.ts'
+import { ProblemError } from './problems.ts'
+import { requireReader } from './readers.ts'
+import type { AttestationAnswer } from './responses.ts'
 
 /** Maximum size of a request body, which is the salt followed by the raw data. */
 const BODY_BYTES_MAX = SALT_BYTES + RAW_DATA_BYTES_MAX

@@ -1,7 +1,7 @@
-import { MIB } from '../../base/units.js'
-import type { Digest } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../replica/context.js'
-import type { AttestationAnswer, NodeStatus } from './responses.js'
+import { MIB } from '../../base/units.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import type { ReplicaContext, ReplicaModules } from '../../replica/context.ts'
+import type { AttestationAnswer, NodeStatus } from './responses.ts'
 
 export interface ProgramLimits {
   /** Time limit for compiling and running a program, excluding process startup. */

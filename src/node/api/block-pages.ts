@@ -1,14 +1,14 @@
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
-import { unlessDamaged } from '../../base/damage.js'
-import { PAGE_BLOCKS_MAX, PAGE_LENGTH_MAX } from '../../protocol/codec/block-page.js'
-import { type ProvenBlock, provenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { type Height, hasHeight, nextHeight } from '../../protocol/types/index.js'
-import { loadFinalBlock } from '../../replica/index.js'
-import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
-import { ProblemError } from './problems.js'
-import { ReadWork } from './read-work.js'
-import { clientHas, markUnchanging } from './unchanged.js'
+import { unlessDamaged } from '../../base/damage.ts'
+import { PAGE_BLOCKS_MAX, PAGE_LENGTH_MAX } from '../../protocol/codec/block-page.ts'
+import { type ProvenBlock, provenBlockDocument } from '../../protocol/codec/proven-block.ts'
+import { type Height, hasHeight, nextHeight } from '../../protocol/types/index.ts'
+import { loadFinalBlock } from '../../replica/index.ts'
+import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.ts'
+import { ProblemError } from './problems.ts'
+import { ReadWork } from './read-work.ts'
+import { clientHas, markUnchanging } from './unchanged.ts'
 
 const PageQuery = Type.Object({
   ...MinHeight.properties,

@@ -1,9 +1,9 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { FastifyInstance } from 'fastify'
-import { AddressQuota } from './address-quota.js'
-import { ProblemError } from './problems.js'
-import type { TrustedProxies } from './proxies.js'
+import { AddressQuota } from './address-quota.ts'
+import { ProblemError } from './problems.ts'
+import type { TrustedProxies } from './proxies.ts'
 
 /**
  * Maximum total size of the bodies of all requests in progress. One address may use half.

@@ -9,14 +9,14 @@ import {
   type ChannelRefusal,
   decodeChannelRequest,
   encodeChannelAnswer,
-} from '../../protocol/codec/channel.js'
-import type { ViewId, ViewLink } from '../../protocol/types/index.js'
-import { type FinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
-import { AddressQuota } from './address-quota.js'
-import type { HostCheck } from './host-check.js'
-import { type ApiModules, clientNamed, submitterOf } from './modules.js'
-import { ProblemError } from './problems.js'
-import type { TrustedProxies } from './proxies.js'
+} from '../../protocol/codec/channel.ts'
+import type { ViewId, ViewLink } from '../../protocol/types/index.ts'
+import { type FinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.ts'
+import { AddressQuota } from './address-quota.ts'
+import type { HostCheck } from './host-check.ts'
+import { type ApiModules, clientNamed, submitterOf } from './modules.ts'
+import { ProblemError } from './problems.ts'
+import type { TrustedProxies } from './proxies.ts'
 
 /**
  * Maximum number of pending transactions per WebSocket channel.

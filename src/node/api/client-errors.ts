@@ -1,7 +1,7 @@
 import { maxHeaderSize, STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
-import type { ErrorCode } from '../../base/error-catalogue.js'
-import { problem } from './problems.js'
+import type { ErrorCode } from '../../base/error-catalogue.ts'
+import { problem } from './problems.ts'
 
 /**
  * Maps Node's error codes to API errors, for requests that never reach a route. A code that is not listed is reported

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { brotliCompress, constants, gzip } from 'node:zlib'
 import { negotiate } from '@fastify/accept-negotiator'
-import { SerialQueue } from '../../base/serial-queue.js'
+import { SerialQueue } from '../../base/serial-queue.ts'
 
 /** Compresses each of the dashboard's files once for each encoding, when it is first requested. */
 

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import send from '@fastify/send'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { compiledFile } from '../../base/compiled-file.js'
-import { portablePath } from '../../platform/files.js'
-import type { Logger } from '../../protocol/ports.js'
-import { compressedFile, encodingFor } from './compressed-files.js'
-import { ProblemError } from './problems.js'
+import { compiledFile } from '../../base/compiled-file.ts'
+import { portablePath } from '../../platform/files.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import { compressedFile, encodingFor } from './compressed-files.ts'
+import { ProblemError } from './problems.ts'
 
 /** The folder with the dashboard's built files. */
 const FOLDER = fileURLToPath(compiledFile('dashboard'))

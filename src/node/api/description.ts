@@ -1,5 +1,5 @@
-import { SCHEMAS } from './generated/schemas.js'
-import { reportedProblem } from './problems.js'
+import { SCHEMAS } from './generated/schemas.ts'
+import { reportedProblem } from './problems.ts'
 
 /** The parts from which the replica and the gateway build their OpenAPI documents. */
 

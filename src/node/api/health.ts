@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify'
-import { defined } from '../../base/defined.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { STATUS_MS_MAX } from '../../replica/index.js'
-import type { ApiModules } from './modules.js'
-import type { Health, Liveness, Readiness } from './responses.js'
+import { defined } from '../../base/defined.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { STATUS_MS_MAX } from '../../replica/index.ts'
+import type { ApiModules } from './modules.ts'
+import type { Health, Liveness, Readiness } from './responses.ts'
 
 /** Routes that supervisors and load balancers poll. */
 export const PROBES: readonly string[] = ['/v1/health', '/v1/live', '/v1/ready']

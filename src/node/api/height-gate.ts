@@ -1,7 +1,7 @@
-import type { Ledger } from '../../protocol/ports.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { Replica } from '../../replica/index.js'
-import { ProblemError } from './problems.js'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Replica } from '../../replica/index.ts'
+import { ProblemError } from './problems.ts'
 
 /**
  * Maximum number of reads waiting for the ledger to reach a height.

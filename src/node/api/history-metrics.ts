@@ -1,7 +1,7 @@
 import { Gauge, type Registry } from 'prom-client'
-import { countHeights } from '../../protocol/types/index.js'
-import type { HistoryStatus } from '../../replica/index.js'
-import type { ApiModules } from './modules.js'
+import { countHeights } from '../../protocol/types/index.ts'
+import type { HistoryStatus } from '../../replica/index.ts'
+import type { ApiModules } from './modules.ts'
 
 /** Adds the metrics that show which replicas hold the full history, and which blocks this replica lacks. */
 export function historyGauges(registry: Registry, { replica }: ApiModules): void {

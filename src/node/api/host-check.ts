@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http'
-import { isLoopback } from '../../platform/loopback.js'
-import type { ApiOptions } from './modules.js'
-import { ProblemError } from './problems.js'
-import type { TlsCertificate } from './tls-certificate.js'
+import { isLoopback } from '../../platform/loopback.ts'
+import type { ApiOptions } from './modules.ts'
+import { ProblemError } from './problems.ts'
+import type { TlsCertificate } from './tls-certificate.ts'
 
 /** Returns the refusal of a request that is addressed to another host, or `undefined`. */
 export type HostCheck = (request: IncomingMessage) => ProblemError | undefined

@@ -1,7 +1,7 @@
 import { createServer, IncomingMessage, type RequestListener, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
-import { HEADERS_MS_MAX, REQUEST_MS_MAX } from './bounds.js'
-import type { TlsCertificate } from './tls-certificate.js'
+import { HEADERS_MS_MAX, REQUEST_MS_MAX } from './bounds.ts'
+import type { TlsCertificate } from './tls-certificate.ts'
 
 /** Returns the HTTP server's timeouts. Node enforces them by polling, so the polling interval is shortened to match. */
 function timeoutsOf(requestMs: number) {

@@ -1,5 +1,5 @@
 import { Gauge, type Registry } from 'prom-client'
-import type { ApiModules } from './modules.js'
+import type { ApiModules } from './modules.ts'
 
 /**
  * Registers the gauge for missing links. Working links get no sample, because their number is quadratic in the number

@@ -1,11 +1,11 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
-import { fromBase64 } from '../../base/bytes.js'
-import { withoutStateKey } from '../../replica/index.js'
-import { PROBES } from './health.js'
-import type { RouteModules } from './modules.js'
-import { isPublicRead, isPublicRecord } from './public-instruments.js'
-import { requireReader } from './readers.js'
-import type { ProvenValue } from './responses.js'
+import { fromBase64 } from '../../base/bytes.ts'
+import { withoutStateKey } from '../../replica/index.ts'
+import { PROBES } from './health.ts'
+import type { RouteModules } from './modules.ts'
+import { isPublicRead, isPublicRecord } from './public-instruments.ts'
+import { requireReader } from './readers.ts'
+import type { ProvenValue } from './responses.ts'
 
 /** Routes whose responses can include free-text problem descriptions. */
 const REPORTS = [...PROBES, '/v1/status']

@@ -1,8 +1,8 @@
-import { defined } from '../../base/defined.js'
-import { BUILD } from '../../platform/build-identity.js'
-import { blocksBehind } from './health.js'
-import type { RouteModules } from './modules.js'
-import type { NodeStatus } from './responses.js'
+import { defined } from '../../base/defined.ts'
+import { BUILD } from '../../platform/build-identity.ts'
+import { blocksBehind } from './health.ts'
+import type { RouteModules } from './modules.ts'
+import type { NodeStatus } from './responses.ts'
 
 export type StatusModules = Pick<
   RouteModules,

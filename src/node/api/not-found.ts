@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { ProblemError } from './problems.js'
+import { ProblemError } from './problems.ts'
 
 /** Answers requests without a route: 405 if the path has routes for other methods, and 404 otherwise. */
 export function answerUnknownRoutes(app: FastifyInstance): void {

@@ -1,5 +1,5 @@
-import { type Answer, COMPONENTS, described, type Json, type Operation, type Schema, text } from './description.js'
-import { SCHEMAS } from './generated/schemas.js'
+import { type Answer, COMPONENTS, described, type Json, type Operation, type Schema, text } from './description.ts'
+import { SCHEMAS } from './generated/schemas.ts'
 
 /**
  * The response schemas of each route. They are used only for the OpenAPI document, never to filter responses, so a

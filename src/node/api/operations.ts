@@ -1,8 +1,8 @@
 import type { FastifyInstance } from 'fastify'
-import { addProcessMetrics } from './metrics.js'
-import type { RouteModules } from './modules.js'
-import { nodeStatus } from './node-status.js'
-import type { Snapshots } from './responses.js'
+import { addProcessMetrics } from './metrics.ts'
+import type { RouteModules } from './modules.ts'
+import { nodeStatus } from './node-status.ts'
+import type { Snapshots } from './responses.ts'
 
 /** Registers the routes for operators: status, snapshots and metrics. */
 export function operationRoutes(app: FastifyInstance, modules: RouteModules): void {

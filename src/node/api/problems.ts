@@ -1,6 +1,6 @@
-import { ERRORS, type ErrorCode, type ErrorEntry } from '../../base/error-catalogue.js'
-import type { RefusalEntry } from '../../contracts/index.js'
-import type { Problem } from './responses.js'
+import { ERRORS, type ErrorCode, type ErrorEntry } from '../../base/error-catalogue.ts'
+import type { RefusalEntry } from '../../contracts/index.ts'
+import type { Problem } from './responses.ts'
 
 const CATALOGUE: Readonly<Record<string, ErrorEntry | undefined>> = ERRORS
 

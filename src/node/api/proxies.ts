@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import proxyAddr from '@fastify/proxy-addr'
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 
 /** The reverse proxies whose header `X-Forwarded-For` names the client. */
 export class TrustedProxies {

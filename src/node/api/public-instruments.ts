@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify'
-import { fromUtf8 } from '../../base/bytes.js'
-import { instruments } from '../../contracts/pki/records.js'
-import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
-import type { RouteModules } from './modules.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import { instruments } from '../../contracts/pki/records.ts'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
+import type { RouteModules } from './modules.ts'
 
 /** Decides which reads `api.publicInstruments` opens to anyone. */
 

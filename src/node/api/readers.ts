@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify'
-import { fromHex, fromUtf8 } from '../../base/bytes.js'
-import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/records.js'
-import { isValidSignature } from '../../protocol/chain/index.js'
-import { ALL_BLOCKS, parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.js'
-import { expulsionOf } from '../../replica/index.js'
-import { atLeast, clientOf, type RouteModules } from './modules.js'
-import { ProblemError } from './problems.js'
+import { fromHex, fromUtf8 } from '../../base/bytes.ts'
+import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/records.ts'
+import { isValidSignature } from '../../protocol/chain/index.ts'
+import { ALL_BLOCKS, parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.ts'
+import { expulsionOf } from '../../replica/index.ts'
+import { atLeast, clientOf, type RouteModules } from './modules.ts'
+import { ProblemError } from './problems.ts'
 
 /**
  * Maximum time for which the signature on a read request may remain valid.

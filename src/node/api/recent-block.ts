@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import type { RouteModules } from './modules.js'
+import type { RouteModules } from './modules.ts'
 
 /**
  * Age of the newest block from which a read with `recent` makes an idle network produce another. Readers therefore

@@ -1,20 +1,20 @@
-import type { BuildIdentity } from '../../platform/build-identity.js'
-import type { EventDocument } from '../../protocol/codec/proven-receipt.js'
-import type { CertificateDocument, FinalityDocument, ViewLinkDocument } from '../../protocol/codec/view-links.js'
-import type { BlockHeader, Digest, Evidence, Height, Receipt, TimeMs, ViewId } from '../../protocol/types/index.js'
-import type * as status from '../../replica/common/status-types.js'
-import type { ReplicaStatus } from '../../replica/interface.js'
+import type { BuildIdentity } from '../../platform/build-identity.ts'
+import type { EventDocument } from '../../protocol/codec/proven-receipt.ts'
+import type { CertificateDocument, FinalityDocument, ViewLinkDocument } from '../../protocol/codec/view-links.ts'
+import type { BlockHeader, Digest, Evidence, Height, Receipt, TimeMs, ViewId } from '../../protocol/types/index.ts'
+import type * as status from '../../replica/common/status-types.ts'
+import type { ReplicaStatus } from '../../replica/interface.ts'
 
 // The JSON responses of the HTTP API. `npm run codegen` turns every export, with its doc comments, into a schema of the
 // OpenAPI document. A `number` is an integer there, unless it is declared as `Fractional`.
-import type { LogsStatus } from './service-status.js'
+import type { LogsStatus } from './service-status.ts'
 
-export type { Description } from '../../contracts/engine/interface.js'
-export type { BlockPage } from '../../protocol/codec/block-page.js'
-export type { ChainPage } from '../../protocol/codec/chain-page.js'
-export type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-export type { ReceiptDocument } from '../../protocol/codec/proven-receipt.js'
-export type { Genesis } from '../../protocol/types/index.js'
+export type { Description } from '../../contracts/engine/interface.ts'
+export type { BlockPage } from '../../protocol/codec/block-page.ts'
+export type { ChainPage } from '../../protocol/codec/chain-page.ts'
+export type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
+export type { ReceiptDocument } from '../../protocol/codec/proven-receipt.ts'
+export type { Genesis } from '../../protocol/types/index.ts'
 
 /** A node's status, as returned by `GET /v1/status` and `node.replica.status()`. */
 export interface NodeStatus

@@ -1,7 +1,7 @@
 import { Gauge, type Registry } from 'prom-client'
-import { countHeights } from '../../protocol/types/index.js'
-import type { ReplicaStatus } from '../../replica/index.js'
-import type { ApiModules } from './modules.js'
+import { countHeights } from '../../protocol/types/index.ts'
+import type { ReplicaStatus } from '../../replica/index.ts'
+import type { ApiModules } from './modules.ts'
 
 /** Adds the metrics that show how recently the disk was checked, and what is damaged on it. */
 export function scrubGauges(registry: Registry, { replica }: ApiModules): void {

@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client'
-import type { ApiModules } from './modules.js'
-import type { LogsStatus, ServiceStatus } from './service-status.js'
+import type { ApiModules } from './modules.ts'
+import type { LogsStatus, ServiceStatus } from './service-status.ts'
 
 type Samples = readonly (readonly [labels: Readonly<Record<string, string>>, value: number])[]
 

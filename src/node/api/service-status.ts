@@ -1,4 +1,4 @@
-import type { Height } from '../../protocol/types/index.js'
+import type { Height } from '../../protocol/types/index.ts'
 
 /** A replicated service on this replica. Anyone may read it, so the text of a program's errors is only in the log. */
 export interface ServiceStatus {

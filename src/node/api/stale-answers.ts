@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import Type from 'typebox'
-import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.js'
-import { type ApiModules, atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
-import { ProblemError } from './problems.js'
-import type { Problem } from './responses.js'
+import { STALE_CODE_HEADER, STALE_HEADER } from '../../protocol/codec/stale-header.ts'
+import { type ApiModules, atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.ts'
+import { ProblemError } from './problems.ts'
+import type { Problem } from './responses.ts'
 
 /** Routes whose responses depend on the newest block. */
 const AT_TIP: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http'
-import { AddressQuota } from './address-quota.js'
+import { AddressQuota } from './address-quota.ts'
 
 interface Slot {
   readonly address: string

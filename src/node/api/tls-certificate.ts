@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 
 /** Paths of the PEM files for TLS. */
 export interface TlsFiles {

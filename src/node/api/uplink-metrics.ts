@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client'
-import type { UplinkStatus } from '../../replica/common/status-types.js'
-import type { ApiModules } from './modules.js'
+import type { UplinkStatus } from '../../replica/common/status-types.ts'
+import type { ApiModules } from './modules.ts'
 
 /** Registers the gauges for the uplink, whose flow control paces this replica's batches. */
 export function uplinkGauges(registry: Registry, { replica }: ApiModules): void {

@@ -1,9 +1,9 @@
-import { MIB } from '../../base/units.js'
-import { PAGE_LINKS_MAX, type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
-import type { ViewId } from '../../protocol/types/index.js'
-import { viewLinks } from '../../replica/index.js'
-import type { ApiModules } from './modules.js'
-import type { ViewLinks } from './responses.js'
+import { MIB } from '../../base/units.ts'
+import { PAGE_LINKS_MAX, type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.ts'
+import type { ViewId } from '../../protocol/types/index.ts'
+import { viewLinks } from '../../replica/index.ts'
+import type { ApiModules } from './modules.ts'
+import type { ViewLinks } from './responses.ts'
 
 /** A response is cut short once its links reach this many bytes. That only happens in large networks. */
 const LINKS_BYTES_MAX = MIB

@@ -1,7 +1,7 @@
-import type { TimeMs } from '../../protocol/types/index.js'
-import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from '../../replica/status/block-time-text.js'
-import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.js'
-import type { Finding } from './finding.js'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from '../../replica/status/block-time-text.ts'
+import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.ts'
+import type { Finding } from './finding.ts'
 
 /** It is only a warning, because the network keeps working, and the condition can last as long as the lead. */
 const warning = (text: string): Finding => ({

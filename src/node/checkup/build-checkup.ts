@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { compiledFile } from '../../base/compiled-file.js'
-import { type BuildIdentity, buildText, readBuildIdentity } from '../../platform/build-identity.js'
+import { compiledFile } from '../../base/compiled-file.ts'
+import { type BuildIdentity, buildText, readBuildIdentity } from '../../platform/build-identity.ts'
 import {
   buildHashOf,
   filesIn,
@@ -11,8 +11,8 @@ import {
   SUMS_FILE,
   type Sums,
   sumsOf,
-} from '../files/program-files.js'
-import type { Finding } from './finding.js'
+} from '../files/program-files.ts'
+import type { Finding } from './finding.ts'
 
 /** Number of differing files that a finding names. */
 const FILES_SHOWN = 5

@@ -1,8 +1,8 @@
-import { EtalonError } from '../../base/errors.js'
-import { timeText } from '../../base/time-text.js'
-import { TlsCertificate } from '../api/tls-certificate.js'
-import type { NodeConfig } from '../config/config.js'
-import type { Finding } from './finding.js'
+import { EtalonError } from '../../base/errors.ts'
+import { timeText } from '../../base/time-text.ts'
+import { TlsCertificate } from '../api/tls-certificate.ts'
+import type { NodeConfig } from '../config/config.ts'
+import type { Finding } from './finding.ts'
 
 /** Checks the API's TLS certificate and key, if configured. */
 export function checkCertificate({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {

@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
-import { takenNames, warningText } from '../../contracts/taken-names.js'
-import type { NodeConfig } from '../config/config.js'
-import { loadContracts } from '../config/contract-modules.js'
-import type { Finding } from './finding.js'
+import { EtalonError } from '../../base/errors.ts'
+import { BUILT_IN_CONTRACTS } from '../../contracts/index.ts'
+import { takenNames, warningText } from '../../contracts/taken-names.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { loadContracts } from '../config/contract-modules.ts'
+import type { Finding } from './finding.ts'
 
 /** Reports custom contracts that take a built-in name. A network that was founded with such an `identity` cannot work. */
 export async function contractNameFindings(

@@ -1,9 +1,9 @@
-import { HOUR_MS, MIB } from '../../base/units.js'
-import { webSocketAddress } from '../../net/peer-address.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { NodeConfig } from '../config/config.js'
-import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.js'
-import type { Finding } from './finding.js'
+import { HOUR_MS, MIB } from '../../base/units.ts'
+import { webSocketAddress } from '../../net/peer-address.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.ts'
+import type { Finding } from './finding.ts'
 
 /**
  * How far in the future `firstStartBefore` may be without a warning. The option does not protect against double voting

@@ -1,5 +1,5 @@
-import type { ForwardingTarget } from '../../replica/index.js'
-import type { Finding } from './finding.js'
+import type { ForwardingTarget } from '../../replica/index.ts'
+import type { Finding } from './finding.ts'
 
 /** Reports the voters that an observer cannot reach. Forwarding works while at least one is reachable. */
 export function forwardingFindings(targets: readonly ForwardingTarget[] = []): readonly Finding[] {

@@ -1,6 +1,6 @@
-import { isLoopback } from '../../platform/loopback.js'
-import type { NodeConfig } from '../config/config.js'
-import type { Finding } from './finding.js'
+import { isLoopback } from '../../platform/loopback.ts'
+import type { NodeConfig } from '../config/config.ts'
+import type { Finding } from './finding.ts'
 
 /** Warns if the API is reachable from other machines and lets anyone read the ledger. */
 export function checkReads({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {

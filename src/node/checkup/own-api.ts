@@ -1,13 +1,13 @@
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { buffer, json } from 'node:stream/consumers'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { hostAndPort } from '../../net/host-and-port.js'
-import type { ReplicaInfo } from '../../protocol/types/index.js'
-import type { NodeStatus } from '../api/responses.js'
-import type { NodeConfig } from '../config/config.js'
-import { readViewsPage } from '../joining/views-page.js'
-import { readRunNote } from '../startup/run-note.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { hostAndPort } from '../../net/host-and-port.ts'
+import type { ReplicaInfo } from '../../protocol/types/index.ts'
+import type { NodeStatus } from '../api/responses.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { readViewsPage } from '../joining/views-page.ts'
+import { readRunNote } from '../startup/run-note.ts'
 
 /** How long `etalon doctor` waits for the local replica to respond, in ms. */
 const OWN_STATUS_MS_MAX = 8_000

@@ -1,5 +1,5 @@
-import { whyOnlyForTrials } from '../../platform/system.js'
-import type { Finding } from './finding.js'
+import { whyOnlyForTrials } from '../../platform/system.ts'
+import type { Finding } from './finding.ts'
 
 /** The last day of security fixes for each Node LTS release. */
 const END_OF_LIFE: Readonly<Record<number, string>> = {

@@ -1,8 +1,8 @@
-import { usage } from '../../base/errors.js'
-import { REPLICA_ID_MAX } from '../../contracts/governance/change-arguments.js'
-import type { ReplicaInfo } from '../../protocol/types/index.js'
-import { FIRST_OBSERVER_ID } from '../../protocol/types/observer.js'
-import type { Finding } from './finding.js'
+import { usage } from '../../base/errors.ts'
+import { REPLICA_ID_MAX } from '../../contracts/governance/change-arguments.ts'
+import type { ReplicaInfo } from '../../protocol/types/index.ts'
+import { FIRST_OBSERVER_ID } from '../../protocol/types/observer.ts'
+import type { Finding } from './finding.ts'
 
 /**
  * Describes founders' replica ids that `governance` cannot handle. A genesis accepts any id, but proposals and ready

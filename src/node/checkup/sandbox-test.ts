@@ -1,6 +1,6 @@
-import { Memory } from '../../contracts/sandbox/memory.js'
-import { machineOfCalls } from '../../contracts/sandbox/sandbox.js'
-import type { Finding } from './finding.js'
+import { Memory } from '../../contracts/sandbox/memory.ts'
+import { machineOfCalls } from '../../contracts/sandbox/sandbox.ts'
+import type { Finding } from './finding.ts'
 
 /**
  * A known-answer test that includes a host call. Engine 1 must produce this answer and use this much fuel on every

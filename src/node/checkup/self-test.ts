@@ -1,8 +1,8 @@
-import { ECDSA_CURVES, type EcdsaCurve } from '../../base/crypto/curve-names.js'
-import { cryptoAnswers, type KnownAnswer } from '../../base/crypto/known-answers.js'
-import { isInOpenSsl, nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import { contractAnswers } from '../../contracts/known-answers.js'
+import { ECDSA_CURVES, type EcdsaCurve } from '../../base/crypto/curve-names.ts'
+import { cryptoAnswers, type KnownAnswer } from '../../base/crypto/known-answers.ts'
+import { isInOpenSsl, nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { contractAnswers } from '../../contracts/known-answers.ts'
 
 let hasPassed = false
 

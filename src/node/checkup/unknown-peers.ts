@@ -1,5 +1,5 @@
-import type { ReplicaInfo } from '../../protocol/types/index.js'
-import type { NodeConfig } from '../config/config.js'
+import type { ReplicaInfo } from '../../protocol/types/index.ts'
+import type { NodeConfig } from '../config/config.ts'
 
 /**
  * Returns a warning if the config lists addresses for unknown replicas. This is not an error, because replicas may be

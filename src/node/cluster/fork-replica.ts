@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { PROGRAM } from '../../base/compiled-file.js'
-import { EtalonError } from '../../base/errors.js'
+import { PROGRAM } from '../../base/compiled-file.ts'
+import { EtalonError } from '../../base/errors.ts'
 
 interface Program {
   readonly path: URL | string

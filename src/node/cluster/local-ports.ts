@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { createServer, type Server } from 'node:net'
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 
 /** Returns whether these consecutive loopback ports are free. */
 export async function arePortsFree(first: number, count: number): Promise<boolean> {

@@ -1,10 +1,10 @@
 import { dirname } from 'node:path'
-import { FREE_BYTES_MIN, PRUNE_WAIT_MS, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
-import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../api/attester.js'
-import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
-import { usableCores } from '../machine/cgroup.js'
-import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
-import { type NodeConfig, type NodeConfigFile, PROGRAM_MEMORY_BYTES_MIN } from './config.js'
+import { FREE_BYTES_MIN, PRUNE_WAIT_MS, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.ts'
+import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../api/attester.ts'
+import { REQUESTS_PER_SECOND_MAX } from '../api/index.ts'
+import { usableCores } from '../machine/cgroup.ts'
+import { memoryLimitBytes, workersWithin } from '../machine/memory.ts'
+import { type NodeConfig, type NodeConfigFile, PROGRAM_MEMORY_BYTES_MIN } from './config.ts'
 
 /** The defaults that are constants, and do not depend on the machine or on other options. */
 export const DEFAULTS = {

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
-import { EtalonError } from '../../base/errors.js'
-import type { LogFields, Logger } from '../../protocol/ports.js'
-import { TlsCertificate, type TlsFiles } from '../api/tls-certificate.js'
-import type { AdjustableLogger } from '../monitoring/logger.js'
-import { type NodeConfig, readConfig } from './config.js'
-import { withDefaults } from './config-defaults.js'
-import { tokenHash } from './network-files.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { LogFields, Logger } from '../../protocol/ports.ts'
+import { TlsCertificate, type TlsFiles } from '../api/tls-certificate.ts'
+import type { AdjustableLogger } from '../monitoring/logger.ts'
+import { type NodeConfig, readConfig } from './config.ts'
+import { withDefaults } from './config-defaults.ts'
+import { tokenHash } from './network-files.ts'
 
 /** Options that can change without a restart. So can `observer.forwardTo`, which `optionsOf` handles separately. */
 const LIVE = ['clients', 'logLevel', 'peers', 'api.requestsPerSecond', 'api.tls.certificate', 'api.tls.key']

@@ -1,23 +1,23 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { toHex } from '../../base/bytes.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import { EtalonError } from '../../base/errors.js'
-import { type Contract, foundingVersions } from '../../contracts/index.js'
-import { DEVELOPMENT_ORGANIZATIONS } from '../../metrology/rules/development-organizations.js'
-import { decodeTransportKey, peerIdOf } from '../../p2p/keys.js'
-import { createPrivateFolder } from '../../platform/private-files.js'
-import { DEFAULT_PARAMETERS } from '../../protocol/codec/genesis.js'
-import type { Genesis, Member, NetworkParameters, ReplicaInfo, Role } from '../../protocol/types/index.js'
+import { toHex } from '../../base/bytes.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { type Contract, foundingVersions } from '../../contracts/index.ts'
+import { DEVELOPMENT_ORGANIZATIONS } from '../../metrology/rules/development-organizations.ts'
+import { decodeTransportKey, peerIdOf } from '../../p2p/keys.ts'
+import { createPrivateFolder } from '../../platform/private-files.ts'
+import { DEFAULT_PARAMETERS } from '../../protocol/codec/genesis.ts'
+import type { Genesis, Member, NetworkParameters, ReplicaInfo, Role } from '../../protocol/types/index.ts'
 import {
   generateReplicaKeys,
   type ReplicaKeys,
   writeReplicaKeys,
   writeSecretFile,
   writeSecretText,
-} from '../keys/keystore.js'
-import type { NodeConfigFile } from './config.js'
+} from '../keys/keystore.ts'
+import type { NodeConfigFile } from './config.ts'
 
 /** A member key that signs transactions, as stored in a file. */
 export interface MemberKeyFile {

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
-import { createPrivateFolder } from '../../platform/private-files.js'
-import { observerId } from '../../protocol/types/observer.js'
-import { refuseExisting, writeNewJson } from '../files/new-file.js'
-import { generateReplicaKeys, writeReplicaKeys } from '../keys/keystore.js'
-import { publicPartOfReplica } from '../keys/replica-part.js'
-import type { NodeConfigFile } from './config.js'
+import { createPrivateFolder } from '../../platform/private-files.ts'
+import { observerId } from '../../protocol/types/observer.ts'
+import { refuseExisting, writeNewJson } from '../files/new-file.ts'
+import { generateReplicaKeys, writeReplicaKeys } from '../keys/keystore.ts'
+import { publicPartOfReplica } from '../keys/replica-part.ts'
+import type { NodeConfigFile } from './config.ts'
 
 type ObserverSettings = Required<Pick<NodeConfigFile, 'organization' | 'api' | 'observer'>> &
   Partial<Pick<NodeConfigFile, 'genesis' | 'clients'>>

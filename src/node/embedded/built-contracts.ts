@@ -1,13 +1,13 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import type { Identity } from '../../client/calls/transaction.js'
-import { readCodeFile } from '../../contracts/code/code-file.js'
-import { hashText } from '../../contracts/engine/text.js'
-import { governance24, changes as governanceChanges } from '../../contracts/governance/v2-4/contract.js'
-import { assertInitialState, type ContractFile, runsGenesis } from '../../contracts/initial-state-check.js'
-import type { Genesis, Height } from '../../protocol/types/index.js'
-import { type Admin, deployByVotes } from '../governance/deploy-by-votes.js'
-import type { Node } from '../interface.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { Identity } from '../../client/calls/transaction.ts'
+import { readCodeFile } from '../../contracts/code/code-file.ts'
+import { hashText } from '../../contracts/engine/text.ts'
+import { governance24, changes as governanceChanges } from '../../contracts/governance/v2-4/contract.ts'
+import { assertInitialState, type ContractFile, runsGenesis } from '../../contracts/initial-state-check.ts'
+import type { Genesis, Height } from '../../protocol/types/index.ts'
+import { type Admin, deployByVotes } from '../governance/deploy-by-votes.ts'
+import type { Node } from '../interface.ts'
 
 /** Deploys the code files from `etalon code build` that a program passes to `startNetwork`. */
 

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { Replica, ReplicaEvent } from '../../replica/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Replica, ReplicaEvent } from '../../replica/index.ts'
 
 type TipReplica = Pick<Replica, 'finalHeight' | 'flush' | 'status'>
 

@@ -1,9 +1,9 @@
-import { ERRORS } from '../../base/error-catalogue.js'
-import { EtalonError } from '../../base/errors.js'
-import type { Runtime } from '../../contracts/index.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { Replica, ReplicaContext } from '../../replica/index.js'
-import type { LedgerTip } from './ledger-tip.js'
+import { ERRORS } from '../../base/error-catalogue.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { Runtime } from '../../contracts/index.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { Replica, ReplicaContext } from '../../replica/index.ts'
+import type { LedgerTip } from './ledger-tip.ts'
 
 /** Dependencies of an embedding program's calls and queries, which bypass HTTP. */
 export interface CallModules {

@@ -1,6 +1,6 @@
-import type { Replica } from '../../replica/index.js'
-import { nodeStatus, type StatusModules } from '../api/node-status.js'
-import type { NodeReplica } from '../interface.js'
+import type { Replica } from '../../replica/index.ts'
+import { nodeStatus, type StatusModules } from '../api/node-status.ts'
+import type { NodeReplica } from '../interface.ts'
 
 /**
  * Returns the replica as programs see it: the same object, except that `status` returns the status of the whole node.

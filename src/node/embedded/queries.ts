@@ -1,12 +1,12 @@
 import { setTimeout } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
-import { badOption, checkWaitOptions, type QueryOptions } from '../../client/calls/call-options.js'
-import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../client/calls/time-limit.js'
-import { jsonOf } from '../../client/calls/transaction.js'
-import { backoffMs, isBusy, retry } from '../../client/transport/busy-retry.js'
-import { staleError, staleWaitMs } from '../../client/transport/stale.js'
-import type { Answer } from '../../contracts/index.js'
-import { type Call, type CallModules, refusalError } from './modules.js'
+import { EtalonError } from '../../base/errors.ts'
+import { badOption, checkWaitOptions, type QueryOptions } from '../../client/calls/call-options.ts'
+import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../client/calls/time-limit.ts'
+import { jsonOf } from '../../client/calls/transaction.ts'
+import { backoffMs, isBusy, retry } from '../../client/transport/busy-retry.ts'
+import { staleError, staleWaitMs } from '../../client/transport/stale.ts'
+import type { Answer } from '../../contracts/index.ts'
+import { type Call, type CallModules, refusalError } from './modules.ts'
 
 /**
  * Maximum time that an embedding program's query is retried while the replica is busy.

@@ -1,7 +1,7 @@
-import type { ContractCalls } from '../../client/calls/contract-handle.js'
-import type { ReceiptContent } from '../../client/calls/verified-receipt.js'
-import type { Method } from '../../contracts/engine/contract.js'
-import type { Digest, Height, TimeMs } from '../../protocol/types/index.js'
+import type { ContractCalls } from '../../client/calls/contract-handle.ts'
+import type { ReceiptContent } from '../../client/calls/verified-receipt.ts'
+import type { Method } from '../../contracts/engine/contract.ts'
+import type { Digest, Height, TimeMs } from '../../protocol/types/index.ts'
 
 /** Options for `Node.blocks`. */
 export interface NodeBlocksOptions {

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
-import { syncFolderOf } from '../../platform/files.js'
-import { OWNER_ONLY, writeNewSynced } from '../../platform/private-files.js'
+import { syncFolderOf } from '../../platform/files.ts'
+import { OWNER_ONLY, writeNewSynced } from '../../platform/private-files.ts'
 
 /**
  * Errors to ignore when syncing a folder: the folder is writable but not readable, or the file system does not support

@@ -1,10 +1,10 @@
 import type { Static, TObject } from 'typebox'
 import { Value } from 'typebox/value'
-import type { EtalonError } from '../../base/errors.js'
-import { FILE_JSON } from '../../base/file-json.js'
-import { jsonExcess } from '../../base/json-limits.js'
-import { parseJson } from '../../metrology/formats/containers/json-span.js'
-import { readTextFile } from './whole-file.js'
+import type { EtalonError } from '../../base/errors.ts'
+import { FILE_JSON } from '../../base/file-json.ts'
+import { jsonExcess } from '../../base/json-limits.ts'
+import { parseJson } from '../../metrology/formats/containers/json-span.ts'
+import { readTextFile } from './whole-file.ts'
 
 /**
  * Reads a JSON file that must match a schema. @throws EtalonError `cli/unreadable`, or the error that `fail` creates

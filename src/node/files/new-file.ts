@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
-import { EtalonError } from '../../base/errors.js'
-import { OWNER_ONLY, PUBLIC } from '../../platform/private-files.js'
-import { createFile } from './create-file.js'
+import { EtalonError } from '../../base/errors.ts'
+import { OWNER_ONLY, PUBLIC } from '../../platform/private-files.ts'
+import { createFile } from './create-file.ts'
 
 /**
  * Writes a new file.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { portablePath } from '../../platform/files.js'
+import { portablePath } from '../../platform/files.ts'
 
 /**
  * Computes the build hash: the SHA-256 of a list that has the SHA-256 of each program file, as `sha256sum` prints it.

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { readdirSync, renameSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { syncFolderIfPossible } from './create-file.js'
-import { refuseExisting } from './new-file.js'
+import { syncFolderIfPossible } from './create-file.ts'
+import { refuseExisting } from './new-file.ts'
 
 const SUFFIX = /\.unfinished-[0-9a-f]{12}$/
 

@@ -1,12 +1,12 @@
 import { constants } from 'node:buffer'
 import { createHash } from 'node:crypto'
-import type { EtalonError } from '../../base/errors.js'
-import { newerText, refuseNewer } from '../../base/file-formats.js'
-import { fileText } from '../../base/file-text.js'
-import { MIB } from '../../base/units.js'
-import { parseGenesis } from '../../protocol/codec/genesis.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge, unreadable } from './bounded-file.js'
+import type { EtalonError } from '../../base/errors.ts'
+import { newerText, refuseNewer } from '../../base/file-formats.ts'
+import { fileText } from '../../base/file-text.ts'
+import { MIB } from '../../base/units.ts'
+import { parseGenesis } from '../../protocol/codec/genesis.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge, unreadable } from './bounded-file.ts'
 
 /** Size limits for files that commands read into memory, by kind of content. */
 export const FILE_BYTES_MAX = {

@@ -4,9 +4,9 @@ import {
   type FailedAttempt,
   mayHaveArrived,
   wasAnswered,
-} from '../../client/transport/attempts.js'
-import { busyMs } from '../../client/transport/busy-retry.js'
-import type { Refusal } from '../../replica/index.js'
+} from '../../client/transport/attempts.ts'
+import { busyMs } from '../../client/transport/busy-retry.ts'
+import type { Refusal } from '../../replica/index.ts'
 
 /** Minimum delay before retrying a forwarded transaction, in ms. */
 export const RETRY_MS = 500

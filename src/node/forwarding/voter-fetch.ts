@@ -1,6 +1,6 @@
-import { dial } from '../../client/transport/dial.js'
-import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../../client/transport/response-text.js'
-import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
+import { dial } from '../../client/transport/dial.ts'
+import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../../client/transport/response-text.ts'
+import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.ts'
 
 /**
  * `fetch` for an observer's requests to a voter. Responses are parsed on the main thread, so this rejects any that

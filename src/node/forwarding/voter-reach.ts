@@ -1,11 +1,11 @@
-import { MIB } from '../../base/units.js'
-import type { FailedAttempt } from '../../client/transport/attempts.js'
-import { dialError } from '../../client/transport/dial-errors.js'
-import { fetchText } from '../../client/transport/environment.js'
-import { readJson } from '../../client/transport/requests.js'
-import type { Clock, Logger } from '../../protocol/ports.js'
-import type { ForwardingTarget } from '../../replica/index.js'
-import { fetchFromVoter } from './voter-fetch.js'
+import { MIB } from '../../base/units.ts'
+import type { FailedAttempt } from '../../client/transport/attempts.ts'
+import { dialError } from '../../client/transport/dial-errors.ts'
+import { fetchText } from '../../client/transport/environment.ts'
+import { readJson } from '../../client/transport/requests.ts'
+import type { Clock, Logger } from '../../protocol/ports.ts'
+import type { ForwardingTarget } from '../../replica/index.ts'
+import { fetchFromVoter } from './voter-fetch.ts'
 
 /**
  * Interval at which an observer checks that it can reach the voters in `observer.forwardTo`. An idle observer may take

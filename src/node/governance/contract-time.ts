@@ -1,8 +1,8 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { EtalonError } from '../../base/errors.js'
-import type { CoreClient } from '../../client/index.js'
-import { blockTimeOf } from '../../client/reads/state-file.js'
-import type { TimeMs } from '../../protocol/types/index.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { blockTimeOf } from '../../client/reads/state-file.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
 
 /** Any key will do, because a proof of absence comes with the same certified header. */
 const PROBED_KEY = 'governance/time'

@@ -1,11 +1,11 @@
-import { EtalonError } from '../../base/errors.js'
-import type { VerifiedReceipt } from '../../client/calls/verified-receipt.js'
-import type { CoreClient } from '../../client/index.js'
-import { uploadCalls } from '../../contracts/code/store.js'
-import { type Change, GOVERNANCE } from '../../contracts/governance/records.js'
-import type { ContractFile } from '../../contracts/initial-state-check.js'
-import { remedyOf } from '../../contracts/remedies.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { VerifiedReceipt } from '../../client/calls/verified-receipt.ts'
+import type { CoreClient } from '../../client/index.ts'
+import { uploadCalls } from '../../contracts/code/store.ts'
+import { type Change, GOVERNANCE } from '../../contracts/governance/records.ts'
+import type { ContractFile } from '../../contracts/initial-state-check.ts'
+import { remedyOf } from '../../contracts/remedies.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
 
 /** The `governance` calls that deploy a built contract, or pass another change on a development network. */
 

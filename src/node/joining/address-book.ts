@@ -1,11 +1,11 @@
-import { webSocketAddress } from '../../net/peer-address.js'
-import { canonicalAddress } from '../../p2p/libp2p-host.js'
-import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
-import type { HintedPeer } from '../../p2p/peer-routes.js'
-import type { Clock, Transport } from '../../protocol/ports.js'
-import type { ReplicaInfo, TimeMs } from '../../protocol/types/index.js'
-import type { NodeConfig } from '../config/config.js'
-import { type Hint, isAnnounced, readHints, writeHints } from './hint-file.js'
+import { webSocketAddress } from '../../net/peer-address.ts'
+import { canonicalAddress } from '../../p2p/libp2p-host.ts'
+import type { Libp2pTransport } from '../../p2p/libp2p-transport.ts'
+import type { HintedPeer } from '../../p2p/peer-routes.ts'
+import type { Clock, Transport } from '../../protocol/ports.ts'
+import type { ReplicaInfo, TimeMs } from '../../protocol/types/index.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { type Hint, isAnnounced, readHints, writeHints } from './hint-file.ts'
 
 /**
  * Maximum number of addresses remembered per transport key and source. The limit is per source, so that a lying source

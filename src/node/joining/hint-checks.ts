@@ -1,10 +1,10 @@
-import { SerialQueue } from '../../base/serial-queue.js'
-import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
-import type { Prober, ViewSource } from '../../p2p/view-stream.js'
-import type { ReplicaModules } from '../../replica/index.js'
-import type { AddressBook } from './address-book.js'
-import type { LinkReader } from './link-reader.js'
-import type { SourceAccounts } from './source-accounts.js'
+import { SerialQueue } from '../../base/serial-queue.ts'
+import type { Libp2pTransport } from '../../p2p/libp2p-transport.ts'
+import type { Prober, ViewSource } from '../../p2p/view-stream.ts'
+import type { ReplicaModules } from '../../replica/index.ts'
+import type { AddressBook } from './address-book.ts'
+import type { LinkReader } from './link-reader.ts'
+import type { SourceAccounts } from './source-accounts.ts'
 
 export interface HintModules extends Pick<ReplicaModules, 'logger'> {
   readonly accounts: SourceAccounts

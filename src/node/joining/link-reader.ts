@@ -1,11 +1,11 @@
-import { withDeadline } from '../../base/deadline.js'
-import { MIB } from '../../base/units.js'
-import { LightClient } from '../../client/light-client.js'
-import { BadAnswer, type ViewSource } from '../../p2p/view-stream.js'
-import type { ViewId, ViewLink } from '../../protocol/types/index.js'
-import { type Replica, type ReplicaContext, type ReplicaModules, viewLinks } from '../../replica/index.js'
-import type { TimeAccount } from './source-accounts.js'
-import { readViewsPage } from './views-page.js'
+import { withDeadline } from '../../base/deadline.ts'
+import { MIB } from '../../base/units.ts'
+import { LightClient } from '../../client/light-client.ts'
+import { BadAnswer, type ViewSource } from '../../p2p/view-stream.ts'
+import type { ViewId, ViewLink } from '../../protocol/types/index.ts'
+import { type Replica, type ReplicaContext, type ReplicaModules, viewLinks } from '../../replica/index.ts'
+import type { TimeAccount } from './source-accounts.ts'
+import { readViewsPage } from './views-page.ts'
 
 /**
  * Timeout per handshake or page during voter discovery.

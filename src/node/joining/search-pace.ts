@@ -1,7 +1,7 @@
-import { memoize } from '../../base/memoize.js'
-import { TokenBucket } from '../../base/token-bucket.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaModules } from '../../replica/index.js'
+import { memoize } from '../../base/memoize.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import type { ReplicaModules } from '../../replica/index.ts'
 
 /** Initial delay between searches, in ms. It doubles while nothing changes. */
 const PAUSE_MS_MIN = 1_000

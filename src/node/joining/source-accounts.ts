@@ -1,14 +1,14 @@
-import { memoize } from '../../base/memoize.js'
-import { TokenBucket } from '../../base/token-bucket.js'
-import { quorumOf } from '../../consensus/index.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
+import { memoize } from '../../base/memoize.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
+import { quorumOf } from '../../consensus/index.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
 import {
   type Replica,
   type ReplicaContext,
   type ReplicaModules,
   SAVED_MS_MAX,
   WASTE_MS_PER_SECOND,
-} from '../../replica/index.js'
+} from '../../replica/index.ts'
 
 /**
  * Maximum burst of hinted addresses that a replica dials for one configured source. After that, it dials one every two

@@ -1,12 +1,12 @@
 import { isIP } from 'node:net'
-import { dial } from '../../client/transport/dial.js'
-import { dialError } from '../../client/transport/dial-errors.js'
-import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
-import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
-import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
-import type { ViewLink } from '../../protocol/types/index.js'
-import { isPeerAddress } from '../config/config.js'
+import { dial } from '../../client/transport/dial.ts'
+import { dialError } from '../../client/transport/dial-errors.ts'
+import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
+import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.ts'
+import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.ts'
+import type { ViewLink } from '../../protocol/types/index.ts'
+import { isPeerAddress } from '../config/config.ts'
 
 /**
  * Maximum number of addresses read from one response during voter discovery.

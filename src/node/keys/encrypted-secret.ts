@@ -1,9 +1,9 @@
 import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:crypto'
 import Type, { type Static } from 'typebox'
 import { Compile } from 'typebox/compile'
-import { toHex } from '../../base/bytes.js'
-import { ENCRYPTED_KEY_FORMAT, KEY_FILE_SCRYPT } from '../../base/crypto/key-file-encryption.js'
-import { EtalonError } from '../../base/errors.js'
+import { toHex } from '../../base/bytes.ts'
+import { ENCRYPTED_KEY_FORMAT, KEY_FILE_SCRYPT } from '../../base/crypto/key-file-encryption.ts'
+import { EtalonError } from '../../base/errors.ts'
 
 /** Key files encrypted with a passphrase: scrypt (RFC 7914) and AES-256-GCM. */
 

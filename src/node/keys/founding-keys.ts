@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path'
 import Type, { type Static, type TSchema } from 'typebox'
 import { Value } from 'typebox/value'
-import { EtalonError } from '../../base/errors.js'
-import { parseFileJson } from '../../base/file-json.js'
-import { fileText } from '../../base/file-text.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { Genesis } from '../../protocol/types/index.js'
-import type { Finding } from '../checkup/finding.js'
-import type { NodeConfig } from '../config/config.js'
-import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
+import { EtalonError } from '../../base/errors.ts'
+import { parseFileJson } from '../../base/file-json.ts'
+import { fileText } from '../../base/file-text.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { Genesis } from '../../protocol/types/index.ts'
+import type { Finding } from '../checkup/finding.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.ts'
 
 /**
  * Checks that the genesis lists the member keys that an organization actually created. Comparing network ids is not

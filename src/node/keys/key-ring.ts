@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
 import { statSync } from 'node:fs'
-import { toHex } from '../../base/bytes.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import { EtalonError } from '../../base/errors.js'
-import { retainedKeys } from '../../protocol/chain/retained-keys.js'
-import type { KeyRing, Signer } from '../../protocol/ports.js'
-import { type ReplicaKeys, replaceReplicaKeys } from './keystore.js'
-import { createSigner } from './signer.js'
+import { toHex } from '../../base/bytes.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { retainedKeys } from '../../protocol/chain/retained-keys.ts'
+import type { KeyRing, Signer } from '../../protocol/ports.ts'
+import { type ReplicaKeys, replaceReplicaKeys } from './keystore.ts'
+import { createSigner } from './signer.ts'
 
 interface Held {
   readonly seed: Uint8Array

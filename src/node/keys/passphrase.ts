@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { readHiddenLine } from '../../platform/processes.js'
-import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../files/bounded-file.js'
+import { EtalonError } from '../../base/errors.ts'
+import { readHiddenLine } from '../../platform/processes.ts'
+import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../files/bounded-file.ts'
 
 /**
  * Cached passphrases, keyed by the value of ETALON_PASSPHRASE_FILE, because a program may change it between starting

@@ -1,7 +1,7 @@
-import { toHex } from '../../base/bytes.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import { decodeTransportKey, peerIdOf } from '../../p2p/keys.js'
-import type { ReplicaKeys } from './keystore.js'
+import { toHex } from '../../base/bytes.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import { decodeTransportKey, peerIdOf } from '../../p2p/keys.ts'
+import type { ReplicaKeys } from './keystore.ts'
 
 /** Returns a replica's public keys as they appear in a genesis, using its newest consensus key. */
 export async function publicPartOfReplica(

@@ -1,8 +1,8 @@
 import { sign } from 'node:crypto'
 import { createRequire } from 'node:module'
 import type sodiumNative from 'sodium-native'
-import { ed25519PrivateKey } from '../../base/crypto/native-keys.js'
-import type { Signer } from '../../protocol/ports.js'
+import { ed25519PrivateKey } from '../../base/crypto/native-keys.ts'
+import type { Signer } from '../../protocol/ports.ts'
 
 function loadSodium(): typeof sodiumNative | undefined {
   try {

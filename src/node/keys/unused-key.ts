@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { toHex } from '../../base/bytes.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import { readReplicaKeys, replaceReplicaKeys } from './keystore.js'
+import { toHex } from '../../base/bytes.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import { readReplicaKeys, replaceReplicaKeys } from './keystore.ts'
 
 /**
  * Returns a consensus key that has never voted, for a recovery or an urgent rotation. It adds one to the key file,

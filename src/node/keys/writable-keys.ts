@@ -1,10 +1,10 @@
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { createPrivateFolder } from '../../platform/private-files.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import type { NodeConfig } from '../config/config.js'
-import { readSecretText } from './keystore.js'
+import { EtalonError } from '../../base/errors.ts'
+import { createPrivateFolder } from '../../platform/private-files.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { readSecretText } from './keystore.ts'
 
 /** Returns the path of the key file that a replica uses once it has started. */
 export const keyFileOf = ({ keys, stateDir }: NodeConfig): string =>

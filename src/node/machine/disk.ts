@@ -1,5 +1,5 @@
 import { statfs } from 'node:fs/promises'
-import type { Disk } from '../../protocol/ports.js'
+import type { Disk } from '../../protocol/ports.ts'
 
 /** The disk that contains a folder. */
 export const diskOf = (folder: string): Disk => ({

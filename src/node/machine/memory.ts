@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os'
-import { MIB } from '../../base/units.js'
-import { cgroupMemoryBytes } from './cgroup.js'
+import { MIB } from '../../base/units.ts'
+import { cgroupMemoryBytes } from './cgroup.ts'
 
 /**
  * Minimum memory that a replica needs to withstand overload, including memory-mapped files.

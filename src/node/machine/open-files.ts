@@ -1,4 +1,4 @@
-import { EtalonError } from '../../base/errors.js'
+import { EtalonError } from '../../base/errors.ts'
 
 /** How the process's file descriptor limit is divided. Sockets and files count against the same limit. */
 export interface OpenFiles {

@@ -1,6 +1,6 @@
 import os from 'node:os'
 import perfHooks from 'node:perf_hooks'
-import type { Clock } from '../../protocol/ports.js'
+import type { Clock } from '../../protocol/ports.ts'
 
 /** Intervals up to this many ms are assumed to be pure CPU time, which saves a system call. */
 const UNCHECKED_MS_MAX = 1

@@ -1,6 +1,6 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { ReplicaEvent } from '../../replica/index.js'
-import type { BlockTimes } from '../api/index.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { ReplicaEvent } from '../../replica/index.ts'
+import type { BlockTimes } from '../api/index.ts'
 
 /** Records when each block is executed, becomes final and is written. */
 export class BlockClock {

@@ -1,7 +1,7 @@
-import { faultAdvice } from '../../contracts/engine/canonical.js'
-import type { RuntimeOptions } from '../../contracts/index.js'
-import type { Counters, Logger } from '../../protocol/ports.js'
-import { RETURN_MS_MAX } from './contract-watchdog.js'
+import { faultAdvice } from '../../contracts/engine/canonical.ts'
+import type { RuntimeOptions } from '../../contracts/index.ts'
+import type { Counters, Logger } from '../../protocol/ports.ts'
+import { RETURN_MS_MAX } from './contract-watchdog.ts'
 
 /** Logs and counts problems in contracts. `etalon up` recognizes these log lines by their message text. */
 export const contractReports = (

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import type { Watcher } from '../../base/foreign-code.js'
+import type { Watcher } from '../../base/foreign-code.ts'
 
 /**
  * Time after which a trusted module's method or query is reported as stuck.

@@ -1,4 +1,4 @@
-import type { Counters } from '../../protocol/ports.js'
+import type { Counters } from '../../protocol/ports.ts'
 
 /** In-memory counters for metrics and status. */
 export class CounterMap implements Counters {

@@ -3,11 +3,11 @@ import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import Type from 'typebox'
 import { Value } from 'typebox/value'
-import { SerialQueue } from '../../base/serial-queue.js'
-import { OWNER_ONLY } from '../../platform/private-files.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { AddedBytes } from '../../replica/common/status-types.js'
-import { DayCount, type ReplicaEvent } from '../../replica/index.js'
+import { SerialQueue } from '../../base/serial-queue.ts'
+import { OWNER_ONLY } from '../../platform/private-files.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { AddedBytes } from '../../replica/common/status-types.ts'
+import { DayCount, type ReplicaEvent } from '../../replica/index.ts'
 
 /**
  * How often the totals are saved while blocks are being written, in ms. After a crash, blocks since the last save may

@@ -1,11 +1,11 @@
-import { parsePeerAddress } from '../../net/peer-address.js'
-import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
-import { DEFAULT_LIMITS } from '../../p2p/limits.js'
-import { certificateExpiryMs } from '../../p2p/websocket/dial.js'
-import type { Clock } from '../../protocol/ports.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import type { LinkCertificate } from '../api/modules.js'
-import type { AddressBook } from '../joining/address-book.js'
+import { parsePeerAddress } from '../../net/peer-address.ts'
+import type { Libp2pTransport } from '../../p2p/libp2p-transport.ts'
+import { DEFAULT_LIMITS } from '../../p2p/limits.ts'
+import { certificateExpiryMs } from '../../p2p/websocket/dial.ts'
+import type { Clock } from '../../protocol/ports.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import type { LinkCertificate } from '../api/modules.ts'
+import type { AddressBook } from '../joining/address-book.ts'
 
 /** Interval at which the list of addresses is refreshed, in ms. */
 const CHECK_MS = 2_000

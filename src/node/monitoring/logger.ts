@@ -1,7 +1,7 @@
 import { pino } from 'pino'
-import { shield } from '../../base/shield.js'
-import type { Counters, LogFields, Logger } from '../../protocol/ports.js'
-import { sinkOf } from './standard-streams.js'
+import { shield } from '../../base/shield.ts'
+import type { Counters, LogFields, Logger } from '../../protocol/ports.ts'
+import { sinkOf } from './standard-streams.ts'
 
 /**
  * Creates a logger that writes structured logs to standard error, leaving standard output for the command's own output.

@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs'
-import { LineSink, type WriteSome } from './line-sink.js'
+import { LineSink, type WriteSome } from './line-sink.ts'
 
 const DESCRIPTORS = { stdout: 1, stderr: 2 } as const
 type StreamName = keyof typeof DESCRIPTORS

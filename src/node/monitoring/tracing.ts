@@ -1,11 +1,11 @@
 import type { Context } from '@opentelemetry/api'
-import { EtalonError } from '../../base/errors.js'
-import { evictOldest } from '../../base/evict-oldest.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { Digest, Height, ReplicaInfo } from '../../protocol/types/index.js'
-import type { ReplicaEvent } from '../../replica/index.js'
-import type { BlockTimes } from '../api/index.js'
-import type { NodeConfig } from '../config/config.js'
+import { EtalonError } from '../../base/errors.ts'
+import { evictOldest } from '../../base/evict-oldest.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { Digest, Height, ReplicaInfo } from '../../protocol/types/index.ts'
+import type { ReplicaEvent } from '../../replica/index.ts'
+import type { BlockTimes } from '../api/index.ts'
+import type { NodeConfig } from '../config/config.ts'
 
 type OpenTelemetry = typeof import('@opentelemetry/api')
 

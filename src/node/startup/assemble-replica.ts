@@ -1,9 +1,9 @@
 import { randomInt, randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { DEFAULT_TIMINGS } from '../../consensus/index.js'
-import { createRuntime } from '../../contracts/index.js'
-import { peerIdOf } from '../../p2p/keys.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { DEFAULT_TIMINGS } from '../../consensus/index.ts'
+import { createRuntime } from '../../contracts/index.ts'
+import { peerIdOf } from '../../p2p/keys.ts'
 import {
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,
@@ -11,25 +11,25 @@ import {
   type ReplicaEvent,
   type ReplicaOptions,
   type SnapshotOptions,
-} from '../../replica/index.js'
-import type { NodeConfig } from '../config/config.js'
-import { verifyWorkersDefault } from '../config/config-defaults.js'
-import { LedgerTip } from '../embedded/ledger-tip.js'
-import { CHECKPOINTS_FOLDER, CheckpointStore } from '../embedded/log/checkpoints/store/checkpoint-store.js'
-import { LogRegistry } from '../embedded/log/registry/log-registry.js'
-import { VoterForwarder } from '../forwarding/forwarder.js'
-import { FileKeyRing } from '../keys/key-ring.js'
-import { diskOf } from '../machine/disk.js'
-import { systemClock } from '../machine/system-clock.js'
-import { BlockClock } from '../monitoring/block-times.js'
-import { LedgerGrowth } from '../monitoring/ledger-growth.js'
-import { openDivergenceStore } from '../storage/divergence-store.js'
-import { inlineVerifier } from '../workers/inline-verifier.js'
-import { WorkerPool } from '../workers/worker-pool.js'
-import type { Claim } from './claim-identity.js'
-import type { Storage } from './open-storage.js'
-import type { PeerNetwork } from './peer-network.js'
-import type { Closable, Setup } from './setup.js'
+} from '../../replica/index.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { verifyWorkersDefault } from '../config/config-defaults.ts'
+import { LedgerTip } from '../embedded/ledger-tip.ts'
+import { CHECKPOINTS_FOLDER, CheckpointStore } from '../embedded/log/checkpoints/store/checkpoint-store.ts'
+import { LogRegistry } from '../embedded/log/registry/log-registry.ts'
+import { VoterForwarder } from '../forwarding/forwarder.ts'
+import { FileKeyRing } from '../keys/key-ring.ts'
+import { diskOf } from '../machine/disk.ts'
+import { systemClock } from '../machine/system-clock.ts'
+import { BlockClock } from '../monitoring/block-times.ts'
+import { LedgerGrowth } from '../monitoring/ledger-growth.ts'
+import { openDivergenceStore } from '../storage/divergence-store.ts'
+import { inlineVerifier } from '../workers/inline-verifier.ts'
+import { WorkerPool } from '../workers/worker-pool.ts'
+import type { Claim } from './claim-identity.ts'
+import type { Storage } from './open-storage.ts'
+import type { PeerNetwork } from './peer-network.ts'
+import type { Closable, Setup } from './setup.ts'
 
 /** A replica that has not started yet, with the modules that the node also uses. */
 export interface Assembly {

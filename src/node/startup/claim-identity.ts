@@ -1,9 +1,9 @@
-import { decodeTransportKey, peerIdOf, type TransportKey } from '../../p2p/keys.js'
-import { checkIdentity, loadViews } from './identity.js'
-import type { Storage } from './open-storage.js'
-import { refuseSecondProcess } from './second-process.js'
-import type { Setup } from './setup.js'
-import { countStart, isFirstStart } from './starts.js'
+import { decodeTransportKey, peerIdOf, type TransportKey } from '../../p2p/keys.ts'
+import { checkIdentity, loadViews } from './identity.ts'
+import type { Storage } from './open-storage.ts'
+import { refuseSecondProcess } from './second-process.ts'
+import type { Setup } from './setup.ts'
+import { countStart, isFirstStart } from './starts.ts'
 
 /** This process's right to act as the replica. */
 export interface Claim {

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { ViewSchedule } from '../../replica/index.js'
-import type { NodeConfig } from '../config/config.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { ViewSchedule } from '../../replica/index.ts'
+import type { NodeConfig } from '../config/config.ts'
 
 /** Loads the views from a ledger, and enters the view that applies to its next block. */
 export function loadViews(views: ViewSchedule, ledger: Ledger): void {

@@ -6,15 +6,15 @@ import {
   nodeLogFileSystem,
   openWriteAheadLog,
   type StoreLock,
-} from '../../ledger/index.js'
-import { createPrivateFolder } from '../../platform/private-files.js'
-import type { Ledger, WriteAheadLog } from '../../protocol/ports.js'
-import { openConfiguredLedger } from '../storage/configured-ledger.js'
-import { reserveBytesOf } from '../storage/log-reserve-size.js'
-import { addedVersions, noteContracts } from '../storage/missing-contracts.js'
-import type { Run } from './run-note.js'
-import type { Closable, Setup } from './setup.js'
-import { areVotesLost, knowsOfOthers } from './starts.js'
+} from '../../ledger/index.ts'
+import { createPrivateFolder } from '../../platform/private-files.ts'
+import type { Ledger, WriteAheadLog } from '../../protocol/ports.ts'
+import { openConfiguredLedger } from '../storage/configured-ledger.ts'
+import { reserveBytesOf } from '../storage/log-reserve-size.ts'
+import { addedVersions, noteContracts } from '../storage/missing-contracts.ts'
+import type { Run } from './run-note.ts'
+import type { Closable, Setup } from './setup.ts'
+import { areVotesLost, knowsOfOthers } from './starts.ts'
 
 const VOTES_LOST =
   "the data folder lacks this key's latest votes: it is new, or a copy. The replica abstains until they no longer matter"

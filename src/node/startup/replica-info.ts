@@ -1,9 +1,9 @@
-import { toHex } from '../../base/bytes.js'
-import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
-import { EtalonError } from '../../base/errors.js'
-import type { Genesis, ReplicaInfo } from '../../protocol/types/index.js'
-import type { NodeConfig } from '../config/config.js'
-import type { ReplicaKeys } from '../keys/keystore.js'
+import { toHex } from '../../base/bytes.ts'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { Genesis, ReplicaInfo } from '../../protocol/types/index.ts'
+import type { NodeConfig } from '../config/config.ts'
+import type { ReplicaKeys } from '../keys/keystore.ts'
 
 /** Identity of this replica, from the genesis, or from the config if the replica joined later. */
 export function replicaInfo(

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { checkTables, type TableCheck } from '../../ledger/index.js'
-import type { Logger } from '../../protocol/ports.js'
+import { EtalonError } from '../../base/errors.ts'
+import { checkTables, type TableCheck } from '../../ledger/index.ts'
+import type { Logger } from '../../protocol/ports.ts'
 
 /**
  * A running replica keeps a marker file, the run note, in its data folder. Finding it at startup means that the last

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import { findKeyOwner } from '../../p2p/key-owner.js'
-import type { TransportKey } from '../../p2p/keys.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { ReplicaContext } from '../../replica/index.js'
-import type { NodeConfig } from '../config/config.js'
-import { DEFAULTS } from '../config/config-defaults.js'
+import { EtalonError } from '../../base/errors.ts'
+import { findKeyOwner } from '../../p2p/key-owner.ts'
+import type { TransportKey } from '../../p2p/keys.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { ReplicaContext } from '../../replica/index.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { DEFAULTS } from '../config/config-defaults.ts'
 
 /**
  * Refuses to start if another process with this replica's key is listening at the address that its peers dial. Two

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { parseTime } from '../../base/time-text.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import type { NodeConfig } from '../config/config.js'
-import { type ReplicaKeys, replaceReplicaKeys } from '../keys/keystore.js'
+import { EtalonError } from '../../base/errors.ts'
+import { parseTime } from '../../base/time-text.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import type { NodeConfig } from '../config/config.ts'
+import { type ReplicaKeys, replaceReplicaKeys } from '../keys/keystore.ts'
 
 /**
  * Detects whether the data folder is the one that this key last voted with.

@@ -1,6 +1,6 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { KeyType, ProvenRecord, RecoverySignature } from '../../protocol/types/index.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { KeyType, ProvenRecord, RecoverySignature } from '../../protocol/types/index.ts'
 
 /** An administrator who may sign a recovery, with state proofs against the ledger's latest header (rule T3). */
 export type Administrator = Omit<RecoverySignature, 'signature'> & { readonly name: string }

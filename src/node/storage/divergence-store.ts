@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Runtime } from '../../contracts/index.js'
-import { syncFolderInBackground } from '../../platform/files.js'
-import { OWNER_ONLY } from '../../platform/private-files.js'
-import type { Logger } from '../../protocol/ports.js'
-import { DIVERGENCE_FILE, type DivergenceStore } from '../../replica/index.js'
+import type { Runtime } from '../../contracts/index.ts'
+import { syncFolderInBackground } from '../../platform/files.ts'
+import { OWNER_ONLY } from '../../platform/private-files.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import { DIVERGENCE_FILE, type DivergenceStore } from '../../replica/index.ts'
 
 /**
  * Opens the store for an observer's evidence of divergence, in its data folder. The evidence is never overwritten,

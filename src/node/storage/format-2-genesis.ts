@@ -1,9 +1,9 @@
-import { utf8 } from '../../base/bytes.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { stateRootOf } from '../../ledger/state/state-tree.js'
-import { sealHeader } from '../../protocol/codec/block.js'
-import { canonicalText, genesisHeader } from '../../protocol/codec/genesis.js'
-import type { Digest, Genesis, GenesisOrganization } from '../../protocol/types/index.js'
+import { utf8 } from '../../base/bytes.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { stateRootOf } from '../../ledger/state/state-tree.ts'
+import { sealHeader } from '../../protocol/codec/block.ts'
+import { canonicalText, genesisHeader } from '../../protocol/codec/genesis.ts'
+import type { Digest, Genesis, GenesisOrganization } from '../../protocol/types/index.ts'
 
 /** The contract set hash in headers from the format-2 release, which had seven contracts. */
 const CONTRACT_SET = 'f4d4747238c678f4539b07557727fedf2815c39e1a976d917a74ac3c2f8445ef'

@@ -1,12 +1,12 @@
-import { nativeSuite } from '../../base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, type Contract, createRuntime, type Runtime } from '../../contracts/index.js'
-import type { LedgerGenesis } from '../../ledger/index.js'
-import { stateRootOf } from '../../ledger/state/state-tree.js'
-import { sealHeader } from '../../protocol/codec/block.js'
-import { isFormat2 } from '../../protocol/codec/format-2.js'
-import { genesisHeader } from '../../protocol/codec/genesis.js'
-import type { Digest, Genesis } from '../../protocol/types/index.js'
-import { format2GenesisHash } from './format-2-genesis.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, type Contract, createRuntime, type Runtime } from '../../contracts/index.ts'
+import type { LedgerGenesis } from '../../ledger/index.ts'
+import { stateRootOf } from '../../ledger/state/state-tree.ts'
+import { sealHeader } from '../../protocol/codec/block.ts'
+import { isFormat2 } from '../../protocol/codec/format-2.ts'
+import { genesisHeader } from '../../protocol/codec/genesis.ts'
+import type { Digest, Genesis } from '../../protocol/types/index.ts'
+import { format2GenesisHash } from './format-2-genesis.ts'
 
 /** Returns block 0 and the initial state, which every replica derives from the genesis. */
 export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis {

@@ -1,4 +1,4 @@
-import type { Genesis } from '../../protocol/types/index.js'
+import type { Genesis } from '../../protocol/types/index.ts'
 
 /** Space reserved in the log for everything except batches: values, certificates and other records. */
 const RESERVE_REST_BYTES = 1024 * 1024

@@ -1,18 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../base/errors.js'
-import { isInEveryRelease } from '../../contracts/code-hashes.js'
-import { contractVersions } from '../../contracts/governance/records.js'
-import { deployments } from '../../contracts/governance/v2-4/records.js'
-import { BUILT_IN_CONTRACTS, type Runtime } from '../../contracts/index.js'
-import { replaceFile } from '../../platform/replace-file.js'
-import type { Ledger } from '../../protocol/ports.js'
+import { EtalonError } from '../../base/errors.ts'
+import { isInEveryRelease } from '../../contracts/code-hashes.ts'
+import { contractVersions } from '../../contracts/governance/records.ts'
+import { deployments } from '../../contracts/governance/v2-4/records.ts'
+import { BUILT_IN_CONTRACTS, type Runtime } from '../../contracts/index.ts'
+import { replaceFile } from '../../platform/replace-file.ts'
+import type { Ledger } from '../../protocol/ports.ts'
 import {
   CONTRACT_NAME,
   CONTRACT_VERSION,
   CONTRACT_VERSIONS_MAX,
   type ContractVersion,
-} from '../../protocol/types/index.js'
+} from '../../protocol/types/index.ts'
 
 /**
  * Works out which contract is missing, for error messages. A header only holds a hash of the contract set, so this

@@ -1,7 +1,7 @@
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { SerialQueue } from '../../base/serial-queue.js'
-import { isValidSignature } from '../../protocol/chain/index.js'
-import type { SignatureJob, SignatureVerifier } from '../../protocol/ports.js'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { SerialQueue } from '../../base/serial-queue.ts'
+import { isValidSignature } from '../../protocol/chain/index.ts'
+import type { SignatureJob, SignatureVerifier } from '../../protocol/ports.ts'
 
 /** Number of signatures after which a `verify` call yields to the event loop. */
 const SLICE = 16

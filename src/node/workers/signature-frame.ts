@@ -1,4 +1,4 @@
-import type { SignatureJob } from '../../protocol/ports.js'
+import type { SignatureJob } from '../../protocol/ports.ts'
 
 /**
  * A batch of signature jobs is packed into one buffer, so that it can be sent to a worker without cloning each object.

@@ -1,19 +1,19 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { nativeSuite } from '../../base/crypto/native.js'
-import { runForeign } from '../../base/foreign-code.js'
-import { runJob } from '../../contracts/engine/task.js'
-import { tasksOf } from '../../contracts/tasks.js'
-import { isValidSignature } from '../../protocol/chain/index.js'
-import type { TaskJob } from '../../protocol/ports.js'
-import { ContractWatchdog } from '../monitoring/contract-watchdog.js'
-import { unpackJobs } from './signature-frame.js'
-import type { WorkerOrder } from './worker-pool.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import { runForeign } from '../../base/foreign-code.ts'
+import { runJob } from '../../contracts/engine/task.ts'
+import { tasksOf } from '../../contracts/tasks.ts'
+import { isValidSignature } from '../../protocol/chain/index.ts'
+import type { TaskJob } from '../../protocol/ports.ts'
+import { ContractWatchdog } from '../monitoring/contract-watchdog.ts'
+import { unpackJobs } from './signature-frame.ts'
+import type { WorkerOrder } from './worker-pool.ts'
 
 const { modules } = workerData as { readonly modules: readonly string[] }
 
 // Load the contracts at startup, like the main thread, because the files may be replaced later.
 const contracts =
-  modules.length === 0 ? [] : await (await import('../config/contract-modules.js')).loadContracts(modules)
+  modules.length === 0 ? [] : await (await import('../config/contract-modules.ts')).loadContracts(modules)
 const tasks = tasksOf(contracts)
 const builtIn = tasksOf([])
 const watchdog = new ContractWatchdog()

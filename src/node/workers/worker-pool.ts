@@ -1,10 +1,10 @@
 import { Worker } from 'node:worker_threads'
-import { nativeSuite } from '../../base/crypto/native.js'
-import type { Contract } from '../../contracts/index.js'
-import { tasksOf } from '../../contracts/tasks.js'
-import type { Logger, SignatureJob, SignatureVerifier, TaskJob, TaskWorkers } from '../../protocol/ports.js'
-import { inlineVerifier } from './inline-verifier.js'
-import { packJobs } from './signature-frame.js'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import type { Contract } from '../../contracts/index.ts'
+import { tasksOf } from '../../contracts/tasks.ts'
+import type { Logger, SignatureJob, SignatureVerifier, TaskJob, TaskWorkers } from '../../protocol/ports.ts'
+import { inlineVerifier } from './inline-verifier.ts'
+import { packJobs } from './signature-frame.ts'
 
 /** Number of signatures below which moving them to a worker costs more than it saves. */
 const WORKER_JOBS_MIN = 4

@@ -1,6 +1,6 @@
 import { AbstractStream, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
-import { lengthOfParts, listParts, type Parts } from '../../base/parts.js'
+import { lengthOfParts, listParts, type Parts } from '../../base/parts.ts'
 
 /**
  * Maximum number of unread chunks. The byte window alone does not bound memory, because even a one-byte chunk has

@@ -1,4 +1,4 @@
-import { TokenBucket } from '../../base/token-bucket.js'
+import { TokenBucket } from '../../base/token-bucket.ts'
 
 /**
  * Burst size and rate for a peer's stream negotiation steps. Each new stream takes three steps: the open message and

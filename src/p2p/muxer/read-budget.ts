@@ -1,6 +1,6 @@
 import type { MessageStream } from '@libp2p/interface'
 import type { AbstractMessageStream } from '@libp2p/utils'
-import { TokenBucket } from '../../base/token-bucket.js'
+import { TokenBucket } from '../../base/token-bucket.ts'
 
 /**
  * CPU time budget for a connection's small chunks, and for received bytes that no stream reads.

@@ -5,7 +5,7 @@ import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import { AsnConvert, OctetString as ExtensionValue } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { fromBER, OctetString, Sequence } from 'asn1js'
-import { concatBytes, utf8 } from '../../base/bytes.js'
+import { concatBytes, utf8 } from '../../base/bytes.ts'
 
 /**
  * Certificates of the libp2p TLS handshake: self-signed, with a fresh key, which the transport key signs in an

@@ -12,9 +12,9 @@ import {
   serviceCapabilities,
   UnexpectedPeerError,
 } from '@libp2p/interface'
-import { assert } from '../../base/assert.js'
-import { certificateOwner, createCertificate } from './certificate.js'
-import { TlsConnection } from './tls-connection.js'
+import { assert } from '../../base/assert.ts'
+import { certificateOwner, createCertificate } from './certificate.ts'
+import { TlsConnection } from './tls-connection.ts'
 
 /** Bytes that may wait in a socket before it counts as full. */
 const SOCKET_BUFFER_BYTES = 1024 * 1024

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { AbortOptions } from '@libp2p/interface'
 import { AbstractMultiaddrConnection, type AbstractMultiaddrConnectionInit, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
-import type { WebSocketStream } from './stream.js'
+import type { WebSocketStream } from './stream.ts'
 
 /**
  * Adapts a WebSocket to libp2p's raw connection interface, before peer encryption is added. It closes when its socket

@@ -6,11 +6,11 @@ import { type Listener, type ListenerEvents, TypedEventEmitter } from '@libp2p/i
 import { ipPortToMultiaddr } from '@libp2p/utils'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { WebSocketServer } from 'ws'
-import { assert } from '../../base/assert.js'
-import { webSocketAddress } from '../../net/peer-address.js'
-import type { TransportCounters } from '../counters.js'
-import type { TransportLimits } from '../limits.js'
-import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
+import { assert } from '../../base/assert.ts'
+import { webSocketAddress } from '../../net/peer-address.ts'
+import type { TransportCounters } from '../counters.ts'
+import type { TransportLimits } from '../limits.ts'
+import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.ts'
 
 /**
  * Maximum number of sockets at a replica's WebSocket listener that have not completed their HTTP upgrade.

@@ -1,6 +1,6 @@
 import { unescape as percentDecoded } from 'node:querystring'
-import type { PeerAddress } from '../../net/peer-address.js'
-import { DialError } from './dial-error.js'
+import type { PeerAddress } from '../../net/peer-address.ts'
+import { DialError } from './dial-error.ts'
 
 /**
  * Reads the forward-proxy settings from the same environment variables as Node's `fetch`, so that peer links and the

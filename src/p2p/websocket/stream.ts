@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream'
 import type WebSocket from 'ws'
-import { TokenBucket } from '../../base/token-bucket.js'
-import { KIB, MIB } from '../../base/units.js'
+import { TokenBucket } from '../../base/token-bucket.ts'
+import { KIB, MIB } from '../../base/units.ts'
 
 /**
  * Maximum size of an outgoing WebSocket message. The receiver sees no progress until a message is complete, so messages

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { ed25519, x25519 } from '@noble/curves/ed25519.js'
-import { memoize } from '../../base/memoize.js'
-import { peerIdOf, type TransportKey } from '../keys.js'
+import { memoize } from '../../base/memoize.ts'
+import { peerIdOf, type TransportKey } from '../keys.ts'
 
 export const TICKET_HEADER = 'etalon-ticket'
 

@@ -1,8 +1,8 @@
-import { MerkleTree } from '../../base/crypto/index.js'
-import { decodeBlockBody, decodeValue, encodeBlockBody } from '../codec/block.js'
-import type { Sha256 } from '../codec/statements.js'
-import { type CarriedBatch, type CodecContext, decodeBatch, isRefused, type Refused } from '../codec/transaction.js'
-import type { Batch, BlockRecord, Digest, Transaction, Value } from '../types/index.js'
+import { MerkleTree } from '../../base/crypto/index.ts'
+import { decodeBlockBody, decodeValue, encodeBlockBody } from '../codec/block.ts'
+import type { Sha256 } from '../codec/statements.ts'
+import { type CarriedBatch, type CodecContext, decodeBatch, isRefused, type Refused } from '../codec/transaction.ts'
+import type { Batch, BlockRecord, Digest, Transaction, Value } from '../types/index.ts'
 
 /** A decoded block body: the decided value, and its batches in order. */
 export interface OpenedBody<B = CarriedBatch> {

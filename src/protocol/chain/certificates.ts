@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { statementBytes } from '../codec/statements.js'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { statementBytes } from '../codec/statements.ts'
 import {
   type Certificate,
   type Finality,
@@ -9,9 +9,9 @@ import {
   type SealedHeader,
   type View,
   type VoteKind,
-} from '../types/index.js'
-import { quorumOf } from '../types/quorum.js'
-import { isSignedBy, type Members } from './members.js'
+} from '../types/index.ts'
+import { quorumOf } from '../types/quorum.ts'
+import { isSignedBy, type Members } from './members.ts'
 
 /** Verifies the signature of one replica in a certificate. The caller knows the keys and the network. */
 export type VoteVerifier = (certificate: Certificate, replica: ReplicaId, signature: Uint8Array) => boolean

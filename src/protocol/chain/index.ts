@@ -6,16 +6,16 @@ export {
   openBodyAlone,
   openPartialBody,
   transactionTree,
-} from './block-body.js'
+} from './block-body.ts'
 export {
   chainProblem,
   finalityProblem,
   isCertificateOf,
   type VoteVerifier,
   verifyCertificate,
-} from './certificates.js'
-export { continues, isBehind, NO_PLACE, takeInOrder } from './lane-order.js'
-export { isSignedBy, type Member, type Members, membersOf } from './members.js'
+} from './certificates.ts'
+export { continues, isBehind, NO_PLACE, takeInOrder } from './lane-order.ts'
+export { isSignedBy, type Member, type Members, membersOf } from './members.ts'
 export {
   administratorProblem,
   isRecovery,
@@ -27,8 +27,8 @@ export {
   recoveryProblem,
   signatureProblem,
   statementProblem,
-} from './recovery.js'
-export { type Skipped, selectTransactions } from './selection.js'
-export { batchStatement, clientSignature, foreignVouching, isValidSignature } from './signatures.js'
-export { type SoleSigners, soleSigners } from './sole-signers.js'
-export { linkProblem } from './view-links.js'
+} from './recovery.ts'
+export { type Skipped, selectTransactions } from './selection.ts'
+export { batchStatement, clientSignature, foreignVouching, isValidSignature } from './signatures.ts'
+export { type SoleSigners, soleSigners } from './sole-signers.ts'
+export { linkProblem } from './view-links.ts'

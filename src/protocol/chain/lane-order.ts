@@ -1,4 +1,4 @@
-import type { LanePlace, ReplicaId } from '../types/index.js'
+import type { LanePlace, ReplicaId } from '../types/index.ts'
 
 /** The head of a lane before its first batch is executed. */
 export const NO_PLACE: LanePlace = { incarnation: 0, number: 0 }

@@ -1,6 +1,6 @@
-import { fromHex } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import type { ReplicaId, ReplicaInfo, View } from '../types/index.js'
+import { fromHex } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import type { ReplicaId, ReplicaInfo, View } from '../types/index.ts'
 
 /** A replica of a view with its decoded key. */
 export interface Member {

@@ -1,8 +1,8 @@
-import { fromHex, fromUtf8, toHex } from '../../base/bytes.js'
-import { passesGate } from '../../base/crypto/ed25519-gate.js'
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { verifyStateProof } from '../../base/crypto/sparse-merkle.js'
-import { RECOVERY_REASON_LENGTH_MAX, recoveryBytes, recoveryDigest } from '../codec/recovery.js'
+import { fromHex, fromUtf8, toHex } from '../../base/bytes.ts'
+import { passesGate } from '../../base/crypto/ed25519-gate.ts'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { verifyStateProof } from '../../base/crypto/sparse-merkle.ts'
+import { RECOVERY_REASON_LENGTH_MAX, recoveryBytes, recoveryDigest } from '../codec/recovery.ts'
 import type {
   Digest,
   FinalityCertificate,
@@ -12,10 +12,10 @@ import type {
   RecoverySignature,
   View,
   ViewLink,
-} from '../types/index.js'
-import { quorumOf } from '../types/quorum.js'
-import { isCertificateOf } from './certificates.js'
-import { isValidSignature } from './signatures.js'
+} from '../types/index.ts'
+import { quorumOf } from '../types/quorum.ts'
+import { isCertificateOf } from './certificates.ts'
+import { isValidSignature } from './signatures.ts'
 
 /**
  * Verifies recoveries (rule T3). When so many disks are lost that a view can no longer reach a quorum, administrators

@@ -1,5 +1,5 @@
-import { DigestMap } from '../../base/digest-map.js'
-import type { Digest, TimeMs, Transaction } from '../types/index.js'
+import { DigestMap } from '../../base/digest-map.ts'
+import type { Digest, TimeMs, Transaction } from '../types/index.ts'
 
 /** A transaction that is included in a block but not executed. It gets no receipt. */
 export interface Skipped {

@@ -1,8 +1,8 @@
-import { fromHex } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { digestBytes, statementBytes, transactionStatement } from '../codec/statements.js'
-import type { SignatureJob } from '../ports.js'
-import type { Batch, Digest, Transaction, ViewId } from '../types/index.js'
+import { fromHex } from '../../base/bytes.ts'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { digestBytes, statementBytes, transactionStatement } from '../codec/statements.ts'
+import type { SignatureJob } from '../ports.ts'
+import type { Batch, Digest, Transaction, ViewId } from '../types/index.ts'
 
 /** Returns the bytes that the author of a batch signs. */
 export const batchStatement = (networkId: Uint8Array, view: ViewId, digest: Digest): Uint8Array =>

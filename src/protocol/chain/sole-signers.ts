@@ -1,6 +1,6 @@
-import { defined } from '../../base/defined.js'
-import type { ProvenReceipt } from '../codec/proven-receipt.js'
-import type { FinalityCertificate, Genesis, ViewId } from '../types/index.js'
+import { defined } from '../../base/defined.ts'
+import type { ProvenReceipt } from '../codec/proven-receipt.ts'
+import type { FinalityCertificate, Genesis, ViewId } from '../types/index.ts'
 
 /**
  * The parts of a proof that were signed by only one organization, which could therefore have forged them on its own.

@@ -1,6 +1,6 @@
-import type { Digest, ViewLink } from '../types/index.js'
-import { chainProblem } from './certificates.js'
-import { isRecovery, type OldView, type RecoveryChecks, recoveryProblem } from './recovery.js'
+import type { Digest, ViewLink } from '../types/index.ts'
+import { chainProblem } from './certificates.ts'
+import { isRecovery, type OldView, type RecoveryChecks, recoveryProblem } from './recovery.ts'
 
 /**
  * Returns why a link fails to prove the view after `old`, or `undefined` if it is valid. Either the old view's last

@@ -1,4 +1,4 @@
-import type { ProvenBlockDocument } from './proven-block.js'
+import type { ProvenBlockDocument } from './proven-block.ts'
 
 /**
  * Maximum number of blocks in a page, which is the answer to `GET /v1/blocks/{height}/receipts` with `following`.

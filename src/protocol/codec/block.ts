@@ -1,4 +1,4 @@
-import { copyWords, equalBytes, utf8, wordsOf } from '../../base/bytes.js'
+import { copyWords, equalBytes, utf8, wordsOf } from '../../base/bytes.ts'
 import type {
   BlockHeader,
   BlockRecord,
@@ -11,9 +11,9 @@ import type {
   SealedHeader,
   Value,
   View,
-} from '../types/index.js'
-import { LIMITS } from '../types/index.js'
-import { fieldPrefix } from './nested.js'
+} from '../types/index.ts'
+import { LIMITS } from '../types/index.ts'
+import { fieldPrefix } from './nested.ts'
 import {
   digestBytes,
   headerHash,
@@ -25,8 +25,8 @@ import {
   taggedHash,
   toDigest,
   valueDigest,
-} from './statements.js'
-import { decodeWire, encodeEach, encodeWire, unpinned, wire } from './wire.js'
+} from './statements.ts'
+import { decodeWire, encodeEach, encodeWire, unpinned, wire } from './wire.ts'
 
 /** Encodes a header and hashes the encoding. */
 export function sealHeader(sha256: Sha256, header: BlockHeader): SealedHeader {

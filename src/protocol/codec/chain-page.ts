@@ -1,5 +1,5 @@
-import type { ReceiptDocument } from './proven-receipt.js'
-import type { FinalityDocument } from './view-links.js'
+import type { ReceiptDocument } from './proven-receipt.ts'
+import type { FinalityDocument } from './view-links.ts'
 
 /** The page format and the limits of `GET /v1/chains/{id}`, by which a client tells a whole page from a cut one. */
 

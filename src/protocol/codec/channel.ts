@@ -1,10 +1,10 @@
-import type { Finality, SealedHeader, ViewLink } from '../types/index.js'
-import { certificateToWire, decodeHeader, decodeReceipt, finalityFromWire } from './block.js'
-import { HashSharingReader } from './hash-sharing-reader.js'
-import type { ProvenReceipt } from './proven-receipt.js'
-import type { Sha256 } from './statements.js'
-import { decodeViewLinks, encodeViewLinks } from './view-links.js'
-import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
+import type { Finality, SealedHeader, ViewLink } from '../types/index.ts'
+import { certificateToWire, decodeHeader, decodeReceipt, finalityFromWire } from './block.ts'
+import { HashSharingReader } from './hash-sharing-reader.ts'
+import type { ProvenReceipt } from './proven-receipt.ts'
+import type { Sha256 } from './statements.ts'
+import { decodeViewLinks, encodeViewLinks } from './view-links.ts'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.ts'
 
 /**
  * The streaming channel between a client and a replica: binary messages over a WebSocket. The client numbers its

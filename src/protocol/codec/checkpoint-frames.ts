@@ -1,7 +1,7 @@
 /** The frames that carry the chunks of a replicated service's checkpoint. */
-import { type Digest, LIMITS } from '../types/index.js'
-import { digestBytes, isCount, toDigest } from './statements.js'
-import type { wire } from './wire.js'
+import { type Digest, LIMITS } from '../types/index.ts'
+import { digestBytes, isCount, toDigest } from './statements.ts'
+import type { wire } from './wire.ts'
 
 export interface CheckpointRequest {
   /** Distinguishes the reply from those to earlier requests. */

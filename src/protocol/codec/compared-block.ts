@@ -1,6 +1,6 @@
-import type { Digest, Height } from '../types/index.js'
-import { digestBytes, isCount, toDigest } from './statements.js'
-import type { wire } from './wire.js'
+import type { Digest, Height } from '../types/index.ts'
+import { digestBytes, isCount, toDigest } from './statements.ts'
+import type { wire } from './wire.ts'
 
 /** Maximum number of receipts, and of state changes, in a block comparison (rule N8). */
 export const COMPARED_ITEMS_MAX = 1_024

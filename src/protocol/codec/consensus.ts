@@ -1,4 +1,4 @@
-import { equalBytes } from '../../base/bytes.js'
+import { equalBytes } from '../../base/bytes.ts'
 import {
   type Base,
   type Certificate,
@@ -13,8 +13,8 @@ import {
   type StopReason,
   type Sync,
   type ViewId,
-} from '../types/index.js'
-import { certificateFromWire, certificateToWire, decodeValue } from './block.js'
+} from '../types/index.ts'
+import { certificateFromWire, certificateToWire, decodeValue } from './block.ts'
 import {
   bodyDigest,
   digestBytes,
@@ -25,10 +25,10 @@ import {
   type Statement,
   statementBytes,
   toDigest,
-} from './statements.js'
-import type { CodecContext } from './transaction.js'
-import { decodeVote } from './vote.js'
-import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
+} from './statements.ts'
+import type { CodecContext } from './transaction.ts'
+import { decodeVote } from './vote.ts'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.ts'
 
 /** A decoded message with the bytes that its signature must cover. */
 export interface CarriedMessage {

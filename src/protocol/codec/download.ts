@@ -3,8 +3,8 @@
  * requests, which every release serves, and mark them with a snapshot height that cannot occur. Peers echo that height
  * without interpreting it.
  */
-import type { Height } from '../types/index.js'
-import type { Frame, SnapshotRequest } from './frame.js'
+import type { Height } from '../types/index.ts'
+import type { Frame, SnapshotRequest } from './frame.ts'
 
 export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | 'repair' | 'checkpoint'
 export type RequestFrame = Extract<Frame, { kind: 'fetch' | 'snapshot-request' | 'checkpoint-request' }>

@@ -1,4 +1,4 @@
-import { concatBytes, utf8 } from '../../base/bytes.js'
+import { concatBytes, utf8 } from '../../base/bytes.ts'
 
 /**
  * A replica encrypts a command's reply to a key that the signed request names, so a replayed request reveals nothing to

@@ -1,5 +1,5 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import { LIMITS } from '../types/index.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import { LIMITS } from '../types/index.ts'
 
 /** Protobuf field types, as far as they differ in their encoding. A string field is declared as `bytes`. */
 type FieldType = 'uint32' | 'uint64' | 'fixed32' | 'bytes'

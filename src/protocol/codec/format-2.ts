@@ -1,8 +1,8 @@
-import { concatBytes, utf8 } from '../../base/bytes.js'
-import { EtalonError } from '../../base/errors.js'
-import { integer, list, oneOf, record, text } from '../../base/shape.js'
-import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../types/index.js'
-import { digestBytes } from './statements.js'
+import { concatBytes, utf8 } from '../../base/bytes.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { integer, list, oneOf, record, text } from '../../base/shape.ts'
+import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../types/index.ts'
+import { digestBytes } from './statements.ts'
 
 /**
  * The genesis schema and signed statements of the first release, whose ledgers have format 2. src/apps/common/ledger-format-2/

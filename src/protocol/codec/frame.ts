@@ -6,22 +6,22 @@ import {
   LIMITS,
   type TimeMs,
   type ViewId,
-} from '../types/index.js'
-import { certificateFromWire, certificateToWire, recordFromWire, recordToWire } from './block.js'
+} from '../types/index.ts'
+import { certificateFromWire, certificateToWire, recordFromWire, recordToWire } from './block.ts'
 import {
   type CheckpointReply,
   type CheckpointRequest,
   checkpointReplyFromWire,
   checkpointRequestFromWire,
   checkpointRequestToWire,
-} from './checkpoint-frames.js'
-import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared-block.js'
-import { nestInPlace } from './nested.js'
-import { type Deflated, deflatedFromWire, type Piece, pieceFromWire, pieceToWire } from './packed-frames.js'
-import { type Status, statusFromWire, statusToWire } from './peer-status.js'
-import { isTreePath } from './snapshot.js'
-import { digestBytes, isCount, type Sha256, toDigest } from './statements.js'
-import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
+} from './checkpoint-frames.ts'
+import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared-block.ts'
+import { nestInPlace } from './nested.ts'
+import { type Deflated, deflatedFromWire, type Piece, pieceFromWire, pieceToWire } from './packed-frames.ts'
+import { type Status, statusFromWire, statusToWire } from './peer-status.ts'
+import { isTreePath } from './snapshot.ts'
+import { digestBytes, isCount, type Sha256, toDigest } from './statements.ts'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.ts'
 
 export interface FetchRequest {
   readonly batches: readonly Digest[]

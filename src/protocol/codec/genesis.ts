@@ -1,13 +1,13 @@
-import { fromHex, toHex, utf8 } from '../../base/bytes.js'
-import { curvePoint } from '../../base/crypto/ecdsa.js'
-import { passesGate } from '../../base/crypto/ed25519-gate.js'
-import { type ErrorOptions, EtalonError } from '../../base/errors.js'
-import { parseExactJson } from '../../base/exact-json.js'
-import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
-import { FILE_JSON } from '../../base/file-json.js'
-import { withoutMark } from '../../base/file-text.js'
-import { jsonExcess } from '../../base/json-limits.js'
-import { dictionary, type Findings, integer, list, oneOf, optional, record, text } from '../../base/shape.js'
+import { fromHex, toHex, utf8 } from '../../base/bytes.ts'
+import { curvePoint } from '../../base/crypto/ecdsa.ts'
+import { passesGate } from '../../base/crypto/ed25519-gate.ts'
+import { type ErrorOptions, EtalonError } from '../../base/errors.ts'
+import { parseExactJson } from '../../base/exact-json.ts'
+import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.ts'
+import { FILE_JSON } from '../../base/file-json.ts'
+import { withoutMark } from '../../base/file-text.ts'
+import { jsonExcess } from '../../base/json-limits.ts'
+import { dictionary, type Findings, integer, list, oneOf, optional, record, text } from '../../base/shape.ts'
 import {
   type BlockHeader,
   CONTRACT_NAME,
@@ -25,11 +25,11 @@ import {
   SHOWN_NAME,
   VERSION_LENGTH_MAX,
   type View,
-} from '../types/index.js'
-import { PROPOSAL_BOUND_RANGES } from '../types/proposal-bounds.js'
-import { viewHash } from './block.js'
-import { FORMAT_2_GENESIS, isFormat2 } from './format-2.js'
-import { type Sha256, taggedHash } from './statements.js'
+} from '../types/index.ts'
+import { PROPOSAL_BOUND_RANGES } from '../types/proposal-bounds.ts'
+import { viewHash } from './block.ts'
+import { FORMAT_2_GENESIS, isFormat2 } from './format-2.ts'
+import { type Sha256, taggedHash } from './statements.ts'
 
 const NAME = text('^[a-z0-9][a-z0-9._-]*$', LIMITS.nameLengthMax)
 

@@ -1,6 +1,6 @@
-import './protobuf.js'
+import './protobuf.ts'
 import protobuf from 'protobufjs/minimal.js'
-import { HASH_LENGTH } from '../../base/crypto/hash-parts.js'
+import { HASH_LENGTH } from '../../base/crypto/hash-parts.ts'
 
 /**
  * A protobuf reader that returns the same view for a hash that it has recently read. The Merkle proofs of neighbouring

@@ -1,7 +1,7 @@
-import { utf8 } from '../../base/bytes.js'
-import { canonicalText } from './genesis.js'
-import { nestingProblem } from './nesting.js'
-import type { Sha256 } from './statements.js'
+import { utf8 } from '../../base/bytes.ts'
+import { canonicalText } from './genesis.ts'
+import { nestingProblem } from './nesting.ts'
+import type { Sha256 } from './statements.ts'
 
 /**
  * Maximum length of an idempotency key.

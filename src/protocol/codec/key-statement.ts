@@ -1,4 +1,4 @@
-import type { ReplicaId } from '../types/index.js'
+import type { ReplicaId } from '../types/index.ts'
 
 /**
  * Returns the text that a replica signs, as UTF-8, to prove that it holds the key it announces (rule V3). A key can be

@@ -1,6 +1,6 @@
-import { EtalonError } from '../../base/errors.js'
-import { isTooDeep } from '../../base/json-limits.js'
-import { LIMITS } from '../types/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import { isTooDeep } from '../../base/json-limits.ts'
+import { LIMITS } from '../types/index.ts'
 
 /**
  * Returns an error message if the arguments are nested too deeply. It is iterative, so no input can overflow the stack.

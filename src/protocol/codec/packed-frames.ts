@@ -1,8 +1,8 @@
-import { concatBytes } from '../../base/bytes.js'
-import { HASH_LENGTH } from '../../base/crypto/hash-parts.js'
-import { KIB, MIB } from '../../base/units.js'
-import { LIMITS, type ReplicaId, type ViewId } from '../types/index.js'
-import type { wire } from './wire.js'
+import { concatBytes } from '../../base/bytes.ts'
+import { HASH_LENGTH } from '../../base/crypto/hash-parts.ts'
+import { KIB, MIB } from '../../base/units.ts'
+import { LIMITS, type ReplicaId, type ViewId } from '../types/index.ts'
+import type { wire } from './wire.ts'
 
 /** The frames that carry another frame in a form that suits a slow line: compressed, or in erasure-coded pieces. */
 

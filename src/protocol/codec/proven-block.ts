@@ -1,10 +1,10 @@
-import { fromBase64, toBase64, toHex } from '../../base/bytes.js'
-import { type Finality, LIMITS, type Receipt, type SealedHeader } from '../types/index.js'
-import { decodeHeader, decodeReceipt } from './block.js'
-import { type ReceiptDocument, readable } from './proven-receipt.js'
-import { isSameJson } from './same-json.js'
-import type { Sha256 } from './statements.js'
-import { type FinalityDocument, finalityDocument, readFinalityDocument } from './view-links.js'
+import { fromBase64, toBase64, toHex } from '../../base/bytes.ts'
+import { type Finality, LIMITS, type Receipt, type SealedHeader } from '../types/index.ts'
+import { decodeHeader, decodeReceipt } from './block.ts'
+import { type ReceiptDocument, readable } from './proven-receipt.ts'
+import { isSameJson } from './same-json.ts'
+import type { Sha256 } from './statements.ts'
+import { type FinalityDocument, finalityDocument, readFinalityDocument } from './view-links.ts'
 
 /** A final block with everything needed to verify its receipts, except the links to its view. */
 export interface ProvenBlock {

@@ -1,4 +1,4 @@
-import type { Digest, Height, ReplicaId, TimeMs } from '../types/index.js'
+import type { Digest, Height, ReplicaId, TimeMs } from '../types/index.ts'
 
 /** A joining replica's statement that it has caught up, by executing the block with this header. */
 export interface ReadyStatement {

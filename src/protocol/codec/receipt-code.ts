@@ -1,9 +1,9 @@
-import { fromHex, toHex } from '../../base/bytes.js'
-import { decodeHeader, decodeReceipt } from './block.js'
-import { formatProvenReceipt, type ProvenReceipt } from './proven-receipt.js'
-import type { Sha256 } from './statements.js'
-import { certificateOf, decodeViewLinks, encodeViewLinks } from './view-links.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import { fromHex, toHex } from '../../base/bytes.ts'
+import { decodeHeader, decodeReceipt } from './block.ts'
+import { formatProvenReceipt, type ProvenReceipt } from './proven-receipt.ts'
+import type { Sha256 } from './statements.ts'
+import { certificateOf, decodeViewLinks, encodeViewLinks } from './view-links.ts'
+import { decodeWire, encodeWire, wire } from './wire.ts'
 
 /**
  * Encodes a proven receipt for a QR code, as one large decimal number, because QR codes store digits very efficiently.

@@ -1,7 +1,7 @@
-import { concatBytes, toHex, utf8 } from '../../base/bytes.js'
-import type { ViewLink } from '../types/index.js'
-import { viewHash } from './block.js'
-import { type Sha256, taggedHash } from './statements.js'
+import { concatBytes, toHex, utf8 } from '../../base/bytes.ts'
+import type { ViewLink } from '../types/index.ts'
+import { viewHash } from './block.ts'
+import { type Sha256, taggedHash } from './statements.ts'
 
 /**
  * The fields of a view link that the administrators' recovery statement covers: the old view, the base, the new view,

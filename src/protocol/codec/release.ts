@@ -1,12 +1,12 @@
-import { fromHex, toHex } from '../../base/bytes.js'
+import { fromHex, toHex } from '../../base/bytes.ts'
 import {
   CONTRACT_NAME,
   CONTRACT_VERSION,
   CONTRACT_VERSIONS_MAX,
   type ContractVersion,
   VERSION_LENGTH_MAX,
-} from '../types/index.js'
-import type { wire } from './wire.js'
+} from '../types/index.ts'
+import type { wire } from './wire.ts'
 
 /** The software that a replica claims to run. */
 export interface Release {

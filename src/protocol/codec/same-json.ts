@@ -1,5 +1,5 @@
-import { isTooDeep } from '../../base/json-limits.js'
-import { canonicalText } from './genesis.js'
+import { isTooDeep } from '../../base/json-limits.ts'
+import { canonicalText } from './genesis.ts'
 
 /**
  * Returns whether two values are equal as JSON. Key order is ignored, because databases and formatters change it. Files

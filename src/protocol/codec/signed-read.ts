@@ -1,5 +1,5 @@
-import { concatBytes, fromHex, toHex, utf8 } from '../../base/bytes.js'
-import type { KeyType, TimeMs } from '../types/index.js'
+import { concatBytes, fromHex, toHex, utf8 } from '../../base/bytes.ts'
+import type { KeyType, TimeMs } from '../types/index.ts'
 
 /** A member's signature on a request to read restricted data. */
 export interface SignedRead {

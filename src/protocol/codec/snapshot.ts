@@ -1,7 +1,7 @@
-import { type BlockRecord, type FinalityCertificate, LIMITS, type SealedHeader } from '../types/index.js'
-import { certificateToWire, decodeHeader, finalityFromWire, recordFromWire, recordToWire } from './block.js'
-import type { Sha256 } from './statements.js'
-import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
+import { type BlockRecord, type FinalityCertificate, LIMITS, type SealedHeader } from '../types/index.ts'
+import { certificateToWire, decodeHeader, finalityFromWire, recordFromWire, recordToWire } from './block.ts'
+import type { Sha256 } from './statements.ts'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.ts'
 
 /** A subtree of the state tree, as listed in a manifest. */
 export interface ChunkRoot {

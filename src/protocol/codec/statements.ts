@@ -1,10 +1,10 @@
-import { concatBytes, fromHex, hexOfRange, toHex, utf8, wordsOf } from '../../base/bytes.js'
-import { HASH_LENGTH, hashEach, hashHex, hashParts, joined } from '../../base/crypto/hash-parts.js'
-import type { CryptoSuite } from '../../base/crypto/suite.js'
-import { memoize } from '../../base/memoize.js'
-import { NodeBuffer } from '../../base/node-buffer.js'
-import { slabBytes } from '../../base/slab.js'
-import type { Digest, Height, MessageKind, Regency, ViewId } from '../types/index.js'
+import { concatBytes, fromHex, hexOfRange, toHex, utf8, wordsOf } from '../../base/bytes.ts'
+import { HASH_LENGTH, hashEach, hashHex, hashParts, joined } from '../../base/crypto/hash-parts.ts'
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
+import { memoize } from '../../base/memoize.ts'
+import { NodeBuffer } from '../../base/node-buffer.ts'
+import { slabBytes } from '../../base/slab.ts'
+import type { Digest, Height, MessageKind, Regency, ViewId } from '../types/index.ts'
 
 /**
  * The exact bytes that are signed and hashed. Each kind of input starts with its own tag, so no signature or digest is

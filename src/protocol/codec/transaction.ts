@@ -1,4 +1,4 @@
-import { fromHex, toHex } from '../../base/bytes.js'
+import { fromHex, toHex } from '../../base/bytes.ts'
 import {
   type Authentication,
   type Batch,
@@ -7,11 +7,11 @@ import {
   type LanePlace,
   LIMITS,
   type Transaction,
-} from '../types/index.js'
-import { ExactReader, type Layout } from './exact.js'
-import { nestInPlace } from './nested.js'
-import { batchDigest, isCount, type Sha256, transactionDigest, transactionDigests } from './statements.js'
-import { decodeWire, encodeWire, encodeWithRoom, unpinned, wire } from './wire.js'
+} from '../types/index.ts'
+import { ExactReader, type Layout } from './exact.ts'
+import { nestInPlace } from './nested.ts'
+import { batchDigest, isCount, type Sha256, transactionDigest, transactionDigests } from './statements.ts'
+import { decodeWire, encodeWire, encodeWithRoom, unpinned, wire } from './wire.ts'
 
 /** The properties of the network that decoding needs. */
 export interface CodecContext {

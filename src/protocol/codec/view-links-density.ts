@@ -1,4 +1,4 @@
-import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } from '../../base/json-limits.js'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX, VALUE_DEPTH_MAX } from '../../base/json-limits.ts'
 
 /**
  * Base limit on the number of JSON values in the view links received from a replica. One more value is allowed for

@@ -1,4 +1,4 @@
-import { fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } from '../../base/bytes.js'
+import { fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } from '../../base/bytes.ts'
 import type {
   Finality,
   FinalityCertificate,
@@ -14,12 +14,12 @@ import type {
   View,
   ViewId,
   ViewLink,
-} from '../types/index.js'
-import { LIMITS } from '../types/index.js'
-import { decodeHeader } from './block.js'
-import { NO_REGENCY } from './format-2.js'
-import type { Sha256 } from './statements.js'
-import { isTooDenseForLinks } from './view-links-density.js'
+} from '../types/index.ts'
+import { LIMITS } from '../types/index.ts'
+import { decodeHeader } from './block.ts'
+import { NO_REGENCY } from './format-2.ts'
+import type { Sha256 } from './statements.ts'
+import { isTooDenseForLinks } from './view-links-density.ts'
 
 /** Certificates and view links as JSON documents, used in receipt files and API answers. */
 

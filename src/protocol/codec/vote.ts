@@ -1,6 +1,6 @@
-import type { Accept, Signed, Write } from '../types/index.js'
-import { ExactReader } from './exact.js'
-import { isCount, kindOfNumber, toDigest } from './statements.js'
+import type { Accept, Signed, Write } from '../types/index.ts'
+import { ExactReader } from './exact.ts'
+import { isCount, kindOfNumber, toDigest } from './statements.ts'
 
 /** Field numbers from etalon.proto. A vote's envelope has no proofs. */
 const ENVELOPE = { kind: 1, sender: 2, view: 3, body: 4, signature: 5 } as const

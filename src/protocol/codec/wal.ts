@@ -1,8 +1,8 @@
-import type { ViewId, WalRecord } from '../types/index.js'
-import { certificateToWire, preparedFromWire } from './block.js'
-import { fieldPrefix } from './nested.js'
-import { digestBytes, isCount, toDigest } from './statements.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import type { ViewId, WalRecord } from '../types/index.ts'
+import { certificateToWire, preparedFromWire } from './block.ts'
+import { fieldPrefix } from './nested.ts'
+import { digestBytes, isCount, toDigest } from './statements.ts'
+import { decodeWire, encodeWire, wire } from './wire.ts'
 
 /** A write-ahead log record: either one of the core's records, or a batch that an accepted value refers to. */
 export type LogRecord = { readonly kind: 'batch'; readonly bytes: Uint8Array } | WalRecord

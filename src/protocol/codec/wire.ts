@@ -1,7 +1,7 @@
-import './protobuf.js'
+import './protobuf.ts'
 import protobuf from 'protobufjs/minimal.js'
 import { etalon } from './generated/wire.js'
-import { finishWithRoom } from './nested.js'
+import { finishWithRoom } from './nested.ts'
 
 export { etalon as wire }
 

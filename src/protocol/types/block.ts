@@ -1,6 +1,6 @@
-import type { FinalityCertificate } from './consensus.js'
-import type { KeyType } from './transaction.js'
-import type { Digest, Height, TimeMs, View } from './view.js'
+import type { FinalityCertificate } from './consensus.ts'
+import type { KeyType } from './transaction.ts'
+import type { Digest, Height, TimeMs, View } from './view.ts'
 
 /** A block header. Its hash identifies the block and everything before it. */
 export interface BlockHeader {

@@ -1,4 +1,4 @@
-import type { Digest, Height, Regency, ReplicaId, TimeMs, ViewId } from './view.js'
+import type { Digest, Height, Regency, ReplicaId, TimeMs, ViewId } from './view.ts'
 
 /** The two kinds of votes. A quorum of equal votes of one kind forms a certificate. */
 export type VoteKind = 'write' | 'accept'

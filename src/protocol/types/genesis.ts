@@ -1,5 +1,5 @@
-import type { KeyType } from './transaction.js'
-import type { Digest, ReplicaInfo, TimeMs } from './view.js'
+import type { KeyType } from './transaction.ts'
+import type { Digest, ReplicaInfo, TimeMs } from './view.ts'
 
 /** Roles that an organization may hold. Contracts name the roles that may call a method. */
 export const ROLES = [

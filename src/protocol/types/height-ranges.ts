@@ -1,4 +1,4 @@
-import type { Height } from './view.js'
+import type { Height } from './view.ts'
 
 /** A range of consecutive heights, inclusive at both ends. */
 export interface HeightRange {

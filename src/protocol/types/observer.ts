@@ -1,4 +1,4 @@
-import type { ReplicaId, ReplicaInfo } from './view.js'
+import type { ReplicaId, ReplicaInfo } from './view.ts'
 
 /** Lowest observer id. Voters' ids count up from those in the genesis, and are expected to stay below it. */
 export const FIRST_OBSERVER_ID = 1_000_000_000

@@ -1,6 +1,6 @@
-import type { NetworkParameters } from './genesis.js'
-import { LIMITS } from './limits.js'
-import type { ProposalBounds } from './view.js'
+import type { NetworkParameters } from './genesis.ts'
+import { LIMITS } from './limits.ts'
+import type { ProposalBounds } from './view.ts'
 
 /** The allowed range for each proposal bound, whether it is set in the genesis or by a vote (rule N1). */
 export const PROPOSAL_BOUND_RANGES = {

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 
 /** The quorum sizes of the protocol. n replicas tolerate f Byzantine ones. */
 export interface Quorum {

@@ -1,4 +1,4 @@
-import type { Digest, ReplicaId, TimeMs } from './view.js'
+import type { Digest, ReplicaId, TimeMs } from './view.ts'
 
 /** Signature scheme of a key: Ed25519, or ECDSA on P-256 with SHA-256. */
 export type KeyType = 'ed25519' | 'p256'

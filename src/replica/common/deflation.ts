@@ -1,7 +1,7 @@
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
-import { decodeFrame, encodeFrame, type Frame } from '../../protocol/codec/frame.js'
-import { INFLATED_BYTES_MAX } from '../../protocol/codec/packed-frames.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
+import { decodeFrame, encodeFrame, type Frame } from '../../protocol/codec/frame.ts'
+import { INFLATED_BYTES_MAX } from '../../protocol/codec/packed-frames.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
 
 /** Compresses frames for one hop. Hashes and signatures cover the inflated bytes, so nothing stored depends on zlib. */
 

@@ -1,6 +1,6 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.js'
-import type { StateReader } from '../../protocol/ports.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.ts'
+import type { StateReader } from '../../protocol/ports.ts'
 
 /** Returns the block in which an organization was expelled, or undefined if it was not. */
 export function expulsionOf(state: StateReader, organization: string): OrganizationRecord['ended'] {

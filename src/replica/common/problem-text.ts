@@ -1,6 +1,6 @@
-import { EtalonError } from '../../base/errors.js'
-import type { ChangedExecution, HeaderConflict } from '../../consensus/index.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { ChangedExecution, HeaderConflict } from '../../consensus/index.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 /** Describes an error with its remedy, if it has one. */
 export function problemText(error: unknown): string {

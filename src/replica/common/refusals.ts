@@ -1,6 +1,6 @@
-import type { ErrorCode } from '../../base/error-catalogue.js'
-import type { Refusal } from '../interface.js'
-import { DISK_RETRY_AFTER_MS, RETRY_AFTER_MS } from './timing.js'
+import type { ErrorCode } from '../../base/error-catalogue.ts'
+import type { Refusal } from '../interface.ts'
+import { DISK_RETRY_AFTER_MS, RETRY_AFTER_MS } from './timing.ts'
 
 /** A refusal from the replica itself rather than from a contract. Its code is in the error catalogue. */
 export type OwnRefusal = Omit<Refusal, 'kind'> & { readonly code: ErrorCode }

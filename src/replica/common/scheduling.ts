@@ -1,5 +1,5 @@
-import type { Clock } from '../../protocol/ports.js'
-import { LOG_INTERVAL_MS } from './timing.js'
+import type { Clock } from '../../protocol/ports.ts'
+import { LOG_INTERVAL_MS } from './timing.ts'
 
 /** Runs a task once after the pending events, however often it is requested until then. */
 export class CoalescedTask {

@@ -1,7 +1,7 @@
-import { memoize } from '../../base/memoize.js'
-import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
-import type { Counters, TrafficClass, Transport } from '../../protocol/ports.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
+import { memoize } from '../../base/memoize.ts'
+import { encodeFrame, type Frame } from '../../protocol/codec/frame.ts'
+import type { Counters, TrafficClass, Transport } from '../../protocol/ports.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
 
 interface Modules {
   readonly counters: Counters

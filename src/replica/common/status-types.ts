@@ -1,6 +1,6 @@
-import type { RequestCause } from '../../consensus/index.js'
-import type { Takeover } from '../../contracts/governance/v2-4/records.js'
-import type { WantedVersion } from '../../contracts/governance/wanted-versions.js'
+import type { RequestCause } from '../../consensus/index.ts'
+import type { Takeover } from '../../contracts/governance/v2-4/records.ts'
+import type { WantedVersion } from '../../contracts/governance/wanted-versions.ts'
 import type {
   Abstention,
   ContractVersion,
@@ -13,7 +13,7 @@ import type {
   RoundTrip,
   TimeMs,
   ViewId,
-} from '../../protocol/types/index.js'
+} from '../../protocol/types/index.ts'
 
 /** The parts of a replica's status. Programs and the dashboard import them, so this file imports no replica code. */
 

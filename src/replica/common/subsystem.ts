@@ -1,5 +1,5 @@
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
+import type { ReplicaContext, ReplicaModules } from '../context.ts'
+import type { Report } from '../events.ts'
 
 /** What every subsystem is given, besides the subsystems below it. */
 export interface Environment extends ReplicaModules {

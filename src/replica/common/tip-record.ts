@@ -1,6 +1,6 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { Digest } from '../../protocol/types/index.js'
+import { fromUtf8 } from '../../base/bytes.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { Digest } from '../../protocol/types/index.ts'
 
 /**
  * Returns a reader for one JSON record of the written state. It reads the ledger again only after the tip has changed.

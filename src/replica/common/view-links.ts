@@ -1,8 +1,8 @@
-import { unlessDamaged } from '../../base/damage.js'
-import { decodeStoredLinks } from '../../protocol/codec/view-links.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { ViewId, ViewLink } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
+import { unlessDamaged } from '../../base/damage.ts'
+import { decodeStoredLinks } from '../../protocol/codec/view-links.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { ViewId, ViewLink } from '../../protocol/types/index.ts'
+import type { ReplicaContext } from '../context.ts'
 
 /** Returns the links for the views from `after + 1` to `upTo`, stopping at the first that the ledger cannot prove. */
 export function viewLinks(

@@ -1,11 +1,11 @@
-import { fromUtf8, toHex } from '../../base/bytes.js'
-import { EtalonError } from '../../base/errors.js'
+import { fromUtf8, toHex } from '../../base/bytes.ts'
+import { EtalonError } from '../../base/errors.ts'
 import {
   type CandidatesRecord,
   governanceKeys,
   scheduledView,
   type ViewRecord,
-} from '../../contracts/governance/records.js'
+} from '../../contracts/governance/records.ts'
 import {
   isRecovery,
   linkProblem,
@@ -13,11 +13,11 @@ import {
   membersOf,
   type RecoveryChecks,
   type RecoveryLink,
-} from '../../protocol/chain/index.js'
-import { viewHash } from '../../protocol/codec/block.js'
-import { genesisView } from '../../protocol/codec/genesis.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
+} from '../../protocol/chain/index.ts'
+import { viewHash } from '../../protocol/codec/block.ts'
+import { genesisView } from '../../protocol/codec/genesis.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
 import type {
   Digest,
   Genesis,
@@ -28,8 +28,8 @@ import type {
   View,
   ViewId,
   ViewLink,
-} from '../../protocol/types/index.js'
-import { genesisBounds } from '../../protocol/types/proposal-bounds.js'
+} from '../../protocol/types/index.ts'
+import { genesisBounds } from '../../protocol/types/proposal-bounds.ts'
 
 /** A view with the data that replicas derive from it. */
 export interface ViewInForce extends ScheduledView {

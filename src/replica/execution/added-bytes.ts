@@ -1,4 +1,4 @@
-import type { Batch, Transaction, View } from '../../protocol/types/index.js'
+import type { Batch, Transaction, View } from '../../protocol/types/index.ts'
 
 /** A block's executed transactions, with each one's receipt and state growth. */
 interface Executed {

@@ -1,7 +1,7 @@
-import { assert } from '../../base/assert.js'
-import { renewed } from '../../base/renewed.js'
-import { type CodecContext, decodeBatch } from '../../protocol/codec/transaction.js'
-import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types/index.js'
+import { assert } from '../../base/assert.ts'
+import { renewed } from '../../base/renewed.ts'
+import { type CodecContext, decodeBatch } from '../../protocol/codec/transaction.ts'
+import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types/index.ts'
 
 /**
  * Once a lane has this many transactions in decoded form, which takes more memory than the bytes, its further batches

@@ -1,9 +1,9 @@
-import { toHex } from '../../base/bytes.js'
-import { decodeHeader } from '../../protocol/codec/block.js'
-import { type ChangeHash, COMPARED_ITEMS_MAX, type ComparedBlock } from '../../protocol/codec/compared-block.js'
-import type { StateChange } from '../../protocol/ports.js'
-import type { BlockHeader, Digest, SealedHeader } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
+import { toHex } from '../../base/bytes.ts'
+import { decodeHeader } from '../../protocol/codec/block.ts'
+import { type ChangeHash, COMPARED_ITEMS_MAX, type ComparedBlock } from '../../protocol/codec/compared-block.ts'
+import type { StateChange } from '../../protocol/ports.ts'
+import type { BlockHeader, Digest, SealedHeader } from '../../protocol/types/index.ts'
+import type { ReplicaContext } from '../context.ts'
 
 type Sha256 = ReplicaContext['sha256']
 

@@ -1,4 +1,4 @@
-import { isCertificateOf, OMITTED, openBody, openPartialBody } from '../../protocol/chain/index.js'
+import { isCertificateOf, OMITTED, openBody, openPartialBody } from '../../protocol/chain/index.ts'
 import type {
   Batch,
   BlockRecord,
@@ -6,9 +6,9 @@ import type {
   FinalityCertificate,
   SealedHeader,
   Value,
-} from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
-import type { Ingress } from '../peering/index.js'
+} from '../../protocol/types/index.ts'
+import type { ReplicaContext } from '../context.ts'
+import type { Ingress } from '../peering/index.ts'
 
 /** A block from a peer whose header, value and batches are consistent. Its finality has not been verified yet. */
 export interface CarriedBlock {

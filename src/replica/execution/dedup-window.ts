@@ -1,9 +1,9 @@
-import { unlessDamaged } from '../../base/damage.js'
-import { EtalonError } from '../../base/errors.js'
-import { decodeReceipt } from '../../protocol/codec/block.js'
-import type { Ledger, TransactionLocation } from '../../protocol/ports.js'
-import { type Digest, type Height, hasHeight, type TimeMs } from '../../protocol/types/index.js'
-import { RecentIds } from './recent-ids.js'
+import { unlessDamaged } from '../../base/damage.ts'
+import { EtalonError } from '../../base/errors.ts'
+import { decodeReceipt } from '../../protocol/codec/block.ts'
+import type { Ledger, TransactionLocation } from '../../protocol/ports.ts'
+import { type Digest, type Height, hasHeight, type TimeMs } from '../../protocol/types/index.ts'
+import { RecentIds } from './recent-ids.ts'
 
 interface WindowBlock {
   readonly height: Height

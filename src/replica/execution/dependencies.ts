@@ -1,5 +1,5 @@
-import type { HostedEnvironment } from '../host/index.js'
-import type { Peering } from '../peering/index.js'
+import type { HostedEnvironment } from '../host/index.ts'
+import type { Peering } from '../peering/index.ts'
 
 /** All that the components of execution may use: the adapters, and the subsystems below. */
 export interface Dependencies extends HostedEnvironment {

@@ -1,11 +1,11 @@
-import { assert } from '../../base/assert.js'
-import { toHex } from '../../base/bytes.js'
-import { MerkleTree } from '../../base/crypto/index.js'
-import { type ErrorOptions, EtalonError } from '../../base/errors.js'
-import type { Block, Runtime } from '../../contracts/index.js'
-import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.js'
-import { blockBodyParts, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
-import type { Ledger, StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
+import { assert } from '../../base/assert.ts'
+import { toHex } from '../../base/bytes.ts'
+import { MerkleTree } from '../../base/crypto/index.ts'
+import { type ErrorOptions, EtalonError } from '../../base/errors.ts'
+import type { Block, Runtime } from '../../contracts/index.ts'
+import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.ts'
+import { blockBodyParts, encodeReceipts, sealHeader } from '../../protocol/codec/block.ts'
+import type { Ledger, StagedState, StateReader, TransactionLocation } from '../../protocol/ports.ts'
 import type {
   Batch,
   BlockHeader,
@@ -17,16 +17,16 @@ import type {
   TimeMs,
   Transaction,
   Value,
-} from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Measures } from '../peering/index.js'
-import { addedBytes, ownBytes } from './added-bytes.js'
-import { DedupWindow } from './dedup-window.js'
-import { FirstStage } from './first-stage.js'
-import { headChange, readHead } from './lane-heads.js'
-import { mergeChanges, recoveryChanges, withChanges } from './recovery-changes.js'
-import type { StagedBlock } from './staged-block.js'
-import { SLICE_MS_MAX } from './timing.js'
+} from '../../protocol/types/index.ts'
+import type { ReplicaContext, ReplicaModules } from '../context.ts'
+import type { Measures } from '../peering/index.ts'
+import { addedBytes, ownBytes } from './added-bytes.ts'
+import { DedupWindow } from './dedup-window.ts'
+import { FirstStage } from './first-stage.ts'
+import { headChange, readHead } from './lane-heads.ts'
+import { mergeChanges, recoveryChanges, withChanges } from './recovery-changes.ts'
+import type { StagedBlock } from './staged-block.ts'
+import { SLICE_MS_MAX } from './timing.ts'
 
 /** A value to execute, with its batches. */
 export interface Proposed {

@@ -1,7 +1,7 @@
-import type { Runtime, TransactionAhead } from '../../contracts/index.js'
-import type { Clock, Counters, StateReader, TaskWorkers } from '../../protocol/ports.js'
-import type { Height, Transaction } from '../../protocol/types/index.js'
-import { WORKER_WAIT_MS_MAX } from './timing.js'
+import type { Runtime, TransactionAhead } from '../../contracts/index.ts'
+import type { Clock, Counters, StateReader, TaskWorkers } from '../../protocol/ports.ts'
+import type { Height, Transaction } from '../../protocol/types/index.ts'
+import { WORKER_WAIT_MS_MAX } from './timing.ts'
 
 /** Number of transactions sent to a worker at once. A block can start executing as soon as its first chunk is done. */
 const CHUNK_TRANSACTIONS = 32

@@ -1,26 +1,26 @@
-import type { ReplicaOptions } from '../options.js'
-import { Auditor } from './audit/auditor.js'
-import { BatchStore } from './batch-store.js'
-import type { Dependencies } from './dependencies.js'
-import { Executor } from './executor.js'
-import { Chain } from './staged-chain.js'
+import type { ReplicaOptions } from '../options.ts'
+import { Auditor } from './audit/auditor.ts'
+import { BatchStore } from './batch-store.ts'
+import type { Dependencies } from './dependencies.ts'
+import { Executor } from './executor.ts'
+import { Chain } from './staged-chain.ts'
 
-export { EVIDENCE_SAVED } from './audit/auditor.js'
-export type { BatchStore } from './batch-store.js'
+export { EVIDENCE_SAVED } from './audit/auditor.ts'
+export type { BatchStore } from './batch-store.ts'
 export {
   type BlockDifference,
   differenceOf,
   differenceText,
   type ExecutedBlock,
   summaryOf,
-} from './block-difference.js'
-export { type CarriedBlock, type CarriedSegment, cutAtCertificates, openBlock, openChain } from './block-transfer.js'
-export { DedupWindow, pausedError } from './dedup-window.js'
-export { Diverged, executeBlock } from './executor.js'
-export type { FinalBlock } from './final-block.js'
-export { readHead, readHeads } from './lane-heads.js'
-export type { StagedBlock } from './staged-block.js'
-export type { Chain } from './staged-chain.js'
+} from './block-difference.ts'
+export { type CarriedBlock, type CarriedSegment, cutAtCertificates, openBlock, openChain } from './block-transfer.ts'
+export { DedupWindow, pausedError } from './dedup-window.ts'
+export { Diverged, executeBlock } from './executor.ts'
+export type { FinalBlock } from './final-block.ts'
+export { readHead, readHeads } from './lane-heads.ts'
+export type { StagedBlock } from './staged-block.ts'
+export type { Chain } from './staged-chain.ts'
 
 /** Executes blocks, and writes the final ones to the ledger. It has no periodic work. */
 export interface Execution {

@@ -1,7 +1,7 @@
-import { fromUtf8, utf8 } from '../../base/bytes.js'
-import { NO_PLACE } from '../../protocol/chain/index.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { HeldLane, LanePlace, ReplicaId, View } from '../../protocol/types/index.js'
+import { fromUtf8, utf8 } from '../../base/bytes.ts'
+import { NO_PLACE } from '../../protocol/chain/index.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
+import type { HeldLane, LanePlace, ReplicaId, View } from '../../protocol/types/index.ts'
 
 /**
  * State key prefix for the lane heads, which record the position of each lane's last executed batch (rule L1). No

@@ -1,5 +1,5 @@
-import { hexDigitAt } from '../../base/bytes.js'
-import type { Digest, TimeMs } from '../../protocol/types/index.js'
+import { hexDigitAt } from '../../base/bytes.ts'
+import type { Digest, TimeMs } from '../../protocol/types/index.ts'
 
 /** Initial size of the table, in slots of 8 bytes. The table doubles once it is half full. */
 const SLOTS_MIN = 1 << 12

@@ -1,15 +1,15 @@
-import { fromUtf8 } from '../../base/bytes.js'
+import { fromUtf8 } from '../../base/bytes.ts'
 import {
   governanceKeys,
   type RegisterRecord,
   type ReplicaRecord,
   usedKeyKey,
   type ViewRecord,
-} from '../../contracts/governance/records.js'
-import { canonicalBytes, type Json } from '../../contracts/index.js'
-import type { RecoveryLink } from '../../protocol/chain/index.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { ProposalBounds } from '../../protocol/types/index.js'
+} from '../../contracts/governance/records.ts'
+import { canonicalBytes, type Json } from '../../contracts/index.ts'
+import type { RecoveryLink } from '../../protocol/chain/index.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
+import type { ProposalBounds } from '../../protocol/types/index.ts'
 
 /** The state record of a view started by a recovery, including the content of the recovery statement. */
 export type RecoveredViewRecord = ViewRecord & {

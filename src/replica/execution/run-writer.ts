@@ -1,11 +1,11 @@
-import { assert } from '../../base/assert.js'
-import { lengthOfParts } from '../../base/parts.js'
-import type { NewBlock } from '../../protocol/ports.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { Dependencies } from './dependencies.js'
-import { bytesOf } from './staged-block.js'
-import type { StagedBlocks } from './staged-blocks.js'
-import { RUN_GATHER_MS } from './timing.js'
+import { assert } from '../../base/assert.ts'
+import { lengthOfParts } from '../../base/parts.ts'
+import type { NewBlock } from '../../protocol/ports.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Dependencies } from './dependencies.ts'
+import { bytesOf } from './staged-block.ts'
+import type { StagedBlocks } from './staged-blocks.ts'
+import { RUN_GATHER_MS } from './timing.ts'
 
 /** Maximum number of blocks in one ledger write (a run). A run exceeds it only to reach a certificate (rule N7). */
 const RUN_BLOCKS_MAX = 64

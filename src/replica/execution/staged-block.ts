@@ -1,9 +1,9 @@
-import type { MerkleTree } from '../../base/crypto/index.js'
-import type { DigestMap } from '../../base/digest-map.js'
-import type { Parts } from '../../base/parts.js'
-import type { Skipped } from '../../protocol/chain/index.js'
-import type { StagedState, StateChange } from '../../protocol/ports.js'
-import type { Digest, HeldLane, SealedHeader, Transaction, Value } from '../../protocol/types/index.js'
+import type { MerkleTree } from '../../base/crypto/index.ts'
+import type { DigestMap } from '../../base/digest-map.ts'
+import type { Parts } from '../../base/parts.ts'
+import type { Skipped } from '../../protocol/chain/index.ts'
+import type { StagedState, StateChange } from '../../protocol/ports.ts'
+import type { Digest, HeldLane, SealedHeader, Transaction, Value } from '../../protocol/types/index.ts'
 
 /** A block that this replica has executed, but not yet written to the ledger. */
 export interface StagedBlock {

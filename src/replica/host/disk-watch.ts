@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import type { Counters, Disk, Logger } from '../../protocol/ports.js'
+import { EtalonError } from '../../base/errors.ts'
+import type { Counters, Disk, Logger } from '../../protocol/ports.ts'
 
 /**
  * Minimum free disk space, unless `diskFreeBytesMin` overrides it.

@@ -1,5 +1,5 @@
-import type { Logger } from '../../protocol/ports.js'
-import { DISK_WAIT_SECONDS_MAX } from './timing.js'
+import type { Logger } from '../../protocol/ports.ts'
+import { DISK_WAIT_SECONDS_MAX } from './timing.ts'
 
 export const DISK_HUNG = `The disk is hung: an operation has been pending for ${DISK_WAIT_SECONDS_MAX} s or more. Check the device and the kernel log. The replica resumes when the disk responds.`
 

@@ -1,6 +1,6 @@
-import type { Clock } from '../../protocol/ports.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import { CLOCK_DOUBT_MS_MAX, CLOCK_DOUBT_SHARE, CLOCK_STEP_MS_MAX, CLOCK_STEP_MS_MIN } from './timing.js'
+import type { Clock } from '../../protocol/ports.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import { CLOCK_DOUBT_MS_MAX, CLOCK_DOUBT_SHARE, CLOCK_STEP_MS_MAX, CLOCK_STEP_MS_MIN } from './timing.ts'
 
 /** A jump of the wall clock that is not believed yet. */
 export interface ClockJump {

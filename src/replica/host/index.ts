@@ -1,12 +1,12 @@
-import type { Environment } from '../common/subsystem.js'
-import type { ReplicaOptions } from '../options.js'
-import { DiskWatch } from './disk-watch.js'
-import { DiskWatchdog } from './disk-watchdog.js'
-import { GuardedClock } from './guarded-clock.js'
-import { Health } from './health.js'
+import type { Environment } from '../common/subsystem.ts'
+import type { ReplicaOptions } from '../options.ts'
+import { DiskWatch } from './disk-watch.ts'
+import { DiskWatchdog } from './disk-watchdog.ts'
+import { GuardedClock } from './guarded-clock.ts'
+import { Health } from './health.ts'
 
-export { DISK_HUNG } from './disk-watchdog.js'
-export type { ClockJump } from './guarded-clock.js'
+export { DISK_HUNG } from './disk-watchdog.ts'
+export type { ClockJump } from './guarded-clock.ts'
 
 /** The state of this process and its machine: whether the replica runs, and whether its clock and disk are sound. */
 export interface Host {

@@ -1,6 +1,6 @@
 // The time constants of the checks of the clock and the disk.
 
-import { MINUTE_MS } from '../../base/units.js'
+import { MINUTE_MS } from '../../base/units.ts'
 
 // Disk
 

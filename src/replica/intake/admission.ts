@@ -1,8 +1,8 @@
-import { evictOldest } from '../../base/evict-oldest.js'
-import type { Clock } from '../../protocol/ports.js'
-import type { Digest } from '../../protocol/types/index.js'
-import { RETRY_AFTER_MS } from '../common/timing.js'
-import { QUEUE_MS_MAX, RETRY_AFTER_MS_MAX, THROUGHPUT_PERIOD_MS_MIN } from './timing.js'
+import { evictOldest } from '../../base/evict-oldest.ts'
+import type { Clock } from '../../protocol/ports.ts'
+import type { Digest } from '../../protocol/types/index.ts'
+import { RETRY_AFTER_MS } from '../common/timing.ts'
+import { QUEUE_MS_MAX, RETRY_AFTER_MS_MAX, THROUGHPUT_PERIOD_MS_MIN } from './timing.ts'
 
 /**
  * Maximum number of transactions that clients are waiting for at one replica.

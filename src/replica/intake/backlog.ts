@@ -1,10 +1,10 @@
-import { assert } from '../../base/assert.js'
-import { CoalescedTask, logThrottle } from '../common/scheduling.js'
-import type { OnEachOutcome, Submitter } from '../interface.js'
-import type { Admission } from './admission.js'
-import type { Dependencies } from './dependencies.js'
-import { FairQueue } from './fair-queue.js'
-import { BACKLOG_MS_MAX } from './timing.js'
+import { assert } from '../../base/assert.ts'
+import { CoalescedTask, logThrottle } from '../common/scheduling.ts'
+import type { OnEachOutcome, Submitter } from '../interface.ts'
+import type { Admission } from './admission.ts'
+import type { Dependencies } from './dependencies.ts'
+import { FairQueue } from './fair-queue.ts'
+import { BACKLOG_MS_MAX } from './timing.ts'
 
 /**
  * Maximum total size of the transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may

@@ -1,15 +1,15 @@
-import { timeText } from '../../base/time-text.js'
+import { timeText } from '../../base/time-text.ts'
 import {
   type BlockHeader,
   type Digest,
   REPLICA_CLIENT,
   type TimeMs,
   type Transaction,
-} from '../../protocol/types/index.js'
-import type { BudgetStatus } from '../common/status-types.js'
-import { DayCount, endOfDay } from './day-count.js'
-import type { Dependencies } from './dependencies.js'
-import { isExempt, Reserves } from './exempt-calls.js'
+} from '../../protocol/types/index.ts'
+import type { BudgetStatus } from '../common/status-types.ts'
+import { DayCount, endOfDay } from './day-count.ts'
+import type { Dependencies } from './dependencies.ts'
+import { isExempt, Reserves } from './exempt-calls.ts'
 
 /**
  * Fraction of the budget at which a replica warns. Keep it in sync with `EtalonBudgetNearlyUsed` in deploy/alerts.yml.

@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../base/units.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { DAY_MS } from '../../base/units.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
 
 /** Returns the next midnight in UTC. */
 export const endOfDay = (timeMs: TimeMs): TimeMs => (Math.floor(timeMs / DAY_MS) + 1) * DAY_MS

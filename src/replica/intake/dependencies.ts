@@ -1,7 +1,7 @@
-import type { Execution } from '../execution/index.js'
-import type { HostedEnvironment } from '../host/index.js'
-import type { Ordering } from '../ordering/index.js'
-import type { Peering } from '../peering/index.js'
+import type { Execution } from '../execution/index.ts'
+import type { HostedEnvironment } from '../host/index.ts'
+import type { Ordering } from '../ordering/index.ts'
+import type { Peering } from '../peering/index.ts'
 
 /** All that the components of intake may use: the adapters, and the subsystems below. */
 export interface Dependencies extends HostedEnvironment {

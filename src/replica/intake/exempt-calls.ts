@@ -1,5 +1,5 @@
-import type { TimeMs, Transaction } from '../../protocol/types/index.js'
-import { endOfDay } from './day-count.js'
+import type { TimeMs, Transaction } from '../../protocol/types/index.ts'
+import { endOfDay } from './day-count.ts'
 
 /**
  * Maximum size of the votes, key changes or revocations that a replica accepts per day beyond an organization's budget.

@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 
 interface Entry<T> {
   readonly item: T

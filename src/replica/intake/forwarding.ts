@@ -1,10 +1,10 @@
-import { assert } from '../../base/assert.js'
-import { DigestMap } from '../../base/digest-map.js'
-import type { Digest, Transaction } from '../../protocol/types/index.js'
-import { problemText } from '../common/problem-text.js'
-import type { ReplicaModules } from '../context.js'
-import type { Refusal } from '../interface.js'
-import { OBSERVER_LAG_MS_MAX } from '../ordering/timing.js'
+import { assert } from '../../base/assert.ts'
+import { DigestMap } from '../../base/digest-map.ts'
+import type { Digest, Transaction } from '../../protocol/types/index.ts'
+import { problemText } from '../common/problem-text.ts'
+import type { ReplicaModules } from '../context.ts'
+import type { Refusal } from '../interface.ts'
+import { OBSERVER_LAG_MS_MAX } from '../ordering/timing.ts'
 
 /**
  * Maximum total size of the forwarded transactions whose outcome an observer awaits.

@@ -1,8 +1,8 @@
-import { assert } from '../../base/assert.js'
-import { renewed } from '../../base/renewed.js'
-import { batchStatement } from '../../protocol/chain/index.js'
-import { batchDigest } from '../../protocol/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../protocol/codec/transaction.js'
+import { assert } from '../../base/assert.ts'
+import { renewed } from '../../base/renewed.ts'
+import { batchStatement } from '../../protocol/chain/index.ts'
+import { batchDigest } from '../../protocol/codec/statements.ts'
+import { encodeBatch, encodeBatchBody } from '../../protocol/codec/transaction.ts'
 import {
   type Batch,
   type Digest,
@@ -10,11 +10,11 @@ import {
   LIMITS,
   type TimeMs,
   type Transaction,
-} from '../../protocol/types/index.js'
-import { CoalescedTask } from '../common/scheduling.js'
-import { readHead } from '../execution/index.js'
-import type { LaneOptions } from '../options.js'
-import type { Dependencies } from './dependencies.js'
+} from '../../protocol/types/index.ts'
+import { CoalescedTask } from '../common/scheduling.ts'
+import { readHead } from '../execution/index.ts'
+import type { LaneOptions } from '../options.ts'
+import type { Dependencies } from './dependencies.ts'
 
 /**
  * Number of incarnation ids reserved for each start of a replica. A process uses one at startup, and another for each

@@ -1,5 +1,5 @@
-import type { Clock } from '../../protocol/ports.js'
-import { LATENCY_VALID_MS } from './timing.js'
+import type { Clock } from '../../protocol/ports.ts'
+import { LATENCY_VALID_MS } from './timing.ts'
 
 /** Number of recent receipts from which the percentiles are computed. */
 const SAMPLES_MAX = 1_024

@@ -1,12 +1,12 @@
-import { assert } from '../../base/assert.js'
-import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
-import type { TimeMs, Transaction } from '../../protocol/types/index.js'
-import { badSignature, busy } from '../common/refusals.js'
-import { CoalescedTask, logThrottle } from '../common/scheduling.js'
-import type { OnOutcome, Refusal, Submitter } from '../interface.js'
-import type { Dependencies } from './dependencies.js'
-import { type SignatureCheckModules, SignatureChecks } from './signature-checks.js'
-import type { Submissions } from './submissions.js'
+import { assert } from '../../base/assert.ts'
+import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.ts'
+import type { TimeMs, Transaction } from '../../protocol/types/index.ts'
+import { badSignature, busy } from '../common/refusals.ts'
+import { CoalescedTask, logThrottle } from '../common/scheduling.ts'
+import type { OnOutcome, Refusal, Submitter } from '../interface.ts'
+import type { Dependencies } from './dependencies.ts'
+import { type SignatureCheckModules, SignatureChecks } from './signature-checks.ts'
+import type { Submissions } from './submissions.ts'
 
 /** Maximum number of one caller's signatures that are verified at once, so that a burst cannot block the event loop. */
 const VERIFIED_AHEAD_MAX = 256

@@ -1,10 +1,10 @@
-import { timeText } from '../../base/time-text.js'
-import type { TimeMs, Transaction } from '../../protocol/types/index.js'
-import { busy, diskFull, type OwnRefusal } from '../common/refusals.js'
-import { RETRY_AFTER_MS } from '../common/timing.js'
-import type { ReplicaContext } from '../context.js'
-import type { Submitter } from '../interface.js'
-import type { Dependencies } from './dependencies.js'
+import { timeText } from '../../base/time-text.ts'
+import type { TimeMs, Transaction } from '../../protocol/types/index.ts'
+import { busy, diskFull, type OwnRefusal } from '../common/refusals.ts'
+import { RETRY_AFTER_MS } from '../common/timing.ts'
+import type { ReplicaContext } from '../context.ts'
+import type { Submitter } from '../interface.ts'
+import type { Dependencies } from './dependencies.ts'
 
 export type PrecheckModules = Pick<Dependencies, 'execution' | 'forwarder' | 'host' | 'ledger' | 'ordering'>
 

@@ -1,16 +1,16 @@
-import { assert } from '../../base/assert.js'
-import { utf8 } from '../../base/bytes.js'
-import { validityMs } from '../../protocol/codec/genesis.js'
-import { taggedHash } from '../../protocol/codec/statements.js'
+import { assert } from '../../base/assert.ts'
+import { utf8 } from '../../base/bytes.ts'
+import { validityMs } from '../../protocol/codec/genesis.ts'
+import { taggedHash } from '../../protocol/codec/statements.ts'
 import {
   decodeTransaction,
   encodeTransaction,
   encodeTransactionBody,
   isRefused,
-} from '../../protocol/codec/transaction.js'
-import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
-import { OWN_CALL_VALIDITY_MS } from './timing.js'
+} from '../../protocol/codec/transaction.ts'
+import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.ts'
+import type { ReplicaContext } from '../context.ts'
+import { OWN_CALL_VALIDITY_MS } from './timing.ts'
 
 /**
  * Encodes a call that this replica submits and vouches for itself.

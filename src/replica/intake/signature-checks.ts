@@ -1,6 +1,6 @@
-import { assert } from '../../base/assert.js'
-import type { Transaction } from '../../protocol/types/index.js'
-import type { Dependencies } from './dependencies.js'
+import { assert } from '../../base/assert.ts'
+import type { Transaction } from '../../protocol/types/index.ts'
+import type { Dependencies } from './dependencies.ts'
 
 export type SignatureCheckModules = Pick<Dependencies, 'clock' | 'peering' | 'report'>
 

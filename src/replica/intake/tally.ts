@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 
 /**
  * Counts the pending transactions from one kind of caller, and their total size.

@@ -1,13 +1,13 @@
-import { GOVERNANCE, proposals } from '../../contracts/governance/records.js'
-import { disconnected, type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.js'
-import { IDENTITY, organizations } from '../../contracts/identity/records.js'
-import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { ReplicaInfo } from '../../protocol/types/index.js'
-import { observerId } from '../../protocol/types/observer.js'
-import { expulsionOf } from '../common/expulsion.js'
-import { readRecord } from '../common/view-schedule.js'
-import type { ReplicaContext } from '../context.js'
-import type { Candidate } from './candidates.js'
+import { GOVERNANCE, proposals } from '../../contracts/governance/records.ts'
+import { disconnected, type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.ts'
+import { IDENTITY, organizations } from '../../contracts/identity/records.ts'
+import type { StateChange, StateReader } from '../../protocol/ports.ts'
+import type { ReplicaInfo } from '../../protocol/types/index.ts'
+import { observerId } from '../../protocol/types/observer.ts'
+import { expulsionOf } from '../common/expulsion.ts'
+import { readRecord } from '../common/view-schedule.ts'
+import type { ReplicaContext } from '../context.ts'
+import type { Candidate } from './candidates.ts'
 
 /**
  * Maximum number of former members that a replica still serves.

@@ -1,12 +1,12 @@
-import { evictOldest } from '../../base/evict-oldest.js'
-import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.js'
-import type { FrameClass } from '../options.js'
-import { signaturesMs, transportMs } from '../peering/index.js'
-import type { CurrentCore } from './current-core.js'
-import type { Dependencies } from './dependencies.js'
-import type { EvidenceLog } from './evidence-log.js'
-import { LaneGaps } from './lane-gaps.js'
-import { COSTLY_BATCH_MS } from './timing.js'
+import { evictOldest } from '../../base/evict-oldest.ts'
+import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.ts'
+import type { FrameClass } from '../options.ts'
+import { signaturesMs, transportMs } from '../peering/index.ts'
+import type { CurrentCore } from './current-core.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { EvidenceLog } from './evidence-log.ts'
+import { LaneGaps } from './lane-gaps.ts'
+import { COSTLY_BATCH_MS } from './timing.ts'
 
 /**
  * No further batch starts verification while this many transactions are being verified. That is enough to keep several

@@ -1,9 +1,9 @@
-import { type CandidatesRecord, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.js'
-import type { StateReader } from '../../protocol/ports.js'
-import type { ReplicaId, View } from '../../protocol/types/index.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { expulsionOf } from '../common/expulsion.js'
-import { readRecord } from '../common/view-schedule.js'
+import { type CandidatesRecord, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.ts'
+import type { StateReader } from '../../protocol/ports.ts'
+import type { ReplicaId, View } from '../../protocol/types/index.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { expulsionOf } from '../common/expulsion.ts'
+import { readRecord } from '../common/view-schedule.ts'
 
 /** A replica that an open proposal names, and what the organizations have decided about it so far. */
 export interface Candidate {

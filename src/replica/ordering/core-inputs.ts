@@ -1,6 +1,6 @@
-import { quorumOf } from '../../consensus/index.js'
-import type { Batch, ReplicaId, Verified } from '../../protocol/types/index.js'
-import type { OrderingParts } from './parts.js'
+import { quorumOf } from '../../consensus/index.ts'
+import type { Batch, ReplicaId, Verified } from '../../protocol/types/index.ts'
+import type { OrderingParts } from './parts.ts'
 
 /** Stores a batch, tells the core what it costs, and starts its tasks ahead of execution. */
 export function feedBatch(parts: OrderingParts, batch: Verified<Batch>, from: ReplicaId | undefined): void {

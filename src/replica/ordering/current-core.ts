@@ -1,4 +1,4 @@
-import { assert } from '../../base/assert.js'
+import { assert } from '../../base/assert.ts'
 import {
   type CoreOptions,
   type Effect,
@@ -7,16 +7,16 @@ import {
   ReplicaCore,
   type Restored,
   type WalRecord,
-} from '../../consensus/index.js'
-import { decodeValue, makeValue } from '../../protocol/codec/block.js'
-import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import type { Signer } from '../../protocol/ports.js'
-import type { Batch, Height, ViewId } from '../../protocol/types/index.js'
-import { readHeads } from '../execution/index.js'
-import type { ReplicaOptions } from '../options.js'
-import { observersIn } from './admitted-peers.js'
-import type { Dependencies } from './dependencies.js'
-import type { RestoredLog } from './restored-log.js'
+} from '../../consensus/index.ts'
+import { decodeValue, makeValue } from '../../protocol/codec/block.ts'
+import { encodeLogRecord } from '../../protocol/codec/wal.ts'
+import type { Signer } from '../../protocol/ports.ts'
+import type { Batch, Height, ViewId } from '../../protocol/types/index.ts'
+import { readHeads } from '../execution/index.ts'
+import type { ReplicaOptions } from '../options.ts'
+import { observersIn } from './admitted-peers.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { RestoredLog } from './restored-log.ts'
 
 /**
  * Maximum number of batches kept per lane, as a multiple of the most that a correct author has pending

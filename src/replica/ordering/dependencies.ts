@@ -1,6 +1,6 @@
-import type { Execution } from '../execution/index.js'
-import type { HostedEnvironment } from '../host/index.js'
-import type { Peering } from '../peering/index.js'
+import type { Execution } from '../execution/index.ts'
+import type { HostedEnvironment } from '../host/index.ts'
+import type { Peering } from '../peering/index.ts'
 
 /** All that the components of ordering may use: the adapters, and the subsystems below. */
 export interface Dependencies extends HostedEnvironment {

@@ -1,6 +1,6 @@
-import { type CandidatesRecord, governanceKeys } from '../../contracts/index.js'
-import { tipRecord } from '../common/tip-record.js'
-import type { Dependencies } from './dependencies.js'
+import { type CandidatesRecord, governanceKeys } from '../../contracts/index.ts'
+import { tipRecord } from '../common/tip-record.ts'
+import type { Dependencies } from './dependencies.ts'
 
 type KeyParts = Pick<Dependencies, 'context' | 'keys' | 'ledger'>
 

@@ -1,5 +1,5 @@
-import type { Counters, Logger } from '../../protocol/ports.js'
-import type { Evidence } from '../../protocol/types/index.js'
+import type { Counters, Logger } from '../../protocol/ports.ts'
+import type { Evidence } from '../../protocol/types/index.ts'
 
 /**
  * Maximum number of proofs of misbehaviour that a replica keeps.

@@ -1,5 +1,5 @@
-import { continues, isBehind } from '../../protocol/chain/index.js'
-import type { Batch, LanePlace, ReplicaId } from '../../protocol/types/index.js'
+import { continues, isBehind } from '../../protocol/chain/index.ts'
+import type { Batch, LanePlace, ReplicaId } from '../../protocol/types/index.ts'
 
 /**
  * Detects batches that follow a gap in their lane, so that no leader can order them yet (rule P2). The core does not

@@ -1,6 +1,6 @@
-import type { ReplicaCore } from '../../consensus/index.js'
-import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import type { BatchStore } from '../execution/index.js'
+import type { ReplicaCore } from '../../consensus/index.ts'
+import { encodeLogRecord } from '../../protocol/codec/wal.ts'
+import type { BatchStore } from '../execution/index.ts'
 
 /** Returns the records that a compacted log starts with (rule D5): the batches of accepted heights, then the votes. */
 export function liveRecords(

@@ -1,5 +1,5 @@
-import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
-import type { Accept, ReplicaId, Signed, StopData, ViewId } from '../../protocol/types/index.js'
+import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.ts'
+import type { Accept, ReplicaId, Signed, StopData, ViewId } from '../../protocol/types/index.ts'
 
 interface Newest {
   accept?: Signed<Accept>

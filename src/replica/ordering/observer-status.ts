@@ -1,4 +1,4 @@
-import type { Height, OperatedReplica } from '../../protocol/types/index.js'
+import type { Height, OperatedReplica } from '../../protocol/types/index.ts'
 
 /** The status of a replica that is an observer. */
 export interface ObserverStatus {

@@ -1,12 +1,12 @@
-import { memoize } from '../../base/memoize.js'
-import { TokenBucket } from '../../base/token-bucket.js'
-import type { Input } from '../../consensus/index.js'
-import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
-import type { Frame } from '../../protocol/codec/frame.js'
-import type { Accept, ReplicaId, ViewId } from '../../protocol/types/index.js'
-import { trySendFrame } from '../common/send-frame.js'
-import type { Dependencies } from './dependencies.js'
-import { NewestVotes } from './newest-votes.js'
+import { memoize } from '../../base/memoize.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
+import type { Input } from '../../consensus/index.ts'
+import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.ts'
+import type { Frame } from '../../protocol/codec/frame.ts'
+import type { Accept, ReplicaId, ViewId } from '../../protocol/types/index.ts'
+import { trySendFrame } from '../common/send-frame.ts'
+import type { Dependencies } from './dependencies.ts'
+import { NewestVotes } from './newest-votes.ts'
 
 /** Maximum number of responses that each peer is sent per second. */
 const ANSWERS_PER_SECOND_MAX = 10

@@ -1,9 +1,9 @@
-import type { CurrentCore } from './current-core.js'
-import type { Dependencies } from './dependencies.js'
-import type { EffectRunner } from './effect-runner.js'
-import type { Uplink } from './flow/uplink.js'
-import type { PeerEnvelopes } from './peer-envelopes.js'
-import type { PeerRoles } from './peer-roles.js'
+import type { CurrentCore } from './current-core.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { EffectRunner } from './effect-runner.ts'
+import type { Uplink } from './flow/uplink.ts'
+import type { PeerEnvelopes } from './peer-envelopes.ts'
+import type { PeerRoles } from './peer-roles.ts'
 
 /** What it takes to start, replace or stop the core. */
 export interface OrderingParts extends Dependencies {

@@ -1,13 +1,13 @@
-import { memoize } from '../../base/memoize.js'
-import { slabAllocator } from '../../base/slab.js'
-import type { Input } from '../../consensus/index.js'
-import type { CarriedMessage } from '../../protocol/codec/consensus.js'
-import type { Frame } from '../../protocol/codec/frame.js'
-import type { Height, ReplicaId, Signed } from '../../protocol/types/index.js'
-import { HighWaterMark } from '../peering/index.js'
-import type { CurrentCore } from './current-core.js'
-import type { Dependencies } from './dependencies.js'
-import type { OwnVotes } from './own-votes.js'
+import { memoize } from '../../base/memoize.ts'
+import { slabAllocator } from '../../base/slab.ts'
+import type { Input } from '../../consensus/index.ts'
+import type { CarriedMessage } from '../../protocol/codec/consensus.ts'
+import type { Frame } from '../../protocol/codec/frame.ts'
+import type { Height, ReplicaId, Signed } from '../../protocol/types/index.ts'
+import { HighWaterMark } from '../peering/index.ts'
+import type { CurrentCore } from './current-core.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { OwnVotes } from './own-votes.ts'
 
 /** Maximum number of early envelopes kept per peer (rules V3 and L9). Further ones are dropped. */
 const EARLY_ENVELOPES_MAX = 256

@@ -1,9 +1,9 @@
-import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
-import { hasObserverId } from '../../protocol/types/observer.js'
-import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
-import { candidatesIn } from './candidates.js'
-import type { Dependencies } from './dependencies.js'
-import { REMOVED_PEER_GRACE_MS } from './timing.js'
+import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.ts'
+import { hasObserverId } from '../../protocol/types/observer.ts'
+import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.ts'
+import { candidatesIn } from './candidates.ts'
+import type { Dependencies } from './dependencies.ts'
+import { REMOVED_PEER_GRACE_MS } from './timing.ts'
 
 type PeerRoleModules = Pick<Dependencies, 'clock' | 'context' | 'execution' | 'ledger' | 'transport'>
 

@@ -5,16 +5,16 @@ import {
   type RecoveryChecks,
   type RecoveryLink,
   recoveryProblem,
-} from '../../protocol/chain/index.js'
-import { encodeFrame } from '../../protocol/codec/frame.js'
-import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
-import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
-import type { ViewInForce } from '../common/view-schedule.js'
-import type { ReplicaContext } from '../context.js'
-import type { Ingress } from '../peering/index.js'
-import type { CurrentCore } from './current-core.js'
-import type { Dependencies } from './dependencies.js'
-import { RECOVERY_BAN_MS, RECOVERY_INTERVAL_MS_MIN, RECOVERY_RESEND_MS } from './timing.js'
+} from '../../protocol/chain/index.ts'
+import { encodeFrame } from '../../protocol/codec/frame.ts'
+import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.ts'
+import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.ts'
+import type { ViewInForce } from '../common/view-schedule.ts'
+import type { ReplicaContext } from '../context.ts'
+import type { Ingress } from '../peering/index.ts'
+import type { CurrentCore } from './current-core.ts'
+import type { Dependencies } from './dependencies.ts'
+import { RECOVERY_BAN_MS, RECOVERY_INTERVAL_MS_MIN, RECOVERY_RESEND_MS } from './timing.ts'
 
 export interface RecoveriesModules extends Dependencies {
   readonly cores: Pick<CurrentCore, 'changing'>

@@ -1,7 +1,7 @@
-import type { RecoveryLink } from '../../protocol/chain/index.js'
-import { leftBehindError } from '../common/view-schedule.js'
-import type { OrderingParts } from './parts.js'
-import { pause, startOver } from './view-change.js'
+import type { RecoveryLink } from '../../protocol/chain/index.ts'
+import { leftBehindError } from '../common/view-schedule.ts'
+import type { OrderingParts } from './parts.ts'
+import { pause, startOver } from './view-change.ts'
 
 /**
  * Stores a recovery statement that replaces the current view, and restarts the core (rule T3). The replica enters the

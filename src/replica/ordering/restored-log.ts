@@ -1,9 +1,9 @@
-import { EtalonError } from '../../base/errors.js'
-import { decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
-import { decodeLogRecord } from '../../protocol/codec/wal.js'
-import type { Batch, Height, Transaction, ViewId, WalRecord } from '../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import { neededHeight, reachedHeight } from './rolled-back.js'
+import { EtalonError } from '../../base/errors.ts'
+import { decodeBatch, isRefused } from '../../protocol/codec/transaction.ts'
+import { decodeLogRecord } from '../../protocol/codec/wal.ts'
+import type { Batch, Height, Transaction, ViewId, WalRecord } from '../../protocol/types/index.ts'
+import type { ReplicaContext, ReplicaModules } from '../context.ts'
+import { neededHeight, reachedHeight } from './rolled-back.ts'
 
 /** The contents of the write-ahead log, interpreted for the ledger's current view. */
 export interface RestoredLog {

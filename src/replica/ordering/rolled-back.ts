@@ -1,4 +1,4 @@
-import type { Height, Regency, WalRecord } from '../../protocol/types/index.js'
+import type { Height, Regency, WalRecord } from '../../protocol/types/index.ts'
 
 /** Returns the highest height for which the log holds an ACCEPT by this replica, or 0. */
 export function highestAccept(records: Iterable<WalRecord>): Height {

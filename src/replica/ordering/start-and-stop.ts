@@ -1,9 +1,9 @@
-import { quorumOf } from '../../consensus/index.js'
-import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import { eraseOldKeys } from './erase-keys.js'
-import type { OrderingParts } from './parts.js'
-import type { RestoredLog } from './restored-log.js'
-import { HAND_OVER_MS_MAX, HAND_OVER_POLL_MS } from './timing.js'
+import { quorumOf } from '../../consensus/index.ts'
+import { encodeLogRecord } from '../../protocol/codec/wal.ts'
+import { eraseOldKeys } from './erase-keys.ts'
+import type { OrderingParts } from './parts.ts'
+import type { RestoredLog } from './restored-log.ts'
+import { HAND_OVER_MS_MAX, HAND_OVER_POLL_MS } from './timing.ts'
 
 /** Starts the core with the state restored from the log. The log is synced before any message is sent. */
 export async function startCore(parts: OrderingParts, log: RestoredLog): Promise<void> {

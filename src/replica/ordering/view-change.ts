@@ -1,8 +1,8 @@
-import type { WalRecord } from '../../consensus/index.js'
-import { encodeLogRecord } from '../../protocol/codec/wal.js'
-import type { CoreChange } from './current-core.js'
-import { eraseOldKeys } from './erase-keys.js'
-import type { OrderingParts } from './parts.js'
+import type { WalRecord } from '../../consensus/index.ts'
+import { encodeLogRecord } from '../../protocol/codec/wal.ts'
+import type { CoreChange } from './current-core.ts'
+import { eraseOldKeys } from './erase-keys.ts'
+import type { OrderingParts } from './parts.ts'
 
 /**
  * Enters the next view once the current one's last block is written. Any speculative blocks are discarded (rule V2).

@@ -1,10 +1,10 @@
-import { evictOldest } from '../../base/evict-oldest.js'
-import { verifyCertificate } from '../../protocol/chain/index.js'
-import { signedStatement } from '../../protocol/codec/consensus.js'
-import { statementBytes } from '../../protocol/codec/statements.js'
-import type { Certificate, ReplicaId, Signed, VoteKind } from '../../protocol/types/index.js'
-import type { ViewInForce } from '../common/view-schedule.js'
-import type { ReplicaContext } from '../context.js'
+import { evictOldest } from '../../base/evict-oldest.ts'
+import { verifyCertificate } from '../../protocol/chain/index.ts'
+import { signedStatement } from '../../protocol/codec/consensus.ts'
+import { statementBytes } from '../../protocol/codec/statements.ts'
+import type { Certificate, ReplicaId, Signed, VoteKind } from '../../protocol/types/index.ts'
+import type { ViewInForce } from '../common/view-schedule.ts'
+import type { ReplicaContext } from '../context.ts'
 
 /** Maximum number of valid certificates that the verification cache remembers. */
 const PROVEN_MAX = 1_024

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../base/errors.js'
-import { sortNumbers } from '../../base/sort-numbers.js'
-import { timeText } from '../../base/time-text.js'
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.js'
-import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import type { ClockJump, HostedEnvironment } from '../host/index.js'
-import { CLOCK_WARN_MS, PONG_VALID_MS } from './timing.js'
+import { EtalonError } from '../../base/errors.ts'
+import { sortNumbers } from '../../base/sort-numbers.ts'
+import { timeText } from '../../base/time-text.ts'
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/units.ts'
+import type { ReplicaId, TimeMs } from '../../protocol/types/index.ts'
+import type { ClockJump, HostedEnvironment } from '../host/index.ts'
+import { CLOCK_WARN_MS, PONG_VALID_MS } from './timing.ts'
 
 type ClockWatchModules = Pick<HostedEnvironment, 'clock' | 'counters' | 'logger'>
 

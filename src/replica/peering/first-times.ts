@@ -1,4 +1,4 @@
-import { type Height, LIMITS } from '../../protocol/types/index.js'
+import { type Height, LIMITS } from '../../protocol/types/index.ts'
 
 /** Tracks the work that a correct peer needs only once. A voter is charged only if it is repeated (rule P3). */
 

@@ -1,7 +1,7 @@
-import { batchStatement, clientSignature, foreignVouching } from '../../protocol/chain/index.js'
-import { type CarriedMessage, decodeEnvelope } from '../../protocol/codec/consensus.js'
-import { type CarriedBatch, decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
-import type { SignatureJob } from '../../protocol/ports.js'
+import { batchStatement, clientSignature, foreignVouching } from '../../protocol/chain/index.ts'
+import { type CarriedMessage, decodeEnvelope } from '../../protocol/codec/consensus.ts'
+import { type CarriedBatch, decodeBatch, isRefused } from '../../protocol/codec/transaction.ts'
+import type { SignatureJob } from '../../protocol/ports.ts'
 import type {
   Accept,
   Batch,
@@ -15,11 +15,11 @@ import type {
   StopData,
   Transaction,
   Verified,
-} from '../../protocol/types/index.js'
-import { markVerified } from '../../protocol/types/verified.js'
-import type { ReplicaContext, ReplicaModules } from '../context.js'
-import { Authenticity } from './authenticity.js'
-import type { Rejection } from './rejections.js'
+} from '../../protocol/types/index.ts'
+import { markVerified } from '../../protocol/types/verified.ts'
+import type { ReplicaContext, ReplicaModules } from '../context.ts'
+import { Authenticity } from './authenticity.ts'
+import type { Rejection } from './rejections.ts'
 
 /** Callbacks that are invoked while a message is checked. */
 export interface MessageHandlers {

@@ -1,9 +1,9 @@
-import { upperMedian } from '../../base/median.js'
-import { sortNumbers } from '../../base/sort-numbers.js'
-import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
-import type { Clock } from '../../protocol/ports.js'
-import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
-import { PING_MS, PONG_VALID_MS, PROPOSAL_MS_MAX } from './timing.js'
+import { upperMedian } from '../../base/median.ts'
+import { sortNumbers } from '../../base/sort-numbers.ts'
+import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.ts'
+import type { Clock } from '../../protocol/ports.ts'
+import type { ReplicaId, RoundTrip } from '../../protocol/types/index.ts'
+import { PING_MS, PONG_VALID_MS, PROPOSAL_MS_MAX } from './timing.ts'
 
 /** Number of recent round-trip samples kept per peer. */
 const SAMPLES_MAX = 16

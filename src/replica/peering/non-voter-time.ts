@@ -1,5 +1,5 @@
-import type { ReplicaId } from '../../protocol/types/index.js'
-import { FREE_DEBT_MS, NON_VOTERS_MS_PER_SECOND } from './timing.js'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import { FREE_DEBT_MS, NON_VOTERS_MS_PER_SECOND } from './timing.ts'
 
 /**
  * Shares one CPU budget fairly among all non-voting peers (rule O3). Each peer accumulates its own debt, and the budget

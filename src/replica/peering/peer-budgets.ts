@@ -1,11 +1,11 @@
-import { memoize } from '../../base/memoize.js'
-import { TokenBucket } from '../../base/token-bucket.js'
-import { KIB, MIB } from '../../base/units.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import { logThrottle } from '../common/scheduling.js'
-import type { HostedEnvironment } from '../host/index.js'
-import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
-import { PEER_PAUSE_MS_MIN } from './timing.js'
+import { memoize } from '../../base/memoize.ts'
+import { TokenBucket } from '../../base/token-bucket.ts'
+import { KIB, MIB } from '../../base/units.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import { logThrottle } from '../common/scheduling.ts'
+import type { HostedEnvironment } from '../host/index.ts'
+import type { FrameClass, PeerBudgetOptions, Spending } from '../options.ts'
+import { PEER_PAUSE_MS_MIN } from './timing.ts'
 
 /**
  * Returns the default budgets. They are sized so that a correct peer stays within them under these loads:

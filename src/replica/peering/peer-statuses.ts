@@ -1,6 +1,6 @@
-import type { Status } from '../../protocol/codec/peer-status.js'
-import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
-import { STATUS_MS_MAX } from './timing.js'
+import type { Status } from '../../protocol/codec/peer-status.ts'
+import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.ts'
+import { STATUS_MS_MAX } from './timing.ts'
 
 /** The last status of a peer, and when it arrived on the monotonic clock. */
 export interface HeardStatus {

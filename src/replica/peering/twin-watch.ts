@@ -1,7 +1,7 @@
-import type { Status, Twin } from '../../protocol/codec/peer-status.js'
-import type { Counters, Logger } from '../../protocol/ports.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import { DEAD_LINK_MS, INSTANCE_RETURN_MS, SHADOWED_MS, STATUS_MS_MAX } from './timing.js'
+import type { Status, Twin } from '../../protocol/codec/peer-status.ts'
+import type { Counters, Logger } from '../../protocol/ports.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import { DEAD_LINK_MS, INSTANCE_RETURN_MS, SHADOWED_MS, STATUS_MS_MAX } from './timing.ts'
 
 /**
  * How many times a peer's process id must switch back to an earlier one before the peer counts as two processes.

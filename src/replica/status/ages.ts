@@ -1,6 +1,6 @@
-import type { Ledger } from '../../protocol/ports.js'
-import type { Height, TimeMs } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { Height, TimeMs } from '../../protocol/types/index.ts'
+import type { ReplicaContext } from '../context.ts'
 
 /** Number of block timestamps to cache: one for the key's age, and one for the view's. */
 const TIMES_KEPT = 2

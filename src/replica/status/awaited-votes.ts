@@ -1,12 +1,12 @@
-import { timeText } from '../../base/time-text.js'
-import { proposals, register, views } from '../../contracts/governance/records.js'
-import { governanceState } from '../../contracts/governance/wanted-versions.js'
-import type { Logger } from '../../protocol/ports.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import type { AwaitedVote } from '../common/status-types.js'
-import type { Dependencies } from './dependencies.js'
-import { orNone } from './releases.js'
-import { VOTE_REMINDER_MS } from './timing.js'
+import { timeText } from '../../base/time-text.ts'
+import { proposals, register, views } from '../../contracts/governance/records.ts'
+import { governanceState } from '../../contracts/governance/wanted-versions.ts'
+import type { Logger } from '../../protocol/ports.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import type { AwaitedVote } from '../common/status-types.ts'
+import type { Dependencies } from './dependencies.ts'
+import { orNone } from './releases.ts'
+import { VOTE_REMINDER_MS } from './timing.ts'
 
 type VotingParts = Pick<Dependencies, 'context' | 'execution' | 'intake'>
 

@@ -1,6 +1,6 @@
-import { timeText } from '../../base/time-text.js'
-import { DAY_MS, HOUR_MS } from '../../base/units.js'
-import type { TimeMs } from '../../protocol/types/index.js'
+import { timeText } from '../../base/time-text.ts'
+import { DAY_MS, HOUR_MS } from '../../base/units.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
 
 /** The wording that the log and the commands share for block time that is ahead of the clocks. */
 

@@ -1,7 +1,7 @@
-import { quorumOf } from '../../consensus/index.js'
-import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.js'
-import type { Dependencies } from './dependencies.js'
-import { BLOCK_TIME_AHEAD_MS_MAX } from './timing.js'
+import { quorumOf } from '../../consensus/index.ts'
+import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from './block-time-text.ts'
+import type { Dependencies } from './dependencies.ts'
+import { BLOCK_TIME_AHEAD_MS_MAX } from './timing.ts'
 
 type BlockTimeModules = Pick<Dependencies, 'clock' | 'context' | 'ledger' | 'logger' | 'peering'>
 

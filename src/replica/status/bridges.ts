@@ -1,9 +1,9 @@
-import { assert } from '../../base/assert.js'
-import type { Status, WitnessedMember } from '../../protocol/codec/peer-status.js'
-import type { Height, PeerStatus, ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import { STATUS_MS_MAX } from '../peering/timing.js'
-import type { Dependencies } from './dependencies.js'
-import { hears } from './link-watch.js'
+import { assert } from '../../base/assert.ts'
+import type { Status, WitnessedMember } from '../../protocol/codec/peer-status.ts'
+import type { Height, PeerStatus, ReplicaId, TimeMs } from '../../protocol/types/index.ts'
+import { STATUS_MS_MAX } from '../peering/timing.ts'
+import type { Dependencies } from './dependencies.ts'
+import { hears } from './link-watch.ts'
 
 /** What is known about a member that this replica does not hear, and the peer that does hear it. */
 export interface Bridged extends WitnessedMember {

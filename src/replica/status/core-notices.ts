@@ -1,8 +1,8 @@
-import { defined } from '../../base/defined.js'
-import type { Effect } from '../../consensus/index.js'
-import { changedError, problemText } from '../common/problem-text.js'
-import type { LeaderChange } from '../common/status-types.js'
-import type { Dependencies } from './dependencies.js'
+import { defined } from '../../base/defined.ts'
+import type { Effect } from '../../consensus/index.ts'
+import { changedError, problemText } from '../common/problem-text.ts'
+import type { LeaderChange } from '../common/status-types.ts'
+import type { Dependencies } from './dependencies.ts'
 
 /** Number of leader changes that the status lists. */
 const LEADER_CHANGES_MAX = 16

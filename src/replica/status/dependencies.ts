@@ -1,9 +1,9 @@
-import type { Execution } from '../execution/index.js'
-import type { HostedEnvironment } from '../host/index.js'
-import type { Intake } from '../intake/index.js'
-import type { Ordering } from '../ordering/index.js'
-import type { Peering } from '../peering/index.js'
-import type { Sync } from '../sync/index.js'
+import type { Execution } from '../execution/index.ts'
+import type { HostedEnvironment } from '../host/index.ts'
+import type { Intake } from '../intake/index.ts'
+import type { Ordering } from '../ordering/index.ts'
+import type { Peering } from '../peering/index.ts'
+import type { Sync } from '../sync/index.ts'
 
 /** All that the components of status may use: the adapters, and the subsystems below. */
 export interface Dependencies extends HostedEnvironment {

@@ -1,6 +1,6 @@
-import { expulsionOf } from '../common/expulsion.js'
-import type { Dependencies } from './dependencies.js'
-import type { QuorumWatch } from './quorum-watch.js'
+import { expulsionOf } from '../common/expulsion.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { QuorumWatch } from './quorum-watch.ts'
 
 const ADMISSION =
   'The other replicas will accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'

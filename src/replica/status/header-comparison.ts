@@ -1,8 +1,8 @@
-import type { HeaderConflict } from '../../consensus/index.js'
-import type { Frame } from '../../protocol/codec/frame.js'
-import type { Digest, ReplicaId } from '../../protocol/types/index.js'
-import { conflictError, problemText } from '../common/problem-text.js'
-import { trySendFrame } from '../common/send-frame.js'
+import type { HeaderConflict } from '../../consensus/index.ts'
+import type { Frame } from '../../protocol/codec/frame.ts'
+import type { Digest, ReplicaId } from '../../protocol/types/index.ts'
+import { conflictError, problemText } from '../common/problem-text.ts'
+import { trySendFrame } from '../common/send-frame.ts'
 import {
   type BlockDifference,
   type Diverged,
@@ -10,9 +10,9 @@ import {
   differenceText,
   type ExecutedBlock,
   summaryOf,
-} from '../execution/index.js'
-import type { Dependencies } from './dependencies.js'
-import { COMPARE_MS_MIN } from './timing.js'
+} from '../execution/index.ts'
+import type { Dependencies } from './dependencies.ts'
+import { COMPARE_MS_MIN } from './timing.ts'
 
 /** The comparison in progress: the local block, the conflicting header, and the peers that computed that header. */
 interface Subject {

@@ -1,12 +1,12 @@
-import { type ChangedExecution, type HeaderConflict, quorumOf } from '../../consensus/index.js'
-import type { Abstention, Height, ReplicaId, View } from '../../protocol/types/index.js'
-import { changedError, conflictError, problemText } from '../common/problem-text.js'
-import type { AbstainingMember, NetworkView, RelayedMember } from '../common/status-types.js'
-import { type BlockDifference, differenceText } from '../execution/index.js'
-import { type HeardStatus, SHADOWED } from '../peering/index.js'
-import { STATUS_MS_MAX } from '../peering/timing.js'
-import type { Bridged } from './bridges.js'
-import { TWIN_REMEDY } from './core-notices.js'
+import { type ChangedExecution, type HeaderConflict, quorumOf } from '../../consensus/index.ts'
+import type { Abstention, Height, ReplicaId, View } from '../../protocol/types/index.ts'
+import { changedError, conflictError, problemText } from '../common/problem-text.ts'
+import type { AbstainingMember, NetworkView, RelayedMember } from '../common/status-types.ts'
+import { type BlockDifference, differenceText } from '../execution/index.ts'
+import { type HeardStatus, SHADOWED } from '../peering/index.ts'
+import { STATUS_MS_MAX } from '../peering/timing.ts'
+import type { Bridged } from './bridges.ts'
+import { TWIN_REMEDY } from './core-notices.ts'
 
 /** This replica's information about its peers. */
 export interface Heard {

@@ -1,12 +1,12 @@
-import type { LeaderChange } from '../common/status-types.js'
-import type { ReplicaOptions } from '../options.js'
-import { Ages } from './ages.js'
-import { BlockTimeWatch } from './block-time-watch.js'
-import { Bridges } from './bridges.js'
-import type { Dependencies } from './dependencies.js'
-import { HeaderComparison } from './header-comparison.js'
-import { LinkWatch } from './link-watch.js'
-import { QuorumWatch } from './quorum-watch.js'
+import type { LeaderChange } from '../common/status-types.ts'
+import type { ReplicaOptions } from '../options.ts'
+import { Ages } from './ages.ts'
+import { BlockTimeWatch } from './block-time-watch.ts'
+import { Bridges } from './bridges.ts'
+import type { Dependencies } from './dependencies.ts'
+import { HeaderComparison } from './header-comparison.ts'
+import { LinkWatch } from './link-watch.ts'
+import { QuorumWatch } from './quorum-watch.ts'
 
 export type StatusParts = ReturnType<typeof statusParts>
 

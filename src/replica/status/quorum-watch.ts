@@ -1,7 +1,7 @@
-import type { Clock, Logger } from '../../protocol/ports.js'
-import type { TimeMs } from '../../protocol/types/index.js'
-import type { NetworkView } from '../common/status-types.js'
-import { FIRST_STATUSES_MS } from './timing.js'
+import type { Clock, Logger } from '../../protocol/ports.ts'
+import type { TimeMs } from '../../protocol/types/index.ts'
+import type { NetworkView } from '../common/status-types.ts'
+import { FIRST_STATUSES_MS } from './timing.ts'
 
 /**
  * Logs when the network loses its voting quorum, and when it regains it.

@@ -1,11 +1,11 @@
-import type { Status } from '../../protocol/codec/peer-status.js'
-import type { Release } from '../../protocol/codec/release.js'
-import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.js'
-import { sendFrame } from '../common/send-frame.js'
-import type { Bridges } from './bridges.js'
-import type { Dependencies } from './dependencies.js'
-import { ownRelease } from './releases.js'
-import { OBSERVER_NOTIFY_MS } from './timing.js'
+import type { Status } from '../../protocol/codec/peer-status.ts'
+import type { Release } from '../../protocol/codec/release.ts'
+import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.ts'
+import { sendFrame } from '../common/send-frame.ts'
+import type { Bridges } from './bridges.ts'
+import type { Dependencies } from './dependencies.ts'
+import { ownRelease } from './releases.ts'
+import { OBSERVER_NOTIFY_MS } from './timing.ts'
 
 export interface StatusSenderModules extends Dependencies {
   readonly bridges: Pick<Bridges, 'witnessed'>

@@ -1,6 +1,6 @@
 /** What a kind of download tells the fetcher. `W` is the job's record of a request, and `R` the type of its replies. */
-import type { Purpose, RequestFrame } from '../../protocol/codec/download.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
+import type { Purpose, RequestFrame } from '../../protocol/codec/download.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
 
 /** A `useless` reply may be honest, for example an empty one. An `invalid` reply failed verification. */
 export type Verdict = 'useful' | 'useless' | 'invalid'

@@ -1,11 +1,11 @@
-import { assert } from '../../base/assert.js'
-import { SerialQueue } from '../../base/serial-queue.js'
-import { isReplyTo, type Purpose, purposeOf, type ReplyFrame } from '../../protocol/codec/download.js'
-import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
-import { trySendFrame } from '../common/send-frame.js'
-import type { Dependencies } from './dependencies.js'
-import type { Failure, Job, Verdict, Wanted } from './fetch-job.js'
-import type { PeerSpeeds, Pull } from './transfer/peer-speeds.js'
+import { assert } from '../../base/assert.ts'
+import { SerialQueue } from '../../base/serial-queue.ts'
+import { isReplyTo, type Purpose, purposeOf, type ReplyFrame } from '../../protocol/codec/download.ts'
+import type { ReplicaId, TimeMs } from '../../protocol/types/index.ts'
+import { trySendFrame } from '../common/send-frame.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { Failure, Job, Verdict, Wanted } from './fetch-job.ts'
+import type { PeerSpeeds, Pull } from './transfer/peer-speeds.ts'
 
 export interface FetcherModules extends Pick<Dependencies, 'clock' | 'counters' | 'peering' | 'report' | 'transport'> {
   readonly speeds: PeerSpeeds

@@ -1,9 +1,9 @@
-import { decodeValue } from '../../protocol/codec/block.js'
-import type { FetchReply } from '../../protocol/codec/frame.js'
-import type { Digest, ReplicaId } from '../../protocol/types/index.js'
-import type { ReplicaContext } from '../context.js'
-import type { Dependencies } from './dependencies.js'
-import type { Fetcher } from './fetcher.js'
+import { decodeValue } from '../../protocol/codec/block.ts'
+import type { FetchReply } from '../../protocol/codec/frame.ts'
+import type { Digest, ReplicaId } from '../../protocol/types/index.ts'
+import type { ReplicaContext } from '../context.ts'
+import type { Dependencies } from './dependencies.ts'
+import type { Fetcher } from './fetcher.ts'
 
 export interface PeerRepliesModules extends Pick<Dependencies, 'execution' | 'ordering' | 'peering' | 'report'> {
   readonly fetcher: Fetcher

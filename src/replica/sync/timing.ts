@@ -1,5 +1,5 @@
 /** The durations that govern downloads, the serving of them, and the keeping of history. All are in ms. */
-import { DAY_MS } from '../../base/units.js'
+import { DAY_MS } from '../../base/units.ts'
 
 // Deadlines of a request (rule T6)
 

@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify'
-import type { Runtime } from '../../contracts/index.js'
-import type { RouteModules } from '../../node/api/modules.js'
-import { ProblemError, reportedProblem } from '../../node/api/problems.js'
-import { readRoutes } from '../../node/api/reads.js'
-import { transactionRoutes } from '../../node/api/transactions.js'
-import type { Running } from '../machine.js'
+import type { Runtime } from '../../contracts/index.ts'
+import type { RouteModules } from '../../node/api/modules.ts'
+import { ProblemError, reportedProblem } from '../../node/api/problems.ts'
+import { readRoutes } from '../../node/api/reads.ts'
+import { transactionRoutes } from '../../node/api/transactions.ts'
+import type { Running } from '../machine.ts'
 
 export interface SimRequest {
   readonly method: string

@@ -1,7 +1,7 @@
-import { assert } from '../../base/assert.js'
-import type { TrafficClass } from '../../protocol/ports.js'
-import type { Scheduler, SimMs } from '../scheduler.js'
-import { type BytesByClass, SendQueue } from './send-queue.js'
+import { assert } from '../../base/assert.ts'
+import type { TrafficClass } from '../../protocol/ports.ts'
+import type { Scheduler, SimMs } from '../scheduler.ts'
+import { type BytesByClass, SendQueue } from './send-queue.ts'
 
 /** The bandwidth of a machine's network link, in Mbit/s. A direction with no value is unlimited. */
 export interface LineSpeed {

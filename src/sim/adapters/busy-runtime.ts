@@ -1,5 +1,5 @@
-import type { Runtime } from '../../contracts/index.js'
-import type { SimProcess } from '../process.js'
+import type { Runtime } from '../../contracts/index.ts'
+import type { SimProcess } from '../process.ts'
 
 /** Time after which execution must yield to the event loop, ms (rule N4). */
 const SLICE_MS_MAX = 5

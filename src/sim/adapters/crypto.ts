@@ -1,9 +1,9 @@
 import { createECDH } from 'node:crypto'
-import { fromHex, toHex, utf8 } from '../../base/bytes.js'
-import { hashParts } from '../../base/crypto/hash-parts.js'
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import { nativeSuite } from '../../base/crypto/native.js'
-import type { Signer } from '../../protocol/ports.js'
+import { fromHex, toHex, utf8 } from '../../base/bytes.ts'
+import { hashParts } from '../../base/crypto/hash-parts.ts'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import { nativeSuite } from '../../base/crypto/native.ts'
+import type { Signer } from '../../protocol/ports.ts'
 
 const { sha256 } = nativeSuite
 

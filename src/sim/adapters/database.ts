@@ -1,7 +1,7 @@
-import type { Random } from '../../base/random.js'
-import type { Database } from '../../ledger/index.js'
-import type { SimProcess } from '../process.js'
-import type { SimDisk } from './disk.js'
+import type { Random } from '../../base/random.ts'
+import type { Database } from '../../ledger/index.ts'
+import type { SimProcess } from '../process.ts'
+import type { SimDisk } from './disk.ts'
 
 type Rows = ReadonlyMap<string, Buffer | undefined>
 

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.js'
-import type { LogFile, LogFileSystem } from '../../ledger/index.js'
-import type { SimProcess } from '../process.js'
+import type { Random } from '../../base/random.ts'
+import type { LogFile, LogFileSystem } from '../../ledger/index.ts'
+import type { SimProcess } from '../process.ts'
 
 /**
  * The behaviour of a machine's disk, which holds both the write-ahead log and the ledger. Faults change these fields.

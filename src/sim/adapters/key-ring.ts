@@ -1,6 +1,6 @@
-import { retainedKeys } from '../../protocol/chain/retained-keys.js'
-import type { KeyRing, Signer } from '../../protocol/ports.js'
-import type { SimCrypto, SimKey } from './crypto.js'
+import { retainedKeys } from '../../protocol/chain/retained-keys.ts'
+import type { KeyRing, Signer } from '../../protocol/ports.ts'
+import type { SimCrypto, SimKey } from './crypto.ts'
 
 /** The consensus keys of a machine, one per view. They outlive its processes, like a key file. */
 export class SimKeyRing implements KeyRing {

@@ -1,5 +1,5 @@
-import { DEFAULT_LIMITS } from '../../p2p/limits.js'
-import type { TrafficClass } from '../../protocol/ports.js'
+import { DEFAULT_LIMITS } from '../../p2p/limits.ts'
+import type { TrafficClass } from '../../protocol/ports.ts'
 
 export type BytesByClass = Record<TrafficClass, number>
 

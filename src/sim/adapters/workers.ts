@@ -1,8 +1,8 @@
-import type { CryptoSuite } from '../../base/crypto/index.js'
-import type { Random } from '../../base/random.js'
-import { runJob } from '../../contracts/engine/task.js'
-import type { TaskWorkers } from '../../protocol/ports.js'
-import type { SimProcess } from '../process.js'
+import type { CryptoSuite } from '../../base/crypto/index.ts'
+import type { Random } from '../../base/random.ts'
+import { runJob } from '../../contracts/engine/task.ts'
+import type { TaskWorkers } from '../../protocol/ports.ts'
+import type { SimProcess } from '../process.ts'
 
 /**
  * Possible response delays of a worker, in ms. The longest ones exceed the time that execution waits for a response.

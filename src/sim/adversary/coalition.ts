@@ -1,8 +1,8 @@
-import type { Actor, Tools } from '../../adversary/actor.js'
-import { neededProofs } from '../../consensus/regency-choice.js'
-import { makeValue } from '../../protocol/codec/block.js'
-import { decodeEnvelope } from '../../protocol/codec/consensus.js'
-import { decodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import type { Actor, Tools } from '../../adversary/actor.ts'
+import { neededProofs } from '../../consensus/regency-choice.ts'
+import { makeValue } from '../../protocol/codec/block.ts'
+import { decodeEnvelope } from '../../protocol/codec/consensus.ts'
+import { decodeFrame, type Frame } from '../../protocol/codec/frame.ts'
 import type {
   Accept,
   Message,
@@ -13,8 +13,8 @@ import type {
   StopData,
   Sync,
   TimeMs,
-} from '../../protocol/types/index.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
+} from '../../protocol/types/index.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
 
 /**
  * The start counter in the coalition's STOPs. It is higher than any machine's real one, so these STOPs supersede the

@@ -1,13 +1,13 @@
-import { Adversary } from '../../adversary/adversary.js'
-import { Random } from '../../base/random.js'
-import { networkIdOf } from '../../protocol/codec/genesis.js'
-import { replicaKeyName } from '../genesis.js'
-import type { Machine } from '../machine.js'
-import type { Address } from '../network.js'
-import type { World } from '../world.js'
-import { ACTORS } from './actors.js'
-import type { Coalition } from './coalition.js'
-import type { Strategy } from './strategies.js'
+import { Adversary } from '../../adversary/adversary.ts'
+import { Random } from '../../base/random.ts'
+import { networkIdOf } from '../../protocol/codec/genesis.ts'
+import { replicaKeyName } from '../genesis.ts'
+import type { Machine } from '../machine.ts'
+import type { Address } from '../network.ts'
+import type { World } from '../world.ts'
+import { ACTORS } from './actors.ts'
+import type { Coalition } from './coalition.ts'
+import type { Strategy } from './strategies.ts'
 
 /** Minimum time between two erasures of a machine's log, in ms. */
 const AMNESIA_MS_MIN = 5_000

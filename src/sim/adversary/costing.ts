@@ -1,11 +1,11 @@
-import type { Actor, MakeActor, Tools } from '../../adversary/actor.js'
-import { carriesBatch } from '../../adversary/known-batches.js'
-import { concatBytes } from '../../base/bytes.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
-import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
-import { encodeWire, wire } from '../../protocol/codec/wire.js'
-import { LIMITS, type Message, type ReplicaId, type Signed } from '../../protocol/types/index.js'
-import { randomDigest } from './mutate.js'
+import type { Actor, MakeActor, Tools } from '../../adversary/actor.ts'
+import { carriesBatch } from '../../adversary/known-batches.ts'
+import { concatBytes } from '../../base/bytes.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.ts'
+import { encodeFrame, type Frame } from '../../protocol/codec/frame.ts'
+import { encodeWire, wire } from '../../protocol/codec/wire.ts'
+import { LIMITS, type Message, type ReplicaId, type Signed } from '../../protocol/types/index.ts'
+import { randomDigest } from './mutate.ts'
 
 const NO_DIGEST = '00'.repeat(32)
 

@@ -1,8 +1,8 @@
-import type { MakeActor } from '../../adversary/actor.js'
-import { carriesBatch } from '../../adversary/known-batches.js'
-import { delayedProposals } from '../../adversary/strategies.js'
-import { DEFAULT_TIMINGS } from '../../consensus/index.js'
-import { randomDigest } from './mutate.js'
+import type { MakeActor } from '../../adversary/actor.ts'
+import { carriesBatch } from '../../adversary/known-batches.ts'
+import { delayedProposals } from '../../adversary/strategies.ts'
+import { DEFAULT_TIMINGS } from '../../consensus/index.ts'
+import { randomDigest } from './mutate.ts'
 
 /** The delay that slow adversaries add, in ms. It is just below the timeout after which peers replace a leader. */
 const SLOW_MS = 0.9 * DEFAULT_TIMINGS.turnMs

@@ -1,7 +1,7 @@
-import type { Actor, MakeActor, Tools } from '../../adversary/actor.js'
-import { makeValue } from '../../protocol/codec/block.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
-import { decodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import type { Actor, MakeActor, Tools } from '../../adversary/actor.ts'
+import { makeValue } from '../../protocol/codec/block.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.ts'
+import { decodeFrame, type Frame } from '../../protocol/codec/frame.ts'
 import {
   type Certificate,
   LIMITS,
@@ -14,8 +14,8 @@ import {
   type Sync,
   type TimeMs,
   type Value,
-} from '../../protocol/types/index.js'
-import { randomDigest } from './mutate.js'
+} from '../../protocol/types/index.ts'
+import { randomDigest } from './mutate.ts'
 
 /** The number of heights for which a different value is proposed after a forged SYNC. */
 const FORGED_INSTANCES = 3

@@ -1,8 +1,8 @@
-import type { Actor, MakeActor, Tools } from '../../adversary/actor.js'
-import type { Random } from '../../base/random.js'
-import { encodeFrame } from '../../protocol/codec/frame.js'
-import type { Piece } from '../../protocol/codec/packed-frames.js'
-import { codeOf, cutFrame, forwardersOf } from '../../replica/ordering/flow/spreading/pieces.js'
+import type { Actor, MakeActor, Tools } from '../../adversary/actor.ts'
+import type { Random } from '../../base/random.ts'
+import { encodeFrame } from '../../protocol/codec/frame.ts'
+import type { Piece } from '../../protocol/codec/packed-frames.ts'
+import { codeOf, cutFrame, forwardersOf } from '../../replica/ordering/flow/spreading/pieces.ts'
 
 /** Strategies that fail other authors who spread their batches (rule L11). */
 

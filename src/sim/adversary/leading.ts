@@ -1,8 +1,8 @@
-import type { MakeActor } from '../../adversary/actor.js'
-import { KnownBatches } from '../../adversary/known-batches.js'
-import { OtherValues } from '../../adversary/other-values.js'
-import { proposingTwo } from '../../adversary/strategies.js'
-import { type Digest, LIMITS, type Propose } from '../../protocol/types/index.js'
+import type { MakeActor } from '../../adversary/actor.ts'
+import { KnownBatches } from '../../adversary/known-batches.ts'
+import { OtherValues } from '../../adversary/other-values.ts'
+import { proposingTwo } from '../../adversary/strategies.ts'
+import { type Digest, LIMITS, type Propose } from '../../protocol/types/index.ts'
 
 /**
  * Probability that an oversized proposal may list one batch more than the message format permits. A proposal that does

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.js'
-import { makeValue } from '../../protocol/codec/block.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
+import type { Random } from '../../base/random.ts'
+import { makeValue } from '../../protocol/codec/block.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
 import type {
   Base,
   Certificate,
@@ -13,7 +13,7 @@ import type {
   Stop,
   StopReason,
   Value,
-} from '../../protocol/types/index.js'
+} from '../../protocol/types/index.ts'
 
 /** A modified message, with the certificates that accompany it. */
 export interface Mutation {

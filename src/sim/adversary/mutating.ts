@@ -1,9 +1,9 @@
-import type { MakeActor, Tools } from '../../adversary/actor.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
-import { encodeFrame } from '../../protocol/codec/frame.js'
-import type { MessageKind, Signed } from '../../protocol/types/index.js'
-import { withFlippedBit } from './forwarding.js'
-import { BODY_FIELDS, ENVELOPE_FIELDS, type EnvelopeField, Mutator } from './mutate.js'
+import type { MakeActor, Tools } from '../../adversary/actor.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.ts'
+import { encodeFrame } from '../../protocol/codec/frame.ts'
+import type { MessageKind, Signed } from '../../protocol/types/index.ts'
+import { withFlippedBit } from './forwarding.ts'
+import { BODY_FIELDS, ENVELOPE_FIELDS, type EnvelopeField, Mutator } from './mutate.ts'
 
 const MUTATE_CHANCE = 0.3
 /** Probability of mutating a STOPDATA or SYNC. It is higher because these messages are rare. */

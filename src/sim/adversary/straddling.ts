@@ -1,9 +1,9 @@
-import type { MakeActor, Tools } from '../../adversary/actor.js'
-import { makeValue } from '../../protocol/codec/block.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
-import { encodeFrame } from '../../protocol/codec/frame.js'
-import type { Message, ScheduledView, TimeMs } from '../../protocol/types/index.js'
-import { randomDigest } from './mutate.js'
+import type { MakeActor, Tools } from '../../adversary/actor.ts'
+import { makeValue } from '../../protocol/codec/block.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.ts'
+import { encodeFrame } from '../../protocol/codec/frame.ts'
+import type { Message, ScheduledView, TimeMs } from '../../protocol/types/index.ts'
+import { randomDigest } from './mutate.ts'
 
 /**
  * Attacks a view change by sending messages that are signed for the wrong view, both earlier and later (rules V1 and

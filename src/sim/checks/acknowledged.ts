@@ -1,6 +1,6 @@
-import { decodeReceipt } from '../../protocol/codec/block.js'
-import type { Digest, Height } from '../../protocol/types/index.js'
-import type { SimMs } from '../scheduler.js'
+import { decodeReceipt } from '../../protocol/codec/block.ts'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import type { SimMs } from '../scheduler.ts'
 
 /** The final receipt that a client was given. */
 export interface Acknowledged {

@@ -1,6 +1,6 @@
-import type { LogFields } from '../../protocol/ports.js'
-import { isByzantine, type Machine } from '../machine.js'
-import type { World } from '../world.js'
+import type { LogFields } from '../../protocol/ports.ts'
+import { isByzantine, type Machine } from '../machine.ts'
+import type { World } from '../world.ts'
 
 /** The budgets that pay for batches and their pieces. No history loads a correct replica enough to overdraw them. */
 const BATCH_BUDGETS: readonly unknown[] = ['batches', 'pieces']

@@ -1,6 +1,6 @@
-import { governanceKeys, type ViewRecord } from '../../contracts/index.js'
-import type { StateReader } from '../../protocol/ports.js'
-import type { Batch, Height, Transaction } from '../../protocol/types/index.js'
+import { governanceKeys, type ViewRecord } from '../../contracts/index.ts'
+import type { StateReader } from '../../protocol/ports.ts'
+import type { Batch, Height, Transaction } from '../../protocol/types/index.ts'
 
 /** Checks each block against the proposal bounds that were in effect at its height (rule N1). */
 export class ProposalBoundsCheck {

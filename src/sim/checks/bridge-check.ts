@@ -1,10 +1,10 @@
-import { quorumOf } from '../../consensus/index.js'
-import type { Workload } from '../clients/workload.js'
-import type { Bridged } from '../faults/fault.js'
-import { isIdle } from '../faults/recovery.js'
-import type { Machine } from '../machine.js'
-import type { World } from '../world.js'
-import { newestOf } from './newest.js'
+import { quorumOf } from '../../consensus/index.ts'
+import type { Workload } from '../clients/workload.ts'
+import type { Bridged } from '../faults/fault.ts'
+import { isIdle } from '../faults/recovery.ts'
+import type { Machine } from '../machine.ts'
+import type { World } from '../world.ts'
+import { newestOf } from './newest.ts'
 
 /** Time allowed for the network to become idle, and for a transaction to cross the broken link, in ms. */
 const WAIT_MS_MAX = 120_000

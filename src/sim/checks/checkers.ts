@@ -1,12 +1,12 @@
-import { equalBytes, toHex } from '../../base/bytes.js'
-import { type CryptoSuite, leafHash, MerkleTree } from '../../base/crypto/index.js'
-import { quorumOf } from '../../consensus/index.js'
-import { verifyCertificate } from '../../protocol/chain/index.js'
-import { decodeBlockBody, decodeReceipt, decodeValue } from '../../protocol/codec/block.js'
-import { networkIdOf } from '../../protocol/codec/genesis.js'
-import { type CertifiedVote, headerHash, type Statement, statementBytes } from '../../protocol/codec/statements.js'
-import { type CarriedBatch, decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
-import type { Ledger } from '../../protocol/ports.js'
+import { equalBytes, toHex } from '../../base/bytes.ts'
+import { type CryptoSuite, leafHash, MerkleTree } from '../../base/crypto/index.ts'
+import { quorumOf } from '../../consensus/index.ts'
+import { verifyCertificate } from '../../protocol/chain/index.ts'
+import { decodeBlockBody, decodeReceipt, decodeValue } from '../../protocol/codec/block.ts'
+import { networkIdOf } from '../../protocol/codec/genesis.ts'
+import { type CertifiedVote, headerHash, type Statement, statementBytes } from '../../protocol/codec/statements.ts'
+import { type CarriedBatch, decodeBatch, isRefused } from '../../protocol/codec/transaction.ts'
+import type { Ledger } from '../../protocol/ports.ts'
 import {
   type Accept,
   type BlockRecord,
@@ -21,10 +21,10 @@ import {
   type TimeMs,
   type Transaction,
   type ViewId,
-} from '../../protocol/types/index.js'
-import { ViewSchedule } from '../../replica/index.js'
-import type { Acknowledged } from './acknowledged.js'
-import { ProposalBoundsCheck } from './bounds-check.js'
+} from '../../protocol/types/index.ts'
+import { ViewSchedule } from '../../replica/index.ts'
+import type { Acknowledged } from './acknowledged.ts'
+import { ProposalBoundsCheck } from './bounds-check.ts'
 
 /** A description of a violation, or `undefined` if there is none. */
 export type Problem = string | undefined

@@ -1,10 +1,10 @@
-import { Payloads } from '../../base/payloads.js'
-import { BYTES_PER_MS_PER_MBIT } from '../adapters/bandwidth.js'
-import type { Workload } from '../clients/workload.js'
-import type { Loaded } from '../faults/fault.js'
-import type { Machine } from '../machine.js'
-import type { World } from '../world.js'
-import { newestOf } from './newest.js'
+import { Payloads } from '../../base/payloads.ts'
+import { BYTES_PER_MS_PER_MBIT } from '../adapters/bandwidth.ts'
+import type { Workload } from '../clients/workload.ts'
+import type { Loaded } from '../faults/fault.ts'
+import type { Machine } from '../machine.ts'
+import type { World } from '../world.ts'
+import { newestOf } from './newest.ts'
 
 const PAYLOAD_BYTES = 4_000
 /** Time for the replicas to forget the round's faults, in ms. Their round-trip samples last 30 s. */

@@ -1,11 +1,11 @@
-import { DeploymentHistory } from '../../contracts/governance/deployment-history.js'
-import type { Runtime } from '../../contracts/index.js'
-import type { Ledger } from '../../protocol/ports.js'
-import { type BlockHeader, type BlockRecord, type Height, hasHeight, nextHeight } from '../../protocol/types/index.js'
-import type { Running } from '../machine.js'
-import type { Acknowledged } from './acknowledged.js'
-import { type Agreement, acknowledgedProblem, type ChainCheck, type Problem } from './checkers.js'
-import type { ViolationKind } from './violation.js'
+import { DeploymentHistory } from '../../contracts/governance/deployment-history.ts'
+import type { Runtime } from '../../contracts/index.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import { type BlockHeader, type BlockRecord, type Height, hasHeight, nextHeight } from '../../protocol/types/index.ts'
+import type { Running } from '../machine.ts'
+import type { Acknowledged } from './acknowledged.ts'
+import { type Agreement, acknowledgedProblem, type ChainCheck, type Problem } from './checkers.ts'
+import type { ViolationKind } from './violation.ts'
 
 export type Report = (kind: ViolationKind, problem: Problem) => void
 

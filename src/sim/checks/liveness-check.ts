@@ -1,12 +1,12 @@
-import { quorumOf } from '../../consensus/index.js'
-import { DEFAULT_TIMINGS } from '../../consensus/interface.js'
-import type { Height } from '../../protocol/types/index.js'
-import type { Served, Workload } from '../clients/workload.js'
-import { type Machine, mayVote } from '../machine.js'
-import type { LinkQuality } from '../network.js'
-import type { SimMs } from '../scheduler.js'
-import type { World } from '../world.js'
-import type { Agreement } from './checkers.js'
+import { quorumOf } from '../../consensus/index.ts'
+import { DEFAULT_TIMINGS } from '../../consensus/interface.ts'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Served, Workload } from '../clients/workload.ts'
+import { type Machine, mayVote } from '../machine.ts'
+import type { LinkQuality } from '../network.ts'
+import type { SimMs } from '../scheduler.ts'
+import type { World } from '../world.ts'
+import type { Agreement } from './checkers.ts'
 
 /**
  * `SETTLED_HEIGHTS` heights must become final before backed-off timeouts return to normal. `SETTLE_MS_MAX` is the time

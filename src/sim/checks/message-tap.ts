@@ -1,8 +1,8 @@
-import { decodeEnvelope } from '../../protocol/codec/consensus.js'
-import { decodeFrame } from '../../protocol/codec/frame.js'
-import type { CodecContext } from '../../protocol/codec/transaction.js'
-import type { Signed } from '../../protocol/types/index.js'
-import type { Address } from '../network.js'
+import { decodeEnvelope } from '../../protocol/codec/consensus.ts'
+import { decodeFrame } from '../../protocol/codec/frame.ts'
+import type { CodecContext } from '../../protocol/codec/transaction.ts'
+import type { Signed } from '../../protocol/types/index.ts'
+import type { Address } from '../network.ts'
 
 export type MessageListener = (from: Address, signed: Signed) => void
 

@@ -1,5 +1,5 @@
-import type { Running } from '../machine.js'
-import type { World } from '../world.js'
+import type { Running } from '../machine.ts'
+import type { World } from '../world.ts'
 
 /** Returns the running correct replica with the highest final block, if there is one. */
 export function newestOf(world: World): Running | undefined {

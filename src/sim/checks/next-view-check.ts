@@ -1,10 +1,10 @@
-import type { ViewId } from '../../protocol/types/index.js'
-import type { Operators } from '../clients/operators.js'
-import type { Workload } from '../clients/workload.js'
-import type { Machine } from '../machine.js'
-import type { Address } from '../network.js'
-import type { World } from '../world.js'
-import { newestOf } from './newest.js'
+import type { ViewId } from '../../protocol/types/index.ts'
+import type { Operators } from '../clients/operators.ts'
+import type { Workload } from '../clients/workload.ts'
+import type { Machine } from '../machine.ts'
+import type { Address } from '../network.ts'
+import type { World } from '../world.ts'
+import { newestOf } from './newest.ts'
 
 /** Time allowed for each step: the vote that starts the view, and every voter's first vote in it, in ms. */
 const STEP_MS_MAX = 240_000

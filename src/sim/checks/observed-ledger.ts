@@ -1,5 +1,5 @@
-import type { SnapshotManifest, WholeBlock } from '../../protocol/codec/snapshot.js'
-import type { Ledger, NewBlock, ScrubOptions, StagedState, StateChange } from '../../protocol/ports.js'
+import type { SnapshotManifest, WholeBlock } from '../../protocol/codec/snapshot.ts'
+import type { Ledger, NewBlock, ScrubOptions, StagedState, StateChange } from '../../protocol/ports.ts'
 import {
   type Digest,
   type Height,
@@ -8,7 +8,7 @@ import {
   heightsFrom,
   intersection,
   type ViewLink,
-} from '../../protocol/types/index.js'
+} from '../../protocol/types/index.ts'
 
 /** Receives the heights that a ledger holds, and those among them that are marked as damaged. */
 export type OnHeld = (held: HeightRanges, damaged: HeightRanges) => void

@@ -1,9 +1,9 @@
-import type { Height } from '../../protocol/types/index.js'
-import type { Operators } from '../clients/operators.js'
-import { PATIENCE_MS_MAX } from '../clients/proposals.js'
-import type { Submission, Workload } from '../clients/workload.js'
-import type { Machine } from '../machine.js'
-import type { World } from '../world.js'
+import type { Height } from '../../protocol/types/index.ts'
+import type { Operators } from '../clients/operators.ts'
+import { PATIENCE_MS_MAX } from '../clients/proposals.ts'
+import type { Submission, Workload } from '../clients/workload.ts'
+import type { Machine } from '../machine.ts'
+import type { World } from '../world.ts'
 
 /** After a heal, a new transaction must be final and written at every correct replica within this time, in ms. */
 export const LIVENESS_MS_MAX = 120_000

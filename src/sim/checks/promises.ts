@@ -1,5 +1,5 @@
-import { toHex } from '../../base/bytes.js'
-import type { Sha256 } from '../../protocol/codec/statements.js'
+import { toHex } from '../../base/bytes.ts'
+import type { Sha256 } from '../../protocol/codec/statements.ts'
 import type {
   Accept,
   Digest,
@@ -10,9 +10,9 @@ import type {
   StopData,
   Sync,
   ViewId,
-} from '../../protocol/types/index.js'
-import type { Address } from '../network.js'
-import type { Problem } from './checkers.js'
+} from '../../protocol/types/index.ts'
+import type { Address } from '../network.ts'
+import type { Problem } from './checkers.ts'
 
 /** Approximate number of instances remembered per replica, at four messages each. This covers several windows. */
 const INSTANCES_MAX = 256

@@ -1,9 +1,9 @@
-import { UNWRITTEN_MAX } from '../../consensus/execution.js'
-import { LIMITS } from '../../protocol/types/index.js'
-import type { ReplicaStatus } from '../../replica/index.js'
-import { isByzantine } from '../machine.js'
-import type { World } from '../world.js'
-import type { Problem } from './checkers.js'
+import { UNWRITTEN_MAX } from '../../consensus/execution.ts'
+import { LIMITS } from '../../protocol/types/index.ts'
+import type { ReplicaStatus } from '../../replica/index.ts'
+import { isByzantine } from '../machine.ts'
+import type { World } from '../world.ts'
+import type { Problem } from './checkers.ts'
 
 /**
  * Time after which every transaction has expired and been dropped, in ms. It covers the validity period, the clock

@@ -1,12 +1,12 @@
-import type { Digest, Height, Signed } from '../../protocol/types/index.js'
-import type { FinalBlock } from '../../replica/index.js'
-import { Ballots } from '../clients/ballots.js'
-import type { Machine } from '../machine.js'
-import { EPOCH_MS } from '../process.js'
-import type { SeenBlock, World } from '../world.js'
-import type { Acknowledged } from './acknowledged.js'
-import { Agreement, ChainCheck, dateProblem, ExactlyOnce } from './checkers.js'
-import { LedgerCheck } from './ledger-check.js'
+import type { Digest, Height, Signed } from '../../protocol/types/index.ts'
+import type { FinalBlock } from '../../replica/index.ts'
+import { Ballots } from '../clients/ballots.ts'
+import type { Machine } from '../machine.ts'
+import { EPOCH_MS } from '../process.ts'
+import type { SeenBlock, World } from '../world.ts'
+import type { Acknowledged } from './acknowledged.ts'
+import { Agreement, ChainCheck, dateProblem, ExactlyOnce } from './checkers.ts'
+import { LedgerCheck } from './ledger-check.ts'
 
 /** Keeps the one chain that a history has decided, and checks every vote, block, receipt and ledger against it. */
 export class SafetyCheck {

@@ -1,5 +1,5 @@
-import type { Address } from '../network.js'
-import type { SimMs } from '../scheduler.js'
+import type { Address } from '../network.ts'
+import type { SimMs } from '../scheduler.ts'
 
 /**
  * The kinds of violation. `stuck`, `unserved` and `needless-change` are failures to make progress. All others are

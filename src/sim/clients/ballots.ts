@@ -1,4 +1,4 @@
-import type { Accept, Digest, Height, ReplicaId } from '../../protocol/types/index.js'
+import type { Accept, Digest, Height, ReplicaId } from '../../protocol/types/index.ts'
 
 /** Number of heights remembered below the newest one: several windows. */
 const HEIGHTS_MAX = 256

@@ -1,4 +1,4 @@
-import { formatCodeFile } from '../../contracts/code/code-file.js'
+import { formatCodeFile } from '../../contracts/code/code-file.ts'
 
 /** The names of the deployed contracts, which all run the same script. */
 export const DEPLOYED: readonly string[] = ['purses', 'wallets']

@@ -1,12 +1,12 @@
-import { CHANGES_MAX } from '../../contracts/governance/methods/propose.js'
-import { observerProposal } from '../../contracts/governance/v2-5/records.js'
-import { observerId } from '../../protocol/types/observer.js'
-import { observersIn } from '../../replica/ordering/admitted-peers.js'
-import { resultOf } from '../checks/acknowledged.js'
-import { organizationName } from '../genesis.js'
-import { EPOCH_MS } from '../process.js'
-import type { World } from '../world.js'
-import type { Workload } from './workload.js'
+import { CHANGES_MAX } from '../../contracts/governance/methods/propose.ts'
+import { observerProposal } from '../../contracts/governance/v2-5/records.ts'
+import { observerId } from '../../protocol/types/observer.ts'
+import { observersIn } from '../../replica/ordering/admitted-peers.ts'
+import { resultOf } from '../checks/acknowledged.ts'
+import { organizationName } from '../genesis.ts'
+import { EPOCH_MS } from '../process.ts'
+import type { World } from '../world.ts'
+import type { Workload } from './workload.ts'
 
 /** Timeouts for admitting all observers, and for the receipts of each step, in ms. */
 const ADMISSION_MS_MAX = 1_800_000

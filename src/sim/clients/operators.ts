@@ -1,12 +1,12 @@
-import type { Random } from '../../base/random.js'
-import { ROLES } from '../../protocol/types/index.js'
-import { newestOf } from '../checks/newest.js'
-import type { Fault } from '../faults/fault.js'
-import { organizationName } from '../genesis.js'
-import { isByzantine, type Machine, missingKey } from '../machine.js'
-import type { World } from '../world.js'
-import { PATIENCE_MS_MAX, Proposals, type Proposed } from './proposals.js'
-import type { Workload } from './workload.js'
+import type { Random } from '../../base/random.ts'
+import { ROLES } from '../../protocol/types/index.ts'
+import { newestOf } from '../checks/newest.ts'
+import type { Fault } from '../faults/fault.ts'
+import { organizationName } from '../genesis.ts'
+import { isByzantine, type Machine, missingKey } from '../machine.ts'
+import type { World } from '../world.ts'
+import { PATIENCE_MS_MAX, Proposals, type Proposed } from './proposals.ts'
+import type { Workload } from './workload.ts'
 
 /** What becomes of a `proposal` fault, indexed by its `fate` parameter. Only `new-view` changes the view. */
 export const FATES = ['withdrawn', 'expired', 'rejected', 'new-roles', 'new-version', 'new-view'] as const

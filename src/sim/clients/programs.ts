@@ -1,11 +1,11 @@
-import type { Random } from '../../base/random.js'
-import type { Digest, Height } from '../../protocol/types/index.js'
-import type { Agreement } from '../checks/checkers.js'
-import { isByzantine, type Machine, type Running } from '../machine.js'
-import { EPOCH_MS } from '../process.js'
-import type { SimMs } from '../scheduler.js'
-import { TransactionMaker } from '../transactions.js'
-import type { World } from '../world.js'
+import type { Random } from '../../base/random.ts'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import type { Agreement } from '../checks/checkers.ts'
+import { isByzantine, type Machine, type Running } from '../machine.ts'
+import { EPOCH_MS } from '../process.ts'
+import type { SimMs } from '../scheduler.ts'
+import { TransactionMaker } from '../transactions.ts'
+import type { World } from '../world.ts'
 
 const PAUSE_MS_SPREAD = 2_000
 /**

@@ -1,9 +1,9 @@
-import { governanceKeys, type ProposalRecord } from '../../contracts/index.js'
-import { resultOf } from '../checks/acknowledged.js'
-import { EPOCH_MS } from '../process.js'
-import type { SimMs } from '../scheduler.js'
-import type { World } from '../world.js'
-import type { Workload } from './workload.js'
+import { governanceKeys, type ProposalRecord } from '../../contracts/index.ts'
+import { resultOf } from '../checks/acknowledged.ts'
+import { EPOCH_MS } from '../process.ts'
+import type { SimMs } from '../scheduler.ts'
+import type { World } from '../world.ts'
+import type { Workload } from './workload.ts'
 
 /** Interval at which administrators poll for a receipt, a vote's outcome or the start of a view, in ms. */
 export const LOOK_MS = 2_000

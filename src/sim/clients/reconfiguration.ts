@@ -1,11 +1,11 @@
-import type { Random } from '../../base/random.js'
-import { SimKeyRing } from '../adapters/key-ring.js'
-import { organizationName } from '../genesis.js'
-import { type Machine, mayVote } from '../machine.js'
-import type { SimMs } from '../scheduler.js'
-import type { World } from '../world.js'
-import { LOOK_MS, Proposals, type Proposed } from './proposals.js'
-import type { Workload } from './workload.js'
+import type { Random } from '../../base/random.ts'
+import { SimKeyRing } from '../adapters/key-ring.ts'
+import { organizationName } from '../genesis.ts'
+import { type Machine, mayVote } from '../machine.ts'
+import type { SimMs } from '../scheduler.ts'
+import type { World } from '../world.ts'
+import { LOOK_MS, Proposals, type Proposed } from './proposals.ts'
+import type { Workload } from './workload.ts'
 
 /** Minimum pause before each view change, in ms. A random extra of up to `PAUSE_MS_SPREAD` is added. */
 const PAUSE_MS_MIN = 20_000

@@ -1,9 +1,9 @@
-import type { Genesis, Signed } from '../../protocol/types/index.js'
-import type { MessageTap } from '../checks/message-tap.js'
-import { isByzantine, type Machine } from '../machine.js'
-import type { Address } from '../network.js'
-import { Monitor } from './monitor.js'
-import { Sent } from './sent.js'
+import type { Genesis, Signed } from '../../protocol/types/index.ts'
+import type { MessageTap } from '../checks/message-tap.ts'
+import { isByzantine, type Machine } from '../machine.ts'
+import type { Address } from '../network.ts'
+import { Monitor } from './monitor.ts'
+import { Sent } from './sent.ts'
 
 export interface ConformanceWorld {
   readonly genesis: Genesis

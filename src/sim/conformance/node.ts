@@ -1,8 +1,8 @@
-import { sizesOf } from '../../../spec/quorums.js'
-import { evaluate, type Meaning } from '../../../spec/tools/evaluate.js'
-import type { Digest, Height, Regency, ReplicaId, Sync, View, ViewId } from '../../protocol/types/index.js'
-import type { LogState } from './log.js'
-import type { Sent } from './sent.js'
+import { sizesOf } from '../../../spec/quorums.ts'
+import { evaluate, type Meaning } from '../../../spec/tools/evaluate.ts'
+import type { Digest, Height, Regency, ReplicaId, Sync, View, ViewId } from '../../protocol/types/index.ts'
+import type { LogState } from './log.ts'
+import type { Sent } from './sent.ts'
 
 /** A replica's log: everything appended, and the part that is known to be on disk. */
 export interface Logs {

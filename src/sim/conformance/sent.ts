@@ -1,4 +1,4 @@
-import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../protocol/types/index.js'
+import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../protocol/types/index.ts'
 
 /** Records the WRITEs and STOPs that each replica has actually sent. This determines which certificates can exist. */
 export class Sent {

@@ -1,8 +1,8 @@
-import { install, logStop, sendStop, sendStopData, stopData } from '../../../spec/actions/regency.js'
-import { answer, conclude, mark } from '../../../spec/actions/restarts.js'
-import { logAccept, sendAccept, sendWrite, write } from '../../../spec/actions/voting.js'
-import type { Action } from '../../../spec/tools/action.js'
-import { brokenGuards, type Element, type Meaning } from '../../../spec/tools/evaluate.js'
+import { install, logStop, sendStop, sendStopData, stopData } from '../../../spec/actions/regency.ts'
+import { answer, conclude, mark } from '../../../spec/actions/restarts.ts'
+import { logAccept, sendAccept, sendWrite, write } from '../../../spec/actions/voting.ts'
+import type { Action } from '../../../spec/tools/action.ts'
+import { brokenGuards, type Element, type Meaning } from '../../../spec/tools/evaluate.ts'
 import type {
   Accept,
   Digest,
@@ -15,10 +15,10 @@ import type {
   Sync,
   WalRecord,
   Write,
-} from '../../protocol/types/index.js'
-import type { Problem } from '../checks/checkers.js'
-import type { LoggedRecord } from './log.js'
-import { type NodeModules, quorumText, type SpecNode } from './node.js'
+} from '../../protocol/types/index.ts'
+import type { Problem } from '../checks/checkers.ts'
+import type { LoggedRecord } from './log.ts'
+import { type NodeModules, quorumText, type SpecNode } from './node.ts'
 
 const heightsFrom = (low: Height, high: Height): Height[] =>
   Array.from({ length: Math.max(1, high - low + 1) }, (_, i) => low + i)

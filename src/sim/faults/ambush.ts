@@ -1,7 +1,7 @@
-import type { Height, Regency, Signed } from '../../protocol/types/index.js'
-import type { SimNetwork } from '../network.js'
-import type { Scheduler } from '../scheduler.js'
-import type { Fault } from './fault.js'
+import type { Height, Regency, Signed } from '../../protocol/types/index.ts'
+import type { SimNetwork } from '../network.ts'
+import type { Scheduler } from '../scheduler.ts'
+import type { Fault } from './fault.ts'
 
 /**
  * A fault that waits for the first WRITE or ACCEPT of a new height or regency. From then on, only the target receives

@@ -1,11 +1,11 @@
-import { decodeEnvelope } from '../../protocol/codec/consensus.js'
-import { decodeFrame, type Frame } from '../../protocol/codec/frame.js'
-import type { CodecContext } from '../../protocol/codec/transaction.js'
-import type { MessageKind, Signed } from '../../protocol/types/index.js'
-import { type Machine, mayVote } from '../machine.js'
-import type { Address } from '../network.js'
-import type { World } from '../world.js'
-import type { Fault } from './fault.js'
+import { decodeEnvelope } from '../../protocol/codec/consensus.ts'
+import { decodeFrame, type Frame } from '../../protocol/codec/frame.ts'
+import type { CodecContext } from '../../protocol/codec/transaction.ts'
+import type { MessageKind, Signed } from '../../protocol/types/index.ts'
+import { type Machine, mayVote } from '../machine.ts'
+import type { Address } from '../network.ts'
+import type { World } from '../world.ts'
+import type { Fault } from './fault.ts'
 
 /** The consensus messages that the isolated machine may still send. Neither kind proves that a height is final. */
 const HARMLESS: readonly MessageKind[] = ['propose', 'write']

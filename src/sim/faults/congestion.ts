@@ -1,8 +1,8 @@
-import { Payloads } from '../../base/payloads.js'
-import { BYTES_PER_MS_PER_MBIT, type LineSpeed } from '../adapters/bandwidth.js'
-import type { Workload } from '../clients/workload.js'
-import type { World } from '../world.js'
-import type { Fault } from './fault.js'
+import { Payloads } from '../../base/payloads.ts'
+import { BYTES_PER_MS_PER_MBIT, type LineSpeed } from '../adapters/bandwidth.ts'
+import type { Workload } from '../clients/workload.ts'
+import type { World } from '../world.ts'
+import type { Fault } from './fault.ts'
 
 const UPLOAD_BYTES = 4_000
 /** What a spread upload takes on its author's uplink: 1.5 copies, each compressed to three quarters. */

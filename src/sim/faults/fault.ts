@@ -1,5 +1,5 @@
-import type { Address } from '../network.js'
-import type { SimMs } from '../scheduler.js'
+import type { Address } from '../network.ts'
+import type { SimMs } from '../scheduler.ts'
 
 export const FAULT_KINDS = [
   /** Up to 30 % of the messages are lost. */

@@ -1,13 +1,13 @@
-import { quorumOf } from '../../consensus/index.js'
-import { type DiskStep, GOOD_DISK } from '../adapters/disk.js'
-import { newestOf } from '../checks/newest.js'
-import { type Backup, backupOf, isByzantine, type Machine, mayVote } from '../machine.js'
-import type { Address } from '../network.js'
-import type { World } from '../world.js'
-import { Ambush } from './ambush.js'
-import { Blackout } from './blackout.js'
-import type { Fault } from './fault.js'
-import { LinkFaults } from './link-faults.js'
+import { quorumOf } from '../../consensus/index.ts'
+import { type DiskStep, GOOD_DISK } from '../adapters/disk.ts'
+import { newestOf } from '../checks/newest.ts'
+import { type Backup, backupOf, isByzantine, type Machine, mayVote } from '../machine.ts'
+import type { Address } from '../network.ts'
+import type { World } from '../world.ts'
+import { Ambush } from './ambush.ts'
+import { Blackout } from './blackout.ts'
+import type { Fault } from './fault.ts'
+import { LinkFaults } from './link-faults.ts'
 
 /** Delay before an operator or supervisor restarts a replica that stopped by itself, ms. */
 const RESTART_MS = 3_000

@@ -1,10 +1,10 @@
-import type { Digest, Height } from '../../protocol/types/index.js'
-import type { Agreement } from '../checks/checkers.js'
-import { SdkUser, type Written } from '../clients/sdk-user.js'
-import type { Machine } from '../machine.js'
-import type { World } from '../world.js'
-import type { LeftBehind } from './fault.js'
-import { isIdle, recoverAt } from './recovery.js'
+import type { Digest, Height } from '../../protocol/types/index.ts'
+import type { Agreement } from '../checks/checkers.ts'
+import { SdkUser, type Written } from '../clients/sdk-user.ts'
+import type { Machine } from '../machine.ts'
+import type { World } from '../world.ts'
+import type { LeftBehind } from './fault.ts'
+import { isIdle, recoverAt } from './recovery.ts'
 
 /** Time limit for each step, in ms. */
 const STEP_MS_MAX = 120_000

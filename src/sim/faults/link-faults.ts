@@ -1,6 +1,6 @@
-import type { Address, LinkQuality } from '../network.js'
-import type { World } from '../world.js'
-import type { Fault } from './fault.js'
+import type { Address, LinkQuality } from '../network.ts'
+import type { World } from '../world.ts'
+import type { Fault } from './fault.ts'
 
 type Change = (quality: LinkQuality) => void
 

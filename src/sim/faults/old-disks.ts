@@ -1,6 +1,6 @@
-import { quorumOf } from '../../consensus/index.js'
-import type { Signed } from '../../protocol/types/index.js'
-import { type Backup, isByzantine, type Machine, mayVote, type OldDisk } from '../machine.js'
+import { quorumOf } from '../../consensus/index.ts'
+import type { Signed } from '../../protocol/types/index.ts'
+import { type Backup, isByzantine, type Machine, mayVote, type OldDisk } from '../machine.ts'
 
 /**
  * Returns the state of a disk that was just restored from a backup. `mustBeTold` is set if the other replicas are

@@ -1,12 +1,12 @@
-import type { RecoveryLink } from '../../protocol/chain/index.js'
-import { recoveryBytes, recoveryDigest } from '../../protocol/codec/recovery.js'
-import type { Ledger } from '../../protocol/ports.js'
-import type { ProvenRecord, RecoverySignature } from '../../protocol/types/index.js'
-import { quorumOf } from '../../protocol/types/quorum.js'
-import { memberKeyName, organizationName } from '../genesis.js'
-import type { Machine, Running } from '../machine.js'
-import { EPOCH_MS } from '../process.js'
-import type { World } from '../world.js'
+import type { RecoveryLink } from '../../protocol/chain/index.ts'
+import { recoveryBytes, recoveryDigest } from '../../protocol/codec/recovery.ts'
+import type { Ledger } from '../../protocol/ports.ts'
+import type { ProvenRecord, RecoverySignature } from '../../protocol/types/index.ts'
+import { quorumOf } from '../../protocol/types/quorum.ts'
+import { memberKeyName, organizationName } from '../genesis.ts'
+import type { Machine, Running } from '../machine.ts'
+import { EPOCH_MS } from '../process.ts'
+import type { World } from '../world.ts'
 
 /**
  * `IDLE_MS_MAX` is the maximum time to wait until no vote is in flight. `LOST_MS` is how long the network then stays

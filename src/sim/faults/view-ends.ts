@@ -1,7 +1,7 @@
-import type { ViewId } from '../../protocol/types/index.js'
-import type { Workload } from '../clients/workload.js'
-import type { Machine } from '../machine.js'
-import type { World } from '../world.js'
+import type { ViewId } from '../../protocol/types/index.ts'
+import type { Workload } from '../clients/workload.ts'
+import type { Machine } from '../machine.ts'
+import type { World } from '../world.ts'
 
 /** Number of transactions sent to keep the window full until a view has ended, and the time between them, in ms. */
 const STREAM_TRANSACTIONS = 16

@@ -20,7 +20,6 @@ export interface Edit {
 /** Returns one edited copy of the code for each place that the edit matches. */
 export function variantsOf(code: string, edit: Edit): readonly string[] {
   const [name = '', method] = edit.in.split('.')
-  if (!code.includes(name)) return []
   const root = parse(Lang.JavaScript, code).root()
   const declared = root.children().flatMap(declarationsIn).filter(isNamed(name))
   const scopes = method === undefined ? declared : declared.flatMap(membersOf).filter(isNamed(method))

@@ -1,5 +1,5 @@
-import type { PlanOptions } from '../search/plan.js'
-import type { Edit } from './anchor.js'
+import type { PlanOptions } from '../search/plan.ts'
+import type { Edit } from './anchor.ts'
 
 /** A bug planted into the built program, to check that the simulator or a test finds it. */
 export interface Mutant extends Edit {

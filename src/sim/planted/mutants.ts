@@ -1,6 +1,6 @@
-import type { Mutant } from './mutant.js'
-import { SIMULATED } from './simulated.js'
-import { TESTED } from './tested.js'
+import type { Mutant } from './mutant.ts'
+import { SIMULATED } from './simulated.ts'
+import { TESTED } from './tested.ts'
 
 /** All planted bugs. Each rule of the protocol has at least one. */
 export const MUTANTS: readonly Mutant[] = [...SIMULATED, ...TESTED]

@@ -10,14 +10,16 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
+import { stripTypeScriptTypes } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { EtalonError } from '../../base/errors.js'
-import type { BatchResult } from '../search/batch.js'
-import { variantsOf } from './anchor.js'
-import type { Mutant } from './mutant.js'
-import { MUTANTS } from './mutants.js'
+import { compiledFile } from '../../base/compiled-file.ts'
+import { EtalonError } from '../../base/errors.ts'
+import type { BatchResult } from '../search/batch.ts'
+import { variantsOf } from './anchor.ts'
+import type { Mutant } from './mutant.ts'
+import { MUTANTS } from './mutants.ts'
 
 type Plans = NonNullable<Mutant['plans']>
 
@@ -26,17 +28,7 @@ const SEEDS_MAX = 24
 const HOURS = 0.25
 const RUN_MS_MAX = 1_800_000
 /** The parts of the project that the simulator and the tests need. */
-const COPIED = [
-  'dist/spec',
-  'dist/src',
-  'scripts',
-  'spec',
-  'src',
-  'test',
-  'package.json',
-  'tsconfig.json',
-  'vitest.config.ts',
-]
+const COPIED = ['scripts', 'spec', 'src', 'test', 'package.json', 'tsconfig.json', 'vitest.config.ts']
 
 export interface MutantResult {
   readonly name: string
@@ -62,11 +54,10 @@ export interface PlantedResult {
   readonly mutants: readonly MutantResult[]
 }
 
-/** The root of the project, four folders above dist/src/sim/planted/. */
-const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
+const ROOT = fileURLToPath(compiledFile('..'))
 
 /**
- * Plants each bug into a copy of the built program and runs the simulator or the named test on the copy.
+ * Plants each bug into a copy of the sources and runs the simulator or the named test on the copy.
  * @param names of the bugs to try; all if empty
  * @throws EtalonError `sim/no-mutant`
  */
@@ -154,10 +145,10 @@ function plant(root: string, mutant: Mutant): () => void {
   return () => writeFileSync(path, code)
 }
 
-/** Returns the compiled modules outside the simulator, keyed by path. */
+/** Returns the sources outside the simulator, keyed by path. */
 export function readProgram(root: string): ReadonlyMap<string, string> {
-  const folder = join(root, 'dist/src')
-  const isProduct = (file: string): boolean => file.endsWith('.js') && !file.startsWith(`sim${sep}`)
+  const folder = join(root, 'src')
+  const isProduct = (file: string): boolean => /(?<!\.d)\.ts$/.test(file) && !file.startsWith(`sim${sep}`)
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(isProduct)
   return new Map(files.map((file) => [join(folder, file), readFileSync(join(folder, file), 'utf8')]))
 }
@@ -170,8 +161,11 @@ export function placeOf(
   program: ReadonlyMap<string, string>,
   mutant: Mutant,
 ): { readonly path: string; readonly code: string; readonly planted: string } {
-  const places = [...program].flatMap(([path, code]) =>
-    variantsOf(code, mutant).map((planted) => ({ path, code, planted })),
+  const [name = ''] = mutant.in.split('.')
+  const candidates = [...program].filter(([, code]) => code.includes(name))
+  // A pattern describes behaviour, so it is matched without the types.
+  const places = candidates.flatMap(([path, code]) =>
+    variantsOf(stripTypeScriptTypes(code), mutant).map((planted) => ({ path, code, planted })),
   )
   const [place] = places
   if (place !== undefined && places.length === 1) return place
@@ -186,7 +180,7 @@ function simulate(root: string, firstSeed: number, seeds: number, { grows = fals
   if (grows) args.push('--grows')
   if (strategy !== undefined) args.push('--strategy', strategy)
   if (scenario !== undefined) args.push('--scenario', scenario)
-  return resultOf<BatchResult>(root, ['dist/src/sim/main.js', ...args.map(String)])
+  return resultOf<BatchResult>(root, ['--import', './scripts/from-source.mjs', 'src/sim/main.ts', ...args.map(String)])
 }
 
 /** The part of vitest's JSON report that is needed here. */
@@ -206,9 +200,8 @@ async function runTests(root: string, files: readonly string[]): Promise<TestRep
 
 /** Runs a program that prints a JSON object as its last line. Returns `undefined` if it prints none. */
 function resultOf<T>(cwd: string, args: readonly string[]): Promise<T | undefined> {
-  // Make the tests load the compiled program, which contains the bug, and let tests of any tier run (see
-  // vitest.config.ts).
-  const env = { ...process.env, ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: '' }
+  // Let tests of any tier run (see vitest.config.ts).
+  const env = { ...process.env, ETALON_TEST_TIER: '' }
   const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'ignore'], timeout: RUN_MS_MAX })
   let output = ''
   child.stdout.on('data', (data: Buffer) => {

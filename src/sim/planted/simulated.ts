@@ -1,4 +1,4 @@
-import type { Mutant } from './mutant.js'
+import type { Mutant } from './mutant.ts'
 
 /** Bugs that the simulator finds. Each breaks one protocol rule, or one guarantee of the surrounding code. */
 export const SIMULATED: readonly Mutant[] = [

@@ -1,4 +1,4 @@
-import type { Mutant } from './mutant.js'
+import type { Mutant } from './mutant.ts'
 
 /**
  * Bugs that a test finds. Random histories miss most of them, because they cause only delays that stay within the

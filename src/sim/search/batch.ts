@@ -1,9 +1,9 @@
-import { Random } from '../../base/random.js'
-import type { HistoryResult } from '../history.js'
-import { Corpus } from './corpus.js'
-import { makePlan, type Plan, type PlanOptions } from './plan.js'
-import type { Done, Task } from './worker.js'
-import { WorkerPool } from './worker-pool.js'
+import { Random } from '../../base/random.ts'
+import type { HistoryResult } from '../history.ts'
+import { Corpus } from './corpus.ts'
+import { makePlan, type Plan, type PlanOptions } from './plan.ts'
+import type { Done, Task } from './worker.ts'
+import { WorkerPool } from './worker-pool.ts'
 
 export interface BatchOptions extends PlanOptions {
   readonly firstSeed: number

@@ -1,6 +1,6 @@
-import { Random } from '../../base/random.js'
-import { type Fault, LASTING, type Round } from '../faults/fault.js'
-import type { Plan } from './plan.js'
+import { Random } from '../../base/random.ts'
+import { type Fault, LASTING, type Round } from '../faults/fault.ts'
+import type { Plan } from './plan.ts'
 
 /** Maximum number of plans to keep. These are the most recent ones that reached a new state. */
 const PLANS_MAX = 64

@@ -1,6 +1,6 @@
-import type { Signed } from '../../protocol/types/index.js'
-import type { Machine } from '../machine.js'
-import type { Address } from '../network.js'
+import type { Signed } from '../../protocol/types/index.ts'
+import type { Machine } from '../machine.ts'
+import type { Address } from '../network.ts'
 
 /**
  * Names of the replica counters that indicate rare events. When one is incremented, its name becomes part of the

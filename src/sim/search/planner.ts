@@ -1,8 +1,8 @@
-import type { Random } from '../../base/random.js'
-import { quorumOf } from '../../consensus/index.js'
-import { FAULT_KINDS, type Fault, type FaultKind, LASTING, type Round } from '../faults/fault.js'
-import type { Address } from '../network.js'
-import type { SimMs } from '../scheduler.js'
+import type { Random } from '../../base/random.ts'
+import { quorumOf } from '../../consensus/index.ts'
+import { FAULT_KINDS, type Fault, type FaultKind, LASTING, type Round } from '../faults/fault.ts'
+import type { Address } from '../network.ts'
+import type { SimMs } from '../scheduler.ts'
 
 const ROUND_MS_MIN = 10_000
 const ROUND_MS_SPREAD = 70_000

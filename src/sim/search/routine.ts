@@ -1,7 +1,7 @@
-import type { Random } from '../../base/random.js'
-import { DAY_MS } from '../../base/units.js'
-import { FATES } from '../clients/operators.js'
-import type { Fault, FaultKind, Round } from '../faults/fault.js'
+import type { Random } from '../../base/random.ts'
+import { DAY_MS } from '../../base/units.ts'
+import { FATES } from '../clients/operators.ts'
+import type { Fault, FaultKind, Round } from '../faults/fault.ts'
 
 /** Probabilities that a round has each of these events. */
 const CHANCES = { proposal: 0.8, restore: 0.7, rotation: 0.2, jump: 0.5, bridge: 0.25 } as const

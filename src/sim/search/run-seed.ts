@@ -1,7 +1,7 @@
-import { HOUR_MS } from '../../base/units.js'
-import { History, type HistoryResult } from '../history.js'
-import type { Plan } from './plan.js'
-import { shrinkPlan } from './shrink.js'
+import { HOUR_MS } from '../../base/units.ts'
+import { History, type HistoryResult } from '../history.ts'
+import type { Plan } from './plan.ts'
+import { shrinkPlan } from './shrink.ts'
 
 export interface SeedRun {
   readonly result: HistoryResult

@@ -1,5 +1,5 @@
-import type { Fault, Round } from '../faults/fault.js'
-import type { Plan } from './plan.js'
+import type { Fault, Round } from '../faults/fault.ts'
+import type { Plan } from './plan.ts'
 
 /** Returns whether a history with this plan still fails in the same way. */
 export type StillFails = (plan: Plan) => Promise<boolean>

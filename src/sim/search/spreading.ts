@@ -1,7 +1,7 @@
-import type { Random } from '../../base/random.js'
-import { quorumOf } from '../../consensus/index.js'
-import { SPREADING_STRATEGIES, type Strategy } from '../adversary/strategies.js'
-import type { Fault, Round } from '../faults/fault.js'
+import type { Random } from '../../base/random.ts'
+import { quorumOf } from '../../consensus/index.ts'
+import { SPREADING_STRATEGIES, type Strategy } from '../adversary/strategies.ts'
+import type { Fault, Round } from '../faults/fault.ts'
 
 /** Share of the histories with limited links in which one member uploads, and of those in which a liar takes part. */
 const UPLOADS_CHANCE = 0.6

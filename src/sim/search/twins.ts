@@ -1,11 +1,11 @@
-import { Random } from '../../base/random.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import type { Fault } from '../faults/fault.js'
-import { type Address, GOOD_LINK } from '../network.js'
-import { type BatchOptions, failuresOf } from './batch.js'
-import type { Plan } from './plan.js'
-import type { Done, Task } from './worker.js'
-import { WorkerPool } from './worker-pool.js'
+import { Random } from '../../base/random.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import type { Fault } from '../faults/fault.ts'
+import { type Address, GOOD_LINK } from '../network.ts'
+import { type BatchOptions, failuresOf } from './batch.ts'
+import type { Plan } from './plan.ts'
+import type { Done, Task } from './worker.ts'
+import { WorkerPool } from './worker-pool.ts'
 
 /** Number of replicas in a Twins network. The second twin runs on an additional machine. */
 const N = 4

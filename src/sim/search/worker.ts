@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads'
-import type { HistoryResult } from '../history.js'
-import { makePlan, type Plan } from './plan.js'
-import { runSeed } from './run-seed.js'
+import type { HistoryResult } from '../history.ts'
+import { makePlan, type Plan } from './plan.ts'
+import { runSeed } from './run-seed.ts'
 
 export interface Task {
   readonly seed: number

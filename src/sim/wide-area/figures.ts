@@ -1,7 +1,7 @@
-import { BYTES_PER_MS_PER_MBIT } from '../adapters/bandwidth.js'
-import type { SimMs } from '../scheduler.js'
-import type { Call } from './load.js'
-import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './settings.js'
+import { BYTES_PER_MS_PER_MBIT } from '../adapters/bandwidth.ts'
+import type { SimMs } from '../scheduler.ts'
+import type { Call } from './load.ts'
+import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './settings.ts'
 
 /** The service quality that the clients observed. */
 export interface Service {

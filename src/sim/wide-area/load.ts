@@ -1,10 +1,10 @@
-import type { Random } from '../../base/random.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import type { Outcome } from '../../replica/index.js'
-import { EPOCH_MS } from '../process.js'
-import type { SimMs } from '../scheduler.js'
-import { type MadeTransaction, TransactionMaker } from '../transactions.js'
-import type { World } from '../world.js'
+import type { Random } from '../../base/random.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import type { Outcome } from '../../replica/index.ts'
+import { EPOCH_MS } from '../process.ts'
+import type { SimMs } from '../scheduler.ts'
+import { type MadeTransaction, TransactionMaker } from '../transactions.ts'
+import type { World } from '../world.ts'
 
 /** One attempt to submit a transaction. A retry counts as a separate call. */
 export interface Call {

@@ -1,6 +1,6 @@
-import type { Strategy } from '../adversary/strategies.js'
-import type { Figures } from './figures.js'
-import type { Settings } from './settings.js'
+import type { Strategy } from '../adversary/strategies.ts'
+import type { Figures } from './figures.ts'
+import type { Settings } from './settings.ts'
 
 type Figure = Exclude<keyof Figures, 'violation'>
 type Bounds = { readonly [Name in Figure]?: number }

@@ -1,9 +1,9 @@
-import type { Content } from '../../base/payloads.js'
-import { quorumOf } from '../../consensus/index.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
-import type { LineSpeed } from '../adapters/bandwidth.js'
-import type { Strategy } from '../adversary/strategies.js'
-import type { Region } from './sites.js'
+import type { Content } from '../../base/payloads.ts'
+import { quorumOf } from '../../consensus/index.ts'
+import type { ReplicaId } from '../../protocol/types/index.ts'
+import type { LineSpeed } from '../adapters/bandwidth.ts'
+import type { Strategy } from '../adversary/strategies.ts'
+import type { Region } from './sites.ts'
 
 /** One wide-area experiment. Replicas are numbered from 0, and replica 1 leads first. */
 export interface Settings {

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.js'
-import type { SimNetwork } from '../network.js'
+import type { Random } from '../../base/random.ts'
+import type { SimNetwork } from '../network.ts'
 
 /** Each region is a square, whose side length is given as a one-way delay in ms. */
 export const REGION_SIDES_MS = { lan: 0, europe: 30, world: 150 } as const

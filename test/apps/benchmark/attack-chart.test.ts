@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { attackChartOf } from '../../../src/apps/benchmark/attack-chart.js'
-import { ResultFolder } from '../../../src/apps/benchmark/result-folder.js'
-import { type Run, runOf, servedPercentOf } from '../../../src/apps/benchmark/results.js'
-import { remarksOn, summaryOf } from '../../../src/cli/commands/bench/remarks.js'
-import { CALM, load, SETTINGS } from './observed.js'
-import { rowsOf } from './support.js'
+import { attackChartOf } from '../../../src/apps/benchmark/attack-chart.ts'
+import { ResultFolder } from '../../../src/apps/benchmark/result-folder.ts'
+import { type Run, runOf, servedPercentOf } from '../../../src/apps/benchmark/results.ts'
+import { remarksOn, summaryOf } from '../../../src/cli/commands/bench/remarks.ts'
+import { CALM, load, SETTINGS } from './observed.ts'
+import { rowsOf } from './support.ts'
 
 function run(settings, generator): Run {
   const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1, faultActions: 1, faultyMicros: 1 }]

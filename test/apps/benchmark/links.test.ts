@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { Links } from '../../../src/apps/benchmark/links.js'
-import { eventually } from '../../support/eventually.js'
+import { Links } from '../../../src/apps/benchmark/links.ts'
+import { eventually } from '../../support/eventually.ts'
 
 /** Three peers that keep what they receive, and the links of replica 0 to them. */
 async function network(order: object) {

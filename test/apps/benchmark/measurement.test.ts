@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { costFall } from '../../../src/apps/benchmark/cost.js'
-import { Load } from '../../../src/apps/benchmark/load.js'
-import { ownWorkload } from '../../../src/apps/benchmark/own-workload.js'
-import { runOf } from '../../../src/apps/benchmark/results.js'
+import { costFall } from '../../../src/apps/benchmark/cost.ts'
+import { Load } from '../../../src/apps/benchmark/load.ts'
+import { ownWorkload } from '../../../src/apps/benchmark/own-workload.ts'
+import { runOf } from '../../../src/apps/benchmark/results.ts'
 
 /** The real generator and measurement, on a simulated clock, against replicas whose answers follow a known history. */
 

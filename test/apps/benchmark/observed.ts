@@ -1,5 +1,5 @@
-import { Latencies } from '../../../src/apps/benchmark/latencies.js'
-import type { Settings } from '../../../src/apps/benchmark/results.js'
+import { Latencies } from '../../../src/apps/benchmark/latencies.ts'
+import type { Settings } from '../../../src/apps/benchmark/results.ts'
 
 export const SETTINGS: Settings = {
   replicas: 4,

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { marksOf } from '../../../src/apps/benchmark/marks.js'
-import { ResultFolder } from '../../../src/apps/benchmark/result-folder.js'
-import { runOf } from '../../../src/apps/benchmark/results.js'
-import { canFinish, combinationsOf } from '../../../src/apps/benchmark/sweep.js'
-import { plotsOf } from '../../../src/apps/benchmark/sweep-plots.js'
-import { CALM, histogram, load, SETTINGS } from './observed.js'
+import { marksOf } from '../../../src/apps/benchmark/marks.ts'
+import { ResultFolder } from '../../../src/apps/benchmark/result-folder.ts'
+import { runOf } from '../../../src/apps/benchmark/results.ts'
+import { canFinish, combinationsOf } from '../../../src/apps/benchmark/sweep.ts'
+import { plotsOf } from '../../../src/apps/benchmark/sweep-plots.ts'
+import { CALM, histogram, load, SETTINGS } from './observed.ts'
 
 function run(settings, ...loads) {
   const usages = [{ cpuMicros: 40_000, verifyMicros: 50, rssMiB: 100 }]

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { Agent } from '../../../src/apps/benchmark/agent.js'
-import { sitesAt } from '../../../src/apps/benchmark/sites.js'
-import { RELEASE } from '../../../src/base/release.js'
+import { Agent } from '../../../src/apps/benchmark/agent.ts'
+import { sitesAt } from '../../../src/apps/benchmark/sites.ts'
+import { RELEASE } from '../../../src/base/release.ts'
 
 const REACHED = { localhost: '127.0.0.1', tunnel: '::1', node2: '192.0.2.2' }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { settleMs } from '../../../src/apps/benchmark/run.js'
+import { settleMs } from '../../../src/apps/benchmark/run.ts'
 
 it.each([
   ['no warm-up', 0, 1, 0],

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { verifyContainer, verifyOffline } from '../../../src/apps/evidence/records.js'
-import { BEGIN, END, type Given, key, stationRecord } from '../../contracts/pki-station.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { pcdfRecord } from '../../support/meter-records.js'
+import { verifyContainer, verifyOffline } from '../../../src/apps/evidence/records.ts'
+import { BEGIN, END, type Given, key, stationRecord } from '../../contracts/pki-station.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import { pcdfRecord } from '../../support/meter-records.ts'
 
 const container = (records: readonly (string | readonly [string, string])[]): string =>
   `<values>${records

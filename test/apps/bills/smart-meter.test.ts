@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { ownZone, smartMeterReport, Wording } from '../../../src/apps/bills/index.js'
-import { attestKeys } from '../../../src/apps/bills/smart-meter/attestation.js'
-import { kindOfHead } from '../../../src/apps/evidence/kind.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { DAY_MS, HOUR_MS } from '../../../src/base/units.js'
-import { LightClient } from '../../../src/entries/client.js'
-import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../src/entries/verify.js'
-import { inProcess, temporaryFolder } from '../../cli/support.js'
+import { ownZone, smartMeterReport, Wording } from '../../../src/apps/bills/index.ts'
+import { attestKeys } from '../../../src/apps/bills/smart-meter/attestation.ts'
+import { kindOfHead } from '../../../src/apps/evidence/kind.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { DAY_MS, HOUR_MS } from '../../../src/base/units.ts'
+import { LightClient } from '../../../src/entries/client.ts'
+import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../src/entries/verify.ts'
+import { inProcess, temporaryFolder } from '../../cli/support.ts'
 import {
   type Entry,
   exportXml,
@@ -16,8 +16,8 @@ import {
   inContainer,
   MIDNIGHT_MS,
   SmartMeterGateway,
-} from '../../support/smart-meter.js'
-import { GENESIS, stateFile } from './series/ledger.js'
+} from '../../support/smart-meter.ts'
+import { GENESIS, stateFile } from './series/ledger.ts'
 
 const at = temporaryFolder()
 const gateway = new SmartMeterGateway()

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { XmlDocument, XsdValidator } from 'libxml2-wasm'
 import { describe, expect, it } from 'vitest'
-import { schemaProblem } from '../../../src/apps/certificates/dcc/schema.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { schemaProblem } from '../../../src/apps/certificates/dcc/schema.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 const schema = (body: string): string => `<schema xmlns="http://www.w3.org/2001/XMLSchema">${body}</schema>`

@@ -1,11 +1,11 @@
 import { createHash, sign, type X509Certificate } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { readCertificateFile, reportSignature } from '../../../src/apps/certificates/dcc/file.js'
-import { ASN1_DEPTH_MAX, parse } from '../../../src/apps/common/x509/der.js'
-import { judgeTrust, readRevocationLists } from '../../../src/apps/common/x509/trust.js'
-import { readToken } from '../../../src/apps/timestamp/age/token.js'
-import { AT_MS, BASIC, DAY_MS, ecKeys, NUMBER, POINTS, SCOPE } from '../../support/chains.js'
-import { unsignedDcc } from '../../support/signed-dcc.js'
+import { readCertificateFile, reportSignature } from '../../../src/apps/certificates/dcc/file.ts'
+import { ASN1_DEPTH_MAX, parse } from '../../../src/apps/common/x509/der.ts'
+import { judgeTrust, readRevocationLists } from '../../../src/apps/common/x509/trust.ts'
+import { readToken } from '../../../src/apps/timestamp/age/token.ts'
+import { AT_MS, BASIC, DAY_MS, ecKeys, NUMBER, POINTS, SCOPE } from '../../support/chains.ts'
+import { unsignedDcc } from '../../support/signed-dcc.ts'
 import {
   certificate,
   der,
@@ -17,7 +17,7 @@ import {
   oid,
   point,
   sequence,
-} from '../../support/x509.js'
+} from '../../support/x509.ts'
 
 /** Verdicts that depend on how the ASN.1 libraries read optional, unusual and damaged fields. */
 

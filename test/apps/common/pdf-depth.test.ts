@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { pdfParts } from '../../../src/apps/common/unwrap/pdf.js'
+import { pdfParts } from '../../../src/apps/common/unwrap/pdf.ts'
 
 /** Returns a document whose only page has an attachment, below the given number of page tree nodes. */
 function documentOf(levels: number): Buffer {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { rowsOf, separatorOf } from '../../../src/apps/common/table/records.js'
+import { rowsOf, separatorOf } from '../../../src/apps/common/table/records.ts'
 
 const rows = (row: (i: number) => string, count = 12): string[] => Array.from({ length: count }, (_, i) => row(i))
 const HEADER = 'instrument,serial,connectors'

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { type Row, rowsOf } from '../../../src/apps/common/table/records.js'
-import { TableFile } from '../../../src/apps/common/table/table-file.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { type Row, rowsOf } from '../../../src/apps/common/table/records.ts'
+import { TableFile } from '../../../src/apps/common/table/table-file.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 const ROWS = ['1; a ;b', '2;"x;""y""";z', '', ' ; ; ', '3;5" pipe;c', '4; "d";', '5;;ü']

@@ -1,17 +1,17 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { dateOrdersOf, readDate } from '../../../src/apps/common/table/dates.js'
-import { decimalMarkOf, possibleNumbers } from '../../../src/apps/common/table/numbers.js'
+import { dateOrdersOf, readDate } from '../../../src/apps/common/table/dates.ts'
+import { decimalMarkOf, possibleNumbers } from '../../../src/apps/common/table/numbers.ts'
 import {
   LINE_LENGTH_MAX,
   readTableText,
   TABLE_BYTES_MAX,
   TABLE_LINES_MAX,
-} from '../../../src/apps/common/table/records.js'
-import { parseTable } from '../../../src/apps/common/table/table.js'
-import { readBillPeriod } from '../../../src/cli/options/bill-period.js'
-import { readTime } from '../../../src/cli/options/times.js'
-import { temporaryFolder } from '../../cli/support.js'
+} from '../../../src/apps/common/table/records.ts'
+import { parseTable } from '../../../src/apps/common/table/table.ts'
+import { readBillPeriod } from '../../../src/cli/options/bill-period.ts'
+import { readTime } from '../../../src/cli/options/times.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 const tableOf = (text: string) => parseTable(text, (title) => title === 'serial')

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { parseLists } from '../../../src/apps/fuel/tank/json-levels.js'
-import { parseRecordFile } from '../../../src/apps/records/batch-record.js'
-import { toBase64, utf8 } from '../../../src/base/bytes.js'
-import { PROOF_JSON } from '../../../src/base/file-json.js'
-import { jsonExcess } from '../../../src/base/json-limits.js'
-import { EVENTS_MAX, OUTPUT_LENGTH_MAX } from '../../../src/contracts/engine/call.js'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
-import { isTooDenseForLinks } from '../../../src/protocol/codec/view-links-density.js'
+import { parseLists } from '../../../src/apps/fuel/tank/json-levels.ts'
+import { parseRecordFile } from '../../../src/apps/records/batch-record.ts'
+import { toBase64, utf8 } from '../../../src/base/bytes.ts'
+import { PROOF_JSON } from '../../../src/base/file-json.ts'
+import { jsonExcess } from '../../../src/base/json-limits.ts'
+import { EVENTS_MAX, OUTPUT_LENGTH_MAX } from '../../../src/contracts/engine/call.ts'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { parseGenesis } from '../../../src/protocol/codec/genesis.ts'
+import { isTooDenseForLinks } from '../../../src/protocol/codec/view-links-density.ts'
 
 const deep = `${'['.repeat(40_000)}${']'.repeat(40_000)}`
 

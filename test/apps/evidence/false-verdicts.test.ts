@@ -1,11 +1,11 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { makeMeter, proposal, signText } from '../../../src/apps/demo/meter.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient, instrumentStateKey, recordStatement } from '../../../src/entries/client.js'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { InProcessNetwork, PATIENT } from '../../support/in-process.js'
-import { blockAt, GENESIS, recorded } from '../../support/recorded.js'
-import { newSigner, signedDcc } from '../../support/signed-dcc.js'
+import { makeMeter, proposal, signText } from '../../../src/apps/demo/meter.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { EtalonClient, instrumentStateKey, recordStatement } from '../../../src/entries/client.ts'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { InProcessNetwork, PATIENT } from '../../support/in-process.ts'
+import { blockAt, GENESIS, recorded } from '../../support/recorded.ts'
+import { newSigner, signedDcc } from '../../support/signed-dcc.ts'
 
 /** Every signature in these files is good, and still they are not valid. */
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
-import { Replay, type SelectedBlock } from '../../../src/apps/evidence/replay.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, createRuntime, type Runtime } from '../../../src/contracts/index.js'
-import { encodeReceipt } from '../../../src/protocol/codec/block.js'
-import { type ProvenBlock, readProvenBlock } from '../../../src/protocol/codec/proven-block.js'
-import type { Receipt } from '../../../src/protocol/types/index.js'
-import { blockAt, GENESIS } from '../../support/recorded.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.ts'
+import { Replay, type SelectedBlock } from '../../../src/apps/evidence/replay.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, createRuntime, type Runtime } from '../../../src/contracts/index.ts'
+import { encodeReceipt } from '../../../src/protocol/codec/block.ts'
+import { type ProvenBlock, readProvenBlock } from '../../../src/protocol/codec/proven-block.ts'
+import type { Receipt } from '../../../src/protocol/types/index.ts'
+import { blockAt, GENESIS } from '../../support/recorded.ts'
 
 it("the ledger audit detects a block certificate with too few signatures, or with another block's signatures", () => {
   const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis: GENESIS })

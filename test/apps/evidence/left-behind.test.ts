@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { LightClient } from '../../../src/entries/client.js'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { type Files, judgeOf } from './proofs/cases.js'
-import { recoveryFiles, recoveryVectors } from './proofs/make-recovery.js'
+import { LightClient } from '../../../src/entries/client.ts'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { type Files, judgeOf } from './proofs/cases.ts'
+import { recoveryFiles, recoveryVectors } from './proofs/make-recovery.ts'
 
 const VECTORS = 'test/vectors/proofs/recovery.json'
 const made = await recoveryFiles()

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { xmlText } from '../../../src/apps/certificates/dcc/xml-encoding.js'
-import { EtalonError } from '../../../src/base/errors.js'
-import { type EvidenceOptions, verifyEvidence } from '../../../src/entries/verify.js'
-import { shortOrLong } from '../../support/search.js'
-import { signedContainer } from '../../support/signed-container.js'
-import { FROM_MS, newSigner, revocationList, signedDcc, unsignedDcc } from '../../support/signed-dcc.js'
+import { xmlText } from '../../../src/apps/certificates/dcc/xml-encoding.ts'
+import { EtalonError } from '../../../src/base/errors.ts'
+import { type EvidenceOptions, verifyEvidence } from '../../../src/entries/verify.ts'
+import { shortOrLong } from '../../support/search.ts'
+import { signedContainer } from '../../support/signed-container.ts'
+import { FROM_MS, newSigner, revocationList, signedDcc, unsignedDcc } from '../../support/signed-dcc.ts'
 
 /** Any input gives a result or a coded error, and no damage makes a file say something that was not signed. */
 

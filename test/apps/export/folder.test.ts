@@ -2,10 +2,10 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { dirname, relative } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { TableFolder } from '../../../src/apps/export/tables/folder.js'
-import { TABLE_NAMES } from '../../../src/apps/export/tables/schema.js'
-import { temporaryFolder } from '../../cli/support.js'
-import { blockAt } from '../../support/recorded.js'
+import { TableFolder } from '../../../src/apps/export/tables/folder.ts'
+import { TABLE_NAMES } from '../../../src/apps/export/tables/schema.ts'
+import { temporaryFolder } from '../../cli/support.ts'
+import { blockAt } from '../../support/recorded.ts'
 
 const at = temporaryFolder()
 

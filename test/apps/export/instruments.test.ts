@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { rowsOf } from '../../../src/apps/export/tables/rows.js'
-import { blockAt } from '../../support/recorded.js'
+import { rowsOf } from '../../../src/apps/export/tables/rows.ts'
+import { blockAt } from '../../support/recorded.ts'
 
 it('the export has one row for an instrument with two keys, so that joins do not duplicate readings', () => {
   const events = [1, 2].map((number) => ({ name: 'pki/proposed', data: { instrument: 'meter-1', number } }))

@@ -1,11 +1,11 @@
 import { DuckDBInstance } from '@duckdb/node-api'
 import { expect, it } from 'vitest'
-import { SQL_TYPES } from '../../../src/apps/export/tables/cells.js'
-import { rowsOfEvent } from '../../../src/apps/export/tables/rows.js'
-import { TABLE_NAMES, TABLES } from '../../../src/apps/export/tables/schema.js'
-import { legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.js'
-import { INSTRUMENTS, randomLife, TIMES } from '../../contracts/pki-random-life.js'
-import { questions } from './support.js'
+import { SQL_TYPES } from '../../../src/apps/export/tables/cells.ts'
+import { rowsOfEvent } from '../../../src/apps/export/tables/rows.ts'
+import { TABLE_NAMES, TABLES } from '../../../src/apps/export/tables/schema.ts'
+import { legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { INSTRUMENTS, randomLife, TIMES } from '../../contracts/pki-random-life.ts'
+import { questions } from './support.ts'
 
 const VERSIONS = [['2.3.0'], ['2.4.0'], ['2.3.0', '2.4.0'], ['2.4.0', '2.3.0']]
 

@@ -1,9 +1,9 @@
 import pg from 'pg'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { Run } from '../../../src/apps/export/feed/copy-text.js'
-import { Database } from '../../../src/apps/export/feed/database.js'
-import { SCHEMA_VERSION } from '../../../src/apps/export/tables/schema.js'
-import { blockAt } from '../../support/recorded.js'
+import { Run } from '../../../src/apps/export/feed/copy-text.ts'
+import { Database } from '../../../src/apps/export/feed/database.ts'
+import { SCHEMA_VERSION } from '../../../src/apps/export/tables/schema.ts'
+import { blockAt } from '../../support/recorded.ts'
 
 /** The parts of the feed that need no server. test/process/slow/feed.test.ts runs it with one. */
 

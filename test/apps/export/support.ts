@@ -8,14 +8,14 @@ import {
   DuckDBTimestampTZValue,
   type DuckDBValue,
 } from '@duckdb/node-api'
-import { type Meter, makeMeter, proposal, signText } from '../../../src/apps/demo/meter.js'
-import type { Submit } from '../../../src/apps/demo/stage.js'
-import type { Row } from '../../../src/apps/export/tables/rows.js'
-import { TABLE_NAMES, TABLES, type TableName } from '../../../src/apps/export/tables/schema.js'
-import { toHex } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.js'
-import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
+import { type Meter, makeMeter, proposal, signText } from '../../../src/apps/demo/meter.ts'
+import type { Submit } from '../../../src/apps/demo/stage.ts'
+import type { Row } from '../../../src/apps/export/tables/rows.ts'
+import { TABLE_NAMES, TABLES, type TableName } from '../../../src/apps/export/tables/schema.ts'
+import { toHex } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.ts'
+import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.ts'
 import {
   commitArguments,
   commitReading,
@@ -24,12 +24,12 @@ import {
   revealArguments,
   rotationStatement,
   timedRecordStatement,
-} from '../../../src/entries/client.js'
-import { createSigner } from '../../../src/node/keys/signer.js'
-import { eventually, WAIT_MS_MAX } from '../../support/eventually.js'
-import type { RealNetwork } from '../../support/real-network.js'
-import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
-import { resultWith, wasiProgram } from '../../support/wasi-program.js'
+} from '../../../src/entries/client.ts'
+import { createSigner } from '../../../src/node/keys/signer.ts'
+import { eventually, WAIT_MS_MAX } from '../../support/eventually.ts'
+import type { RealNetwork } from '../../support/real-network.ts'
+import { surveyPumps, surveyStations } from '../../support/surveyed-stations.ts'
+import { resultWith, wasiProgram } from '../../support/wasi-program.ts'
 
 /** Returns the queries that the how-to shows or links to under a heading, in its order. */
 export function questions(heading = 'Five questions'): readonly string[] {

@@ -1,15 +1,15 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { fromHex, toHex, utf8 } from '../../../src/base/bytes.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
+import { fromHex, toHex, utf8 } from '../../../src/base/bytes.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
 import {
   commitArguments,
   commitReading,
   ed25519Signer,
   measuredVolume,
   revealArguments,
-} from '../../../src/entries/client.js'
-import { commitStatement, readingStatement } from '../../../src/metrology/rules/fuel/statements.js'
+} from '../../../src/entries/client.ts'
+import { commitStatement, readingStatement } from '../../../src/metrology/rules/fuel/statements.ts'
 
 const READING = { vehicle: 'v', dispenser: 'd', sequence: 3, volumeMicrolitre: 7, samples: 31, stationary: true }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { LeftOut } from '../../../src/apps/fuel/readers/left-out.js'
+import { LeftOut } from '../../../src/apps/fuel/readers/left-out.ts'
 
 it('lists the rows with an unknown product among all reasons, and also by themselves', () => {
   const leftOut = new LeftOut()

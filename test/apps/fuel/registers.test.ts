@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { productReader } from '../../../src/apps/fuel/readers/products.js'
-import { readRegister } from '../../../src/apps/fuel/readers/register.js'
-import { hasNewOwner, Matcher } from '../../../src/apps/fuel/surveys/matching.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { productReader } from '../../../src/apps/fuel/readers/products.ts'
+import { readRegister } from '../../../src/apps/fuel/readers/register.ts'
+import { hasNewOwner, Matcher } from '../../../src/apps/fuel/surveys/matching.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { pumpInNote } from '../../../src/apps/fuel/readers/drivers/note.js'
-import { readStatement } from '../../../src/apps/fuel/readers/statement.js'
-import { distinct } from '../../../src/apps/fuel/surveys/observations.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { pumpInNote } from '../../../src/apps/fuel/readers/drivers/note.ts'
+import { readStatement } from '../../../src/apps/fuel/readers/statement.ts'
+import { distinct } from '../../../src/apps/fuel/surveys/observations.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 let files = 0

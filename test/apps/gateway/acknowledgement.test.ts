@@ -4,10 +4,10 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import type { GatewayOptions } from '../../../src/apps/gateway/gateway.js'
-import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
-import { eventually } from '../../support/eventually.js'
-import { type Caller, World } from './support.js'
+import type { GatewayOptions } from '../../../src/apps/gateway/gateway.ts'
+import { Topics } from '../../../src/apps/gateway/inputs/topics.ts'
+import { eventually } from '../../support/eventually.ts'
+import { type Caller, World } from './support.ts'
 
 const world = new World()
 /** The gateway stores a delivery before it reads it, so any text will do. */

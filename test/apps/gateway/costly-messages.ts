@@ -1,4 +1,4 @@
-import { DELIVERY_BYTES_MAX } from '../../../src/apps/gateway/inbox.js'
+import { DELIVERY_BYTES_MAX } from '../../../src/apps/gateway/inbox.ts'
 
 /** Messages of up to 4 MiB that are built to cost their reader as much memory as possible. */
 

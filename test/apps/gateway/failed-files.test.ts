@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { Health } from '../../../src/apps/gateway/health.js'
-import { DELIVERY_BYTES_MAX } from '../../../src/apps/gateway/inbox.js'
-import { FolderInput } from '../../../src/apps/gateway/inputs/folder.js'
-import { createLogger } from '../../../src/node/monitoring/logger.js'
-import { temporaryFolder } from '../../cli/support.js'
-import { eventually } from '../../support/eventually.js'
+import { Health } from '../../../src/apps/gateway/health.ts'
+import { DELIVERY_BYTES_MAX } from '../../../src/apps/gateway/inbox.ts'
+import { FolderInput } from '../../../src/apps/gateway/inputs/folder.ts'
+import { createLogger } from '../../../src/node/monitoring/logger.ts'
+import { temporaryFolder } from '../../cli/support.ts'
+import { eventually } from '../../support/eventually.ts'
 
 /** A file that alone was being read at two deaths is moved aside, and no other file is. */
 

@@ -2,8 +2,8 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { FastifyInstance } from 'fastify'
 import Schema from 'typebox/schema'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { inProcess } from '../../cli/support.js'
-import { at, type Caller, during, hourly, newMeter, World } from './support.js'
+import { inProcess } from '../../cli/support.ts'
+import { at, type Caller, during, hourly, newMeter, World } from './support.ts'
 
 const world = new World()
 

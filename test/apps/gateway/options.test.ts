@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
-import { usualWorkers } from '../../../src/apps/gateway/workers.js'
-import { inProcess } from '../../cli/support.js'
+import { Topics } from '../../../src/apps/gateway/inputs/topics.ts'
+import { usualWorkers } from '../../../src/apps/gateway/workers.ts'
+import { inProcess } from '../../cli/support.ts'
 
 describe('etalon gateway', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.js'
-import { initialCounts } from '../../../src/apps/gateway/store/counts.js'
+import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.ts'
+import { initialCounts } from '../../../src/apps/gateway/store/counts.ts'
 
 it('if gateways disagree on --keep, the longest value applies, even while the gateway that set it is down', () => {
   const { sharing } = initialCounts()

@@ -2,9 +2,9 @@ import { readFileSync, statSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { inProcess } from '../../cli/support.js'
-import { ocmfOf } from '../../contracts/pki-support.js'
-import { at, during, hourly, type Meter, newMeter, outcomes, World } from './support.js'
+import { inProcess } from '../../cli/support.ts'
+import { ocmfOf } from '../../contracts/pki-support.ts'
+import { at, during, hourly, type Meter, newMeter, outcomes, World } from './support.ts'
 
 const world = new World()
 

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
-import { Postgres } from '../../../bench/feed/postgres.js'
-import { type Gateway, type GatewayOptions, startGateway } from '../../../src/apps/gateway/gateway.js'
-import { TokenFile } from '../../../src/apps/gateway/http/token-file.js'
-import type { Outcome } from '../../../src/apps/gateway/sorting/placer.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { Postgres } from '../../../bench/feed/postgres.ts'
+import { type Gateway, type GatewayOptions, startGateway } from '../../../src/apps/gateway/gateway.ts'
+import { TokenFile } from '../../../src/apps/gateway/http/token-file.ts'
+import type { Outcome } from '../../../src/apps/gateway/sorting/placer.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
 import {
   type ClientOptions,
   EtalonClient,
@@ -14,13 +14,13 @@ import {
   readSeries,
   type SeriesVerdict,
   type VerifiedReceipt,
-} from '../../../src/entries/client.js'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import type { Logger } from '../../../src/protocol/ports.js'
-import { inProcess } from '../../cli/support.js'
-import { ocmfOf, type TestKey, testKey } from '../../contracts/pki-support.js'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
+} from '../../../src/entries/client.ts'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import type { Logger } from '../../../src/protocol/ports.ts'
+import { inProcess } from '../../cli/support.ts'
+import { ocmfOf, type TestKey, testKey } from '../../contracts/pki-support.ts'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
 

@@ -1,7 +1,7 @@
 import { chmodSync, rmSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { TokenFile } from '../../../src/apps/gateway/http/token-file.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { TokenFile } from '../../../src/apps/gateway/http/token-file.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 const write = (content: string | Buffer) => writeFileSync(at('tokens'), content, { mode: 0o600 })

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { unpack } from '../../../src/apps/gateway/unpack.js'
-import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
-import { COSTLY_MESSAGES } from './costly-messages.js'
-import { newMeter, reading } from './support.js'
+import { unpack } from '../../../src/apps/gateway/unpack.ts'
+import { isProblem } from '../../../src/metrology/formats/frozen/problem.ts'
+import { COSTLY_MESSAGES } from './costly-messages.ts'
+import { newMeter, reading } from './support.ts'
 
 const record = reading(newMeter(), 1)
 const deep = `${'['.repeat(40_000)}"message"${']'.repeat(40_000)}`

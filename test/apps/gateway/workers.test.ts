@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { JudgePool } from '../../../src/apps/gateway/sorting/judge-pool.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { at, hourly, newMeter, outcomes, World } from './support.js'
+import { JudgePool } from '../../../src/apps/gateway/sorting/judge-pool.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import { at, hourly, newMeter, outcomes, World } from './support.ts'
 
 /** Worker threads load the compiled program, so these tests need `npm test`. */
 

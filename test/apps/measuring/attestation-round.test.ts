@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { AttestationRound, PATIENCE_MS } from '../../../src/apps/measuring/client/attestation-round.js'
-import { EtalonError } from '../../../src/base/errors.js'
-import { machineClock } from '../../../src/client/transport/environment.js'
+import { AttestationRound, PATIENCE_MS } from '../../../src/apps/measuring/client/attestation-round.ts'
+import { EtalonError } from '../../../src/base/errors.ts'
+import { machineClock } from '../../../src/client/transport/environment.ts'
 
 /** What a voter does: sign after so many seconds, or fail with this code. A list has one entry per request. */
 type Behaviour = number | string | (number | string)[]

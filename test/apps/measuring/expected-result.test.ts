@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { demandExpected } from '../../../src/apps/measuring/expected-result.js'
+import { demandExpected } from '../../../src/apps/measuring/expected-result.ts'
 
 const RESULT = {
   values: [

@@ -1,7 +1,7 @@
 import { beforeAll, expect, it } from 'vitest'
-import { checkParameters } from '../../../src/apps/measuring/parameters.js'
-import { formatCodeFile } from '../../../src/contracts/code/code-file.js'
-import { built } from '../../support/built-code.js'
+import { checkParameters } from '../../../src/apps/measuring/parameters.ts'
+import { formatCodeFile } from '../../../src/contracts/code/code-file.ts'
+import { built } from '../../support/built-code.ts'
 
 const algorithmWith = (inputs: string): Promise<string> =>
   built(`import { object } from 'etalon/contracts'

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { readRecords } from '../../../src/apps/meters/batch-file.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { readRecords } from '../../../src/apps/meters/batch-file.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 

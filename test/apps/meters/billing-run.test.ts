@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { billingRun } from '../bills/series/billing-run.js'
-import { HOUR_MS, Meter, ocmf, ocmfTime, START_MS } from '../bills/series/meter.js'
+import { billingRun } from '../bills/series/billing-run.ts'
+import { HOUR_MS, Meter, ocmf, ocmfTime, START_MS } from '../bills/series/meter.ts'
 
 /** @param charges each has its first and last hour since 1 March, its Wh, and optionally a card and a state */
 function station(...charges) {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { paddedNote } from '../../../src/apps/meters/readers/lists/amounts.js'
-import { openBills } from '../../../src/apps/meters/readers/lists/bills.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { paddedNote } from '../../../src/apps/meters/readers/lists/amounts.ts'
+import { openBills } from '../../../src/apps/meters/readers/lists/bills.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 

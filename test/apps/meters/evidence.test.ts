@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { EtalonError, type IntervalOptions, readIntervals } from '../../../src/entries/readers.js'
-import { firstDays, household, ofDriver, withForgery, withGap } from '../../cli/bill-support.js'
-import { inProcess, lastJson, temporaryFolder } from '../../cli/support.js'
-import { GENESIS, START_MS } from '../bills/series/operator.js'
+import { EtalonError, type IntervalOptions, readIntervals } from '../../../src/entries/readers.ts'
+import { firstDays, household, ofDriver, withForgery, withGap } from '../../cli/bill-support.ts'
+import { inProcess, lastJson, temporaryFolder } from '../../cli/support.ts'
+import { GENESIS, START_MS } from '../bills/series/operator.ts'
 
 const two = (number: number) => String(number).padStart(2, '0')
 const list = (length: number, item: (i: number) => string | number) => Array.from({ length }, (_, i) => item(i))

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { intervalsOf } from '../../../src/apps/meters/readers/intervals/intervals.js'
-import type { IntervalOptions } from '../../../src/apps/meters/readers/intervals/options.js'
-import { EtalonError } from '../../../src/base/errors.js'
+import { intervalsOf } from '../../../src/apps/meters/readers/intervals/intervals.ts'
+import type { IntervalOptions } from '../../../src/apps/meters/readers/intervals/options.ts'
+import { EtalonError } from '../../../src/base/errors.ts'
 
 const BERLIN = { zone: 'Europe/Berlin' } as const
 const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`

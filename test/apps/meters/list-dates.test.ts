@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { BadRow, cellsReader } from '../../../src/apps/meters/readers/lists/cells.js'
-import { openList } from '../../../src/apps/meters/readers/lists/list-file.js'
-import { temporaryFolder } from '../../cli/support.js'
+import { BadRow, cellsReader } from '../../../src/apps/meters/readers/lists/cells.ts'
+import { openList } from '../../../src/apps/meters/readers/lists/list-file.ts'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 let files = 0

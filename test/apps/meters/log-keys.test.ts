@@ -1,8 +1,8 @@
 import { base32nopad } from '@scure/base'
 import { expect, it } from 'vitest'
-import { keysInLog } from '../../../src/apps/meters/log-keys.js'
-import { ocmfOf, testKey } from '../../contracts/pki-support.js'
-import { alfenRecord } from '../../support/meter-records.js'
+import { keysInLog } from '../../../src/apps/meters/log-keys.ts'
+import { ocmfOf, testKey } from '../../contracts/pki-support.ts'
+import { alfenRecord } from '../../support/meter-records.ts'
 
 const [key, other, weak] = [testKey('p256', 6_401), testKey('p256', 6_402), testKey('secp192r1', 6_403)]
 const line = (action: string, payload: object): string => `10:00 [CP1] <- ${JSON.stringify([2, '1', action, payload])}`

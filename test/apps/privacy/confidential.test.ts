@@ -6,7 +6,7 @@ import {
   type Recipient,
   sealDocument,
   verifyDisclosure,
-} from '../../../src/entries/client.js'
+} from '../../../src/entries/client.ts'
 
 /** docs/explanation/contracts/privacy.md, "Documents". */
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { membersOf } from '../../../src/apps/privacy/sums.js'
-import type { CohortRecord } from '../../../src/contracts/index.js'
-import type { EtalonClient } from '../../../src/entries/client.js'
-import { Distance } from '../../support/distance.js'
+import { membersOf } from '../../../src/apps/privacy/sums.ts'
+import type { CohortRecord } from '../../../src/contracts/index.ts'
+import type { EtalonClient } from '../../../src/entries/client.ts'
+import { Distance } from '../../support/distance.ts'
 
 const keyOf = (meter: string): string => `privacy/contributions/c/${meter}`
 const STATE = new Map<string, object>([

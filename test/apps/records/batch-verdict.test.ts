@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { nobleSuite } from '../../../src/base/crypto/index.js'
-import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.js'
-import { judgeInAllZones } from '../../../src/metrology/rules/pki/batch-verdict.js'
-import { assess } from '../../../src/metrology/rules/pki/findings/findings.js'
-import type { HistoryEntry, InstrumentRecord, PkiEvent } from '../../../src/metrology/rules/pki/key-status.js'
-import { judgeRecord } from '../../../src/metrology/rules/pki/record-verdict.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { mennekesXml } from '../../support/meter-records.js'
+import { nobleSuite } from '../../../src/base/crypto/index.ts'
+import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.ts'
+import { judgeInAllZones } from '../../../src/metrology/rules/pki/batch-verdict.ts'
+import { assess } from '../../../src/metrology/rules/pki/findings/findings.ts'
+import type { HistoryEntry, InstrumentRecord, PkiEvent } from '../../../src/metrology/rules/pki/key-status.ts'
+import { judgeRecord } from '../../../src/metrology/rules/pki/record-verdict.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import { mennekesXml } from '../../support/meter-records.ts'
 
 const key = testKey('secp192r1', 931)
 /** The station signs 10:30 local time as the end of the charging process, and states +01:00. */

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type Meter, makeMeter, proposal, signText } from '../../../src/apps/demo/meter.js'
-import { toHex } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { foundingVersions } from '../../../src/contracts/index.js'
+import { type Meter, makeMeter, proposal, signText } from '../../../src/apps/demo/meter.ts'
+import { toHex } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { foundingVersions } from '../../../src/contracts/index.ts'
 import {
   anchoredRootStateKey,
   batchOf,
@@ -18,10 +18,10 @@ import {
   readFleetRecord,
   recordStatement,
   timedRecordStatement,
-} from '../../../src/entries/client.js'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { inProcess, lastJson, temporaryFolder } from '../../cli/support.js'
-import { InProcessNetwork, PATIENT } from '../../support/in-process.js'
+} from '../../../src/entries/client.ts'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { inProcess, lastJson, temporaryFolder } from '../../cli/support.ts'
+import { InProcessNetwork, PATIENT } from '../../support/in-process.ts'
 
 const { sha256 } = nativeSuite
 const at = temporaryFolder()

@@ -1,14 +1,14 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { fromHex } from '../../../src/base/bytes.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { batchOf, entitlementOf, instrumentStateKey, isInBatch, leafStatement } from '../../../src/entries/client.js'
-import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.js'
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { judgeRecord } from '../../../src/metrology/rules/pki/record-verdict.js'
-import type { RecordFormat, RecordReader } from '../../../src/metrology/rules/pki/signed-record.js'
-import { MeterChain, testKey } from '../../contracts/pki-support.js'
-import { householdSml, pcdfRecord } from '../../support/meter-records.js'
+import { fromHex } from '../../../src/base/bytes.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import { batchOf, entitlementOf, instrumentStateKey, isInBatch, leafStatement } from '../../../src/entries/client.ts'
+import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.ts'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import { judgeRecord } from '../../../src/metrology/rules/pki/record-verdict.ts'
+import type { RecordFormat, RecordReader } from '../../../src/metrology/rules/pki/signed-record.ts'
+import { MeterChain, testKey } from '../../contracts/pki-support.ts'
+import { householdSml, pcdfRecord } from '../../support/meter-records.ts'
 
 const key = testKey('p256', 1)
 

@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { download } from '../../../src/apps/timestamp/download.js'
+import { download } from '../../../src/apps/timestamp/download.ts'
 
 const POST = { headers: { authorization: 'Basic secret' }, body: new TextEncoder().encode('query').buffer }
 

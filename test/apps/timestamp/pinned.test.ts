@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { inProcess, lastJson, temporaryFolder } from '../../cli/support.js'
-import { pathsIn, sha256Of } from '../../stored/support.js'
+import { inProcess, lastJson, temporaryFolder } from '../../cli/support.ts'
+import { pathsIn, sha256Of } from '../../stored/support.ts'
 
 const FIXTURE = 'test/fixtures/timestamps'
 const RELEASE = 'test/fixtures/33160e8'

@@ -1,20 +1,20 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { createSigner } from '../../../src/node/keys/signer.js'
-import { decodeBlockBody, decodeValue } from '../../../src/protocol/codec/block.js'
-import { encodeFrame } from '../../../src/protocol/codec/frame.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { createSigner } from '../../../src/node/keys/signer.ts'
+import { decodeBlockBody, decodeValue } from '../../../src/protocol/codec/block.ts'
+import { encodeFrame } from '../../../src/protocol/codec/frame.ts'
 import {
   LIMITS,
   type Message,
   type PreparedCertificate,
   type ReplicaId,
   type StopData,
-} from '../../../src/protocol/types/index.js'
-import type { FrameClass, PeerBudgetOptions } from '../../../src/replica/index.js'
-import { defaultBudgets } from '../../../src/replica/peering/peer-budgets.js'
-import { ByzantineMember, replicaSigner } from '../../support/byzantine.js'
-import { InProcessNetwork, testSeed, until } from '../../support/in-process.js'
-import { skippingClock } from '../../support/skipping-clock.js'
+} from '../../../src/protocol/types/index.ts'
+import type { FrameClass, PeerBudgetOptions } from '../../../src/replica/index.ts'
+import { defaultBudgets } from '../../../src/replica/peering/peer-budgets.ts'
+import { ByzantineMember, replicaSigner } from '../../support/byzantine.ts'
+import { InProcessNetwork, testSeed, until } from '../../support/in-process.ts'
+import { skippingClock } from '../../support/skipping-clock.ts'
 
 /**
  * Limits on the cost that one peer can cause (rules P1 and P2). The tests assert counts, and bounds on them that follow

@@ -1,11 +1,11 @@
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { EVENT_STREAMS_MAX } from '../../../src/node/api/events.js'
-import { eventually } from '../../support/eventually.js'
-import { expectProblem } from '../../support/http.js'
-import { InProcessNetwork } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { EVENT_STREAMS_MAX } from '../../../src/node/api/events.ts'
+import { eventually } from '../../support/eventually.ts'
+import { expectProblem } from '../../support/http.ts'
+import { InProcessNetwork } from '../../support/in-process.ts'
 
 let network: InProcessNetwork
 let url: string

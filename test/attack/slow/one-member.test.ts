@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { CounterMap } from '../../../src/node/monitoring/counters.js'
-import { makeValue } from '../../../src/protocol/codec/block.js'
-import { encodeEnvelope, encodeMessageBody } from '../../../src/protocol/codec/consensus.js'
-import { type BlockRecord, LIMITS } from '../../../src/protocol/types/index.js'
-import { Ingress } from '../../../src/replica/peering/ingress.js'
-import { openWhole } from '../../../src/replica/sync/transfer/snapshot-window.js'
-import { stopDataOf } from '../../consensus/specification/one-replica.js'
-import { ScriptedAttack } from '../../support/scripted.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { CounterMap } from '../../../src/node/monitoring/counters.ts'
+import { makeValue } from '../../../src/protocol/codec/block.ts'
+import { encodeEnvelope, encodeMessageBody } from '../../../src/protocol/codec/consensus.ts'
+import { type BlockRecord, LIMITS } from '../../../src/protocol/types/index.ts'
+import { Ingress } from '../../../src/replica/peering/ingress.ts'
+import { openWhole } from '../../../src/replica/sync/transfer/snapshot-window.ts'
+import { stopDataOf } from '../../consensus/specification/one-replica.ts'
+import { ScriptedAttack } from '../../support/scripted.ts'
 
 const { sha256 } = nativeSuite
 

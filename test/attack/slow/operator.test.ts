@@ -1,14 +1,14 @@
 import { chmodSync, cpSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { filesIn } from '../../../src/apps/operations/backup/files.js'
-import { EtalonError } from '../../../src/base/errors.js'
-import { openWriteAheadLog } from '../../../src/ledger/index.js'
-import type { NodeParts } from '../../../src/node/create-node.js'
-import { until } from '../../support/in-process.js'
-import { soleNode } from '../../support/real-network.js'
-import type { RealNode } from '../../support/real-node.js'
-import { shortOrLong } from '../../support/search.js'
+import { filesIn } from '../../../src/apps/operations/backup/files.ts'
+import { EtalonError } from '../../../src/base/errors.ts'
+import { openWriteAheadLog } from '../../../src/ledger/index.ts'
+import type { NodeParts } from '../../../src/node/create-node.ts'
+import { until } from '../../support/in-process.ts'
+import { soleNode } from '../../support/real-network.ts'
+import type { RealNode } from '../../support/real-node.ts'
+import { shortOrLong } from '../../support/search.ts'
 
 let node: RealNode
 

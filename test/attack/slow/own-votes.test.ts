@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeEnvelope } from '../../../src/protocol/codec/consensus.js'
-import { encodeFrame } from '../../../src/protocol/codec/frame.js'
-import type { Accept, ReplicaId } from '../../../src/protocol/types/index.js'
-import { ByzantineMember, replicaSigner } from '../../support/byzantine.js'
-import { InProcessNetwork, statusOf, until } from '../../support/in-process.js'
-import { skippingClock } from '../../support/skipping-clock.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeEnvelope } from '../../../src/protocol/codec/consensus.ts'
+import { encodeFrame } from '../../../src/protocol/codec/frame.ts'
+import type { Accept, ReplicaId } from '../../../src/protocol/types/index.ts'
+import { ByzantineMember, replicaSigner } from '../../support/byzantine.ts'
+import { InProcessNetwork, statusOf, until } from '../../support/in-process.ts'
+import { skippingClock } from '../../support/skipping-clock.ts'
 
 /** A Byzantine member lies about the votes of others and about process ids (consensus.md, rules T1 and T5). */
 

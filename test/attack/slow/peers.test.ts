@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { fromBase64, utf8 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { Random } from '../../../src/base/random.js'
-import type { EncodedTransaction } from '../../../src/entries/client.js'
-import { createSigner } from '../../../src/node/keys/signer.js'
-import { decodeBlockBody, decodeValue, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
-import { decodeEnvelope } from '../../../src/protocol/codec/consensus.js'
-import { encodeFrame } from '../../../src/protocol/codec/frame.js'
+import { fromBase64, utf8 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { Random } from '../../../src/base/random.ts'
+import type { EncodedTransaction } from '../../../src/entries/client.ts'
+import { createSigner } from '../../../src/node/keys/signer.ts'
+import { decodeBlockBody, decodeValue, makeValue, sealHeader } from '../../../src/protocol/codec/block.ts'
+import { decodeEnvelope } from '../../../src/protocol/codec/consensus.ts'
+import { encodeFrame } from '../../../src/protocol/codec/frame.ts'
 import {
   type Base,
   type BlockRecord,
@@ -18,10 +18,10 @@ import {
   type ReplicaId,
   type Stop,
   type StopData,
-} from '../../../src/protocol/types/index.js'
-import { ByzantineMember, replicaSigner } from '../../support/byzantine.js'
-import { InProcessNetwork, PATIENT, statusOf, testSeed, testSigner, until } from '../../support/in-process.js'
-import { plain } from '../../support/plain.js'
+} from '../../../src/protocol/types/index.ts'
+import { ByzantineMember, replicaSigner } from '../../support/byzantine.ts'
+import { InProcessNetwork, PATIENT, statusOf, testSeed, testSigner, until } from '../../support/in-process.ts'
+import { plain } from '../../support/plain.ts'
 
 const { sha256 } = nativeSuite
 /** Correct replicas. The attacker controls replica 3. Replica 1 leads regency 1, the attacker leads regency 3. */

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { readHead } from '../../../src/replica/execution/lane-heads.js'
-import { Chain } from '../../../src/replica/execution/staged-chain.js'
-import { Ingress } from '../../../src/replica/peering/ingress.js'
-import { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.js'
-import { ByzantineMember } from '../../support/byzantine.js'
-import { InProcessNetwork, until } from '../../support/in-process.js'
-import { skippingClock } from '../../support/skipping-clock.js'
+import { readHead } from '../../../src/replica/execution/lane-heads.ts'
+import { Chain } from '../../../src/replica/execution/staged-chain.ts'
+import { Ingress } from '../../../src/replica/peering/ingress.ts'
+import { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.ts'
+import { ByzantineMember } from '../../support/byzantine.ts'
+import { InProcessNetwork, until } from '../../support/in-process.ts'
+import { skippingClock } from '../../support/skipping-clock.ts'
 
 /** Each step of a replica that opens a batch, or reads blocks for a peer, counts as this much time on any machine, ms. */
 const STEP_MS = 50

@@ -1,8 +1,8 @@
 import { p256 } from '@noble/curves/nist.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { concatBytes, fromHex, toHex, utf8 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { Random } from '../../../src/base/random.js'
+import { concatBytes, fromHex, toHex, utf8 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { Random } from '../../../src/base/random.ts'
 import {
   type Channel,
   type ClientSigner,
@@ -10,16 +10,16 @@ import {
   encodeCall,
   type Identity,
   p256Signer,
-} from '../../../src/entries/client.js'
-import { transactionId, transactionStatement } from '../../../src/protocol/codec/statements.js'
+} from '../../../src/entries/client.ts'
+import { transactionId, transactionStatement } from '../../../src/protocol/codec/statements.ts'
 import {
   encodeTransaction,
   encodeTransactionBody,
   type TransactionFields,
-} from '../../../src/protocol/codec/transaction.js'
-import { LIMITS } from '../../../src/protocol/types/index.js'
-import { expectProblem, post } from '../../support/http.js'
-import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, testSeed, testSigner } from '../../support/in-process.js'
+} from '../../../src/protocol/codec/transaction.ts'
+import { LIMITS } from '../../../src/protocol/types/index.ts'
+import { expectProblem, post } from '../../support/http.ts'
+import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, testSeed, testSigner } from '../../support/in-process.ts'
 
 const { sha256 } = nativeSuite
 

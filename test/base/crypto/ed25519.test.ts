@@ -1,12 +1,12 @@
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js'
 import { sha512 } from '@noble/hashes/sha2.js'
 import { describe, expect, it } from 'vitest'
-import { concatBytes, equalBytes, fromHex, utf8 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { Random } from '../../../src/base/random.js'
-import { openSslSuite } from '../../support/openssl-suite.js'
-import { shortOrLong } from '../../support/search.js'
+import { concatBytes, equalBytes, fromHex, utf8 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import { Random } from '../../../src/base/random.ts'
+import { openSslSuite } from '../../support/openssl-suite.ts'
+import { shortOrLong } from '../../support/search.ts'
 
 /** All replicas must judge a signature alike, so the three implementations must agree on every input. */
 const SUITES = { native: nativeSuite, openSsl: openSslSuite, noble: nobleSuite }

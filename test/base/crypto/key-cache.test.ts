@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { KeyCache } from '../../../src/base/crypto/key-cache.js'
+import { KeyCache } from '../../../src/base/crypto/key-cache.ts'
 
 function cacheOf(size: number) {
   const cache = new KeyCache<string>(size)

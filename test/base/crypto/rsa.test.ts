@@ -1,8 +1,8 @@
 import { constants, generateKeyPairSync, privateEncrypt, sign } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { concatBytes, fromHex, toHex, utf8 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { RSA_BYTES_MAX, RSA_BYTES_MIN, type RsaScheme, verifyRsa } from '../../../src/base/crypto/rsa.js'
+import { concatBytes, fromHex, toHex, utf8 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { RSA_BYTES_MAX, RSA_BYTES_MIN, type RsaScheme, verifyRsa } from '../../../src/base/crypto/rsa.ts'
 
 /** test/vectors/jws contains signatures by keys of 2048, 3072 and 4096 bits. */
 

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { hashHex, hashInto, joined, joinedText } from '../../../src/base/crypto/hash-parts.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { Random } from '../../../src/base/random.js'
-import { openSslSuite } from '../../support/openssl-suite.js'
+import { toHex, utf8 } from '../../../src/base/bytes.ts'
+import { hashHex, hashInto, joined, joinedText } from '../../../src/base/crypto/hash-parts.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import { Random } from '../../../src/base/random.ts'
+import { openSslSuite } from '../../support/openssl-suite.ts'
 
 describe('sha256', () => {
   const random = new Random(512)

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { whyUnsupported } from '../../../bench/links/namespaces.js'
-import type { ContestResult } from '../../../bench/peers/contest.js'
-import { firstLine } from '../../../bench/peers/processes.js'
-import { ROWS, UPLINKS } from '../../../bench/peers/rows.js'
-import { inFolder } from '../../ledger/support.js'
+import { whyUnsupported } from '../../../bench/links/namespaces.ts'
+import type { ContestResult } from '../../../bench/peers/contest.ts'
+import { firstLine } from '../../../bench/peers/processes.ts'
+import { ROWS, UPLINKS } from '../../../bench/peers/rows.ts'
+import { inFolder } from '../../ledger/support.ts'
 
 const BENCH = fileURLToPath(new URL('../../../dist/bench/main.js', import.meta.url))
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, expect, it } from 'vitest'
-import type { Checkout } from '../../../bench/report/checkout.js'
-import { LOADS, readingsOf } from '../../../bench/steady/loads.js'
-import { measureSteady } from '../../../bench/steady/steady.js'
+import type { Checkout } from '../../../bench/report/checkout.ts'
+import { LOADS, readingsOf } from '../../../bench/steady/loads.ts'
+import { measureSteady } from '../../../bench/steady/steady.ts'
 
 const own: Checkout = { name: 'own', root: join(import.meta.dirname, '../../..') }
 const folder = mkdtempSync(join(tmpdir(), 'etalon-steady-test-'))

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 const COUNT = 100_000
 const at = temporaryFolder()

@@ -2,14 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { pendingTransaction, submitOnce } from '../../../src/cli/submit/pending-transactions.js'
+import { pendingTransaction, submitOnce } from '../../../src/cli/submit/pending-transactions.ts'
 import {
   type EncodedTransaction,
   type EtalonClient,
   OutcomeUnknownError,
   type VerifiedReceipt,
-} from '../../../src/entries/client.js'
-import { temporaryFolder } from '../support.js'
+} from '../../../src/entries/client.ts'
+import { temporaryFolder } from '../support.ts'
 
 vi.mock('node:fs', async (original) => {
   const fs = await original<typeof import('node:fs')>()

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { DAY_MS } from '../../../src/base/units.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { DAY_MS } from '../../../src/base/units.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** Runs the commands against one replica that once started with its clock a year ahead. */
 

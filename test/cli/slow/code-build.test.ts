@@ -2,9 +2,9 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { Decimal } from 'decimal.js'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { readBuiltFile } from '../../../src/apps/code/built-file.js'
-import { TestNetwork } from '../../../src/contracts/index.js'
-import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../support.js'
+import { readBuiltFile } from '../../../src/apps/code/built-file.ts'
+import { TestNetwork } from '../../../src/contracts/index.ts'
+import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 

@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.js'
-import { CLANG_FLAGS, hasClang } from '../../support/clang.js'
-import { wasiProgram } from '../../support/wasi-program.js'
-import { assemble, commandPrinting, commandText } from '../../support/wat.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.ts'
+import { CLANG_FLAGS, hasClang } from '../../support/clang.ts'
+import { wasiProgram } from '../../support/wasi-program.ts'
+import { assemble, commandPrinting, commandText } from '../../support/wat.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 

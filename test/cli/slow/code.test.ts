@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { LocalCluster } from '../../../dist/src/node/cluster/local-cluster.js'
-import { readBuiltFile } from '../../../src/apps/code/built-file.js'
-import { loadContracts } from '../../../src/node/config/contract-modules.js'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.js'
+import { readBuiltFile } from '../../../src/apps/code/built-file.ts'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { loadContracts } from '../../../src/node/config/contract-modules.ts'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.ts'
 
 /** A stranger's contract on one replica, that of nmi, whose vote decides alone. The tests build on each other. */
 

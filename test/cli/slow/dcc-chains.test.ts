@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { TrustReport } from '../../../src/apps/common/x509/report.js'
-import { judgeTrust, readRevocationLists } from '../../../src/apps/common/x509/trust.js'
-import { Random } from '../../../src/base/random.js'
-import { signatureRows } from '../../../src/cli/text/signature-text.js'
-import { type Case, CHAIN_CASES, LIST_CASES, type Verdict } from '../../support/chain-cases.js'
+import type { TrustReport } from '../../../src/apps/common/x509/report.ts'
+import { judgeTrust, readRevocationLists } from '../../../src/apps/common/x509/trust.ts'
+import { Random } from '../../../src/base/random.ts'
+import { signatureRows } from '../../../src/cli/text/signature-text.ts'
+import { type Case, CHAIN_CASES, LIST_CASES, type Verdict } from '../../support/chain-cases.ts'
 import {
   AT_MS,
   DAY_MS,
@@ -19,8 +19,8 @@ import {
   planChain,
   SCOPE,
   USAGE,
-} from '../../support/chains.js'
-import { bits, generalizedTime, type ListPlan, point, revocationList, sequence } from '../../support/x509.js'
+} from '../../support/chains.ts'
+import { bits, generalizedTime, type ListPlan, point, revocationList, sequence } from '../../support/x509.ts'
 
 /** Path validation and revocation by RFC 5280, on generated chains, and compared with `openssl verify`. */
 

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { recordedAnswer } from '../../support/recorded-replica.js'
-import { inProcess, lastJson, temporaryFolder, withFileLimit } from '../support.js'
+import { recordedAnswer } from '../../support/recorded-replica.ts'
+import { inProcess, lastJson, temporaryFolder, withFileLimit } from '../support.ts'
 
 const at = temporaryFolder()
 const GENESIS = ['--genesis', 'test/fixtures/33160e8/network/genesis.json']

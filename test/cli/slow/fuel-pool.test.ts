@@ -3,11 +3,11 @@ import { dirname } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import { zipSync } from 'fflate'
 import { describe, expect, it } from 'vitest'
-import { readStatement } from '../../../src/apps/fuel/readers/statement.js'
-import { seasonOf } from '../../../src/apps/fuel/surveys/seasons.js'
-import { SHORT } from '../../support/statements.js'
-import { CARD, table, trips, UNSATURATED_LEVELS } from '../../support/trucks.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { readStatement } from '../../../src/apps/fuel/readers/statement.ts'
+import { seasonOf } from '../../../src/apps/fuel/surveys/seasons.ts'
+import { SHORT } from '../../support/statements.ts'
+import { CARD, table, trips, UNSATURATED_LEVELS } from '../../support/trucks.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 let runs = 0

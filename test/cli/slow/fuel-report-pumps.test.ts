@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { registerText } from '../../../src/apps/fuel/invented/statements.js'
-import { monthOf } from '../../../src/apps/fuel/surveys/period.js'
-import { readReportFile, surveyIdOf } from '../../../src/apps/fuel/surveys/report-file.js'
-import { Random } from '../../../src/base/random.js'
-import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.js'
-import { BUILT_IN_CONTRACTS, type ReportedResult } from '../../../src/contracts/index.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { monthsAgoMs, SHORT, STATIONS, statement } from '../../support/statements.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { registerText } from '../../../src/apps/fuel/invented/statements.ts'
+import { monthOf } from '../../../src/apps/fuel/surveys/period.ts'
+import { readReportFile, surveyIdOf } from '../../../src/apps/fuel/surveys/report-file.ts'
+import { Random } from '../../../src/base/random.ts'
+import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.ts'
+import { BUILT_IN_CONTRACTS, type ReportedResult } from '../../../src/contracts/index.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { monthsAgoMs, SHORT, STATIONS, statement } from '../../support/statements.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** Reports with pumps, on a network that has fuel 1.3.0 and on one that does not. */
 

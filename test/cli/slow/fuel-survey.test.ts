@@ -1,8 +1,8 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { strToU8, zipSync } from 'fflate'
 import { describe, expect, it } from 'vitest'
-import { monthsAgoMs, SHORT, statement, withRows } from '../../support/statements.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { monthsAgoMs, SHORT, statement, withRows } from '../../support/statements.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** `etalon fuel survey` needs no network. */
 

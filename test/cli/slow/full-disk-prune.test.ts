@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto'
 import { cpSync, mkdirSync, readFileSync, statfsSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
-import { readConfig } from '../../../src/node/config/config.js'
-import { soleNode } from '../../support/real-network.js'
-import { inProcess, lastJson } from '../support.js'
+import { withLedger } from '../../../src/apps/operations/stopped-ledger.ts'
+import { readConfig } from '../../../src/node/config/config.ts'
+import { soleNode } from '../../support/real-network.ts'
+import { inProcess, lastJson } from '../support.ts'
 
 /** Pruning on a real full file system. The tests need the right to mount one. */
 

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { soleNode } from '../../support/real-network.js'
-import { inProcess, temporaryFolder, withFileLimit } from '../support.js'
+import { soleNode } from '../../support/real-network.ts'
+import { inProcess, temporaryFolder, withFileLimit } from '../support.ts'
 
 const at = temporaryFolder()
 

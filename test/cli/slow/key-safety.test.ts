@@ -2,10 +2,10 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { decryptSecret } from '../../../src/node/keys/encrypted-secret.js'
-import { readReplicaKeys, replaceReplicaKeys } from '../../../src/node/keys/keystore.js'
-import { soleNode } from '../../support/real-network.js'
-import { BUILT, inProcess, spawned, temporaryFolder } from '../support.js'
+import { decryptSecret } from '../../../src/node/keys/encrypted-secret.ts'
+import { readReplicaKeys, replaceReplicaKeys } from '../../../src/node/keys/keystore.ts'
+import { soleNode } from '../../support/real-network.ts'
+import { BUILT, inProcess, spawned, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 const hasScript = spawnSync('script', ['--version']).status === 0

@@ -1,12 +1,12 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { describe, expect, it, vi } from 'vitest'
-import { toHex } from '../../../src/base/bytes.js'
-import { readMemberKey } from '../../../src/entries/client.js'
-import { tokenHash } from '../../../src/node/config/network-files.js'
-import { decryptSecret, encryptSecret } from '../../../src/node/keys/encrypted-secret.js'
-import { FileKeyRing } from '../../../src/node/keys/key-ring.js'
-import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { toHex } from '../../../src/base/bytes.ts'
+import { readMemberKey } from '../../../src/entries/client.ts'
+import { tokenHash } from '../../../src/node/config/network-files.ts'
+import { decryptSecret, encryptSecret } from '../../../src/node/keys/encrypted-secret.ts'
+import { FileKeyRing } from '../../../src/node/keys/key-ring.ts'
+import { readReplicaKeys } from '../../../src/node/keys/keystore.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 const mode = (path: string) => statSync(path).mode & 0o777

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { RealNetwork } from '../../support/real-network.js'
-import { newSigner, signedDcc, unsignedDcc } from '../../support/signed-dcc.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { RealNetwork } from '../../support/real-network.ts'
+import { newSigner, signedDcc, unsignedDcc } from '../../support/signed-dcc.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** test/docs runs docs/explanation/contracts/logbook.md against four replicas. These tests cover errors. */
 

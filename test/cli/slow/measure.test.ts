@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { NET } from '../../contracts/measuring-bench.js'
-import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../../contracts/measuring-support.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { NET } from '../../contracts/measuring-bench.ts'
+import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../../contracts/measuring-support.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** test/docs runs docs/explanation/contracts/measuring.md against four replicas. These tests cover errors. */
 

@@ -4,11 +4,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { operatorHeaders } from '../../../bench/gateway/processes.js'
-import { tokenHash } from '../../../src/node/config/network-files.js'
-import { soleNode } from '../../support/real-network.js'
-import type { RealNode } from '../../support/real-node.js'
-import { BUILT, inProcess, temporaryFolder } from '../support.js'
+import { operatorHeaders } from '../../../bench/gateway/processes.ts'
+import { tokenHash } from '../../../src/node/config/network-files.ts'
+import { soleNode } from '../../support/real-network.ts'
+import type { RealNode } from '../../support/real-node.ts'
+import { BUILT, inProcess, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 let node: RealNode

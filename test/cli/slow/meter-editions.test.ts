@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { office } from '../office.js'
+import { office } from '../office.ts'
 
 /** `etalon meter import --without-keys`. Each test uses its own types, so that it is compared only with its own files. */
 

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { readerOf } from '../../../src/cli/submit/submit-call.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { daysAgo, office } from '../office.js'
-import { inProcess, lastJson } from '../support.js'
+import { readerOf } from '../../../src/cli/submit/submit-call.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import { daysAgo, office } from '../office.ts'
+import { inProcess, lastJson } from '../support.ts'
 
 /** `etalon meter inspect`, `license` and `repair`. */
 

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type Meter, makeMeter, proposal } from '../../../src/apps/demo/meter.js'
-import { toHex } from '../../../src/base/bytes.js'
-import { foundingVersions } from '../../../src/contracts/index.js'
-import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, testSeed, until } from '../../support/in-process.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { type Meter, makeMeter, proposal } from '../../../src/apps/demo/meter.ts'
+import { toHex } from '../../../src/base/bytes.ts'
+import { foundingVersions } from '../../../src/contracts/index.ts'
+import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, testSeed, until } from '../../support/in-process.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** Runs the commands that take lists against a replica. org0 is the manufacturer, and org1 the authority. */
 

@@ -1,8 +1,8 @@
 import { cpSync, statSync } from 'node:fs'
 import { afterAll, expect, it, vi } from 'vitest'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 const at = temporaryFolder()
 const file = (name: string) => at('up', 'nmi', name)

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { RELEASE } from '../../../src/base/release.js'
-import { CODE_HASHES } from '../../../src/contracts/code-hashes.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.js'
+import { RELEASE } from '../../../src/base/release.ts'
+import { CODE_HASHES } from '../../../src/contracts/code-hashes.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { inProcess, lastJson, type Outcome, temporaryFolder } from '../support.ts'
 
 /**
  * Runs `etalon org` against one replica, that of nmi, whose vote decides alone. test/contracts/governance.test.ts

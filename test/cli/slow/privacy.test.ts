@@ -1,12 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { recipientsOf } from '../../../src/apps/privacy/documents.js'
-import { toHex } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient, sealDocument } from '../../../src/entries/client.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { inProcess, lastJson, temporaryFolder } from '../support.js'
+import { recipientsOf } from '../../../src/apps/privacy/documents.ts'
+import { toHex } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { EtalonClient, sealDocument } from '../../../src/entries/client.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { inProcess, lastJson, temporaryFolder } from '../support.ts'
 
 /** test/docs runs docs/explanation/contracts/privacy.md against four replicas. These tests cover errors. */
 

@@ -3,12 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { Random } from '../../../src/base/random.js'
-import { isInstalled, launchBrowser } from '../../support/browser.js'
-import { isLong, shortOrLong } from '../../support/search.js'
-import { surveyPumps } from '../../support/surveyed-stations.js'
-import { daysAgo, office } from '../office.js'
-import { BUILT, inProcess, lastJson } from '../support.js'
+import { Random } from '../../../src/base/random.ts'
+import { isInstalled, launchBrowser } from '../../support/browser.ts'
+import { isLong, shortOrLong } from '../../support/search.ts'
+import { surveyPumps } from '../../support/surveyed-stations.ts'
+import { daysAgo, office } from '../office.ts'
+import { BUILT, inProcess, lastJson } from '../support.ts'
 
 /** Loads a county's invented register, and follows one dispenser from a suspect pump to its sale. */
 

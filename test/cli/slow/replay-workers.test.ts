@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { lastJson, spawned } from '../support.js'
+import { makeMeter, proposal } from '../../../src/apps/demo/meter.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { lastJson, spawned } from '../support.ts'
 
 /** The smallest block whose tasks go to a worker. */
 const SIZE = 4

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
-import { filesIn } from '../../../dist/src/apps/operations/backup/files.js'
-import { LocalCluster } from '../../../dist/src/node/cluster/local-cluster.js'
-import { inProcess, lastJson, spawned, temporaryFolder } from '../support.js'
+import { filesIn } from '../../../src/apps/operations/backup/files.ts'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { inProcess, lastJson, spawned, temporaryFolder } from '../support.ts'
 
 /** Returns a text that changes whenever a process opens a ledger, because LevelDB then starts new files. */
 const stateOfFiles = (folder: string): string =>

@@ -2,10 +2,10 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { governanceKeys } from '../../../src/contracts/governance/records.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { type Network, startNetwork } from '../../../src/index.js'
-import { BUILT, inProcess, lastJson } from '../support.js'
+import { governanceKeys } from '../../../src/contracts/governance/records.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { type Network, startNetwork } from '../../../src/index.ts'
+import { BUILT, inProcess, lastJson } from '../support.ts'
 
 /** How a voter learns of a proposal and reads it. The network has the voters nmi and notified, and needs both. */
 

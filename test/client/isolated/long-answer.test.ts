@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { dial } from '../../../src/client/transport/dial.js'
+import { dial } from '../../../src/client/transport/dial.ts'
 
 it("an attestation can take longer than the default timeout of Node's fetch", async () => {
   void Response.name

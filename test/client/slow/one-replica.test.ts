@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { BlockReader } from '../../../src/apps/operations/block-reader.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { machineClock } from '../../../src/client/transport/environment.js'
-import { type ClientOptions, EtalonClient, OutcomeUnknownError } from '../../../src/entries/client.js'
-import { inProcess, temporaryFolder } from '../../cli/support.js'
-import { InProcessNetwork, until } from '../../support/in-process.js'
+import { BlockReader } from '../../../src/apps/operations/block-reader.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { machineClock } from '../../../src/client/transport/environment.ts'
+import { type ClientOptions, EtalonClient, OutcomeUnknownError } from '../../../src/entries/client.ts'
+import { inProcess, temporaryFolder } from '../../cli/support.ts'
+import { InProcessNetwork, until } from '../../support/in-process.ts'
 
 /** What a client takes from one replica is proven, confirmed by f + 1, or marked. test/sim/slow/sdk.test.ts randomizes this. */
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { nobleSuite } from '../../../src/base/crypto/index.js'
-import { DEFAULT_TIMINGS } from '../../../src/consensus/index.js'
-import { makeValue } from '../../../src/protocol/codec/block.js'
-import type { Digest, Message, Propose, Value } from '../../../src/protocol/types/index.js'
-import { Cluster } from '../cluster.js'
+import { nobleSuite } from '../../../src/base/crypto/index.ts'
+import { DEFAULT_TIMINGS } from '../../../src/consensus/index.ts'
+import { makeValue } from '../../../src/protocol/codec/block.ts'
+import type { Digest, Message, Propose, Value } from '../../../src/protocol/types/index.ts'
+import { Cluster } from '../cluster.ts'
 
 const { sha256 } = nobleSuite
 

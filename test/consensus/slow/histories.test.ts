@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Cluster } from '../cluster.js'
+import { Cluster } from '../cluster.ts'
 
 /**
  * Random histories: crashes that lose unsynced data, orderly stops, power loss of all, a lost disk, compaction at any

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../../src/consensus/index.js'
-import { testBatch } from '../cluster.js'
-import { OneReplica, sent } from '../specification/one-replica.js'
+import { DEFAULT_TIMINGS } from '../../../src/consensus/index.ts'
+import { testBatch } from '../cluster.ts'
+import { OneReplica, sent } from '../specification/one-replica.ts'
 
 /** L4: the pace. Replica 2 of four. Replica 1 leads regency 1, replica 3 regency 3. */
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS, type Effect } from '../../../src/consensus/index.js'
-import type { Digest, ReplicaId } from '../../../src/protocol/types/index.js'
-import { Cluster, testBatch } from '../cluster.js'
-import { all, OneReplica, sent } from '../specification/one-replica.js'
+import { DEFAULT_TIMINGS, type Effect } from '../../../src/consensus/index.ts'
+import type { Digest, ReplicaId } from '../../../src/protocol/types/index.ts'
+import { Cluster, testBatch } from '../cluster.ts'
+import { all, OneReplica, sent } from '../specification/one-replica.ts'
 
 /**
  * An author that sends its batches only to the leader (rule L5). Replica 1 leads regency 1. Lane 3 belongs to the

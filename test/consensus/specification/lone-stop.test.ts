@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_TIMINGS } from '../../../src/consensus/index.js'
-import { InProcessNetwork, PATIENT, until } from '../../support/in-process.js'
-import { Cluster } from '../cluster.js'
+import { DEFAULT_TIMINGS } from '../../../src/consensus/index.ts'
+import { InProcessNetwork, PATIENT, until } from '../../support/in-process.ts'
+import { Cluster } from '../cluster.ts'
 
 /**
  * A request for another leader binds nothing (rule R1) and expires (R2). So a replica that alone made one is still

@@ -6,8 +6,8 @@ import {
   ReplicaCore,
   type Restored,
   type WalRecord,
-} from '../../../src/consensus/index.js'
-import { continues, NO_PLACE } from '../../../src/protocol/chain/index.js'
+} from '../../../src/consensus/index.ts'
+import { continues, NO_PLACE } from '../../../src/protocol/chain/index.ts'
 import type {
   Base,
   Batch,
@@ -24,9 +24,9 @@ import type {
   StopData,
   StopReason,
   Value,
-} from '../../../src/protocol/types/index.js'
-import { markVerified } from '../../../src/protocol/types/verified.js'
-import { digestOf, headerOf, signedBy, testBatch, testOptions } from '../cluster.js'
+} from '../../../src/protocol/types/index.ts'
+import { markVerified } from '../../../src/protocol/types/verified.ts'
+import { digestOf, headerOf, signedBy, testBatch, testOptions } from '../cluster.ts'
 
 const NOTHING: Restored = { height: 0, heads: [], records: [] }
 const NO_DIGEST = '00'.repeat(32)

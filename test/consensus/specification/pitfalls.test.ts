@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { chooseForRegency, isProven, stopDataProblem } from '../../../src/consensus/regency-choice.js'
-import { statementBytes } from '../../../src/protocol/codec/statements.js'
-import type { Certificate, Lock, StopData } from '../../../src/protocol/types/index.js'
-import { digestOf, testBatch } from '../cluster.js'
-import { baseAt, finality, kinds, lock, OneReplica, prepared, proofsOf, sent, stopDataOf } from './one-replica.js'
+import { chooseForRegency, isProven, stopDataProblem } from '../../../src/consensus/regency-choice.ts'
+import { statementBytes } from '../../../src/protocol/codec/statements.ts'
+import type { Certificate, Lock, StopData } from '../../../src/protocol/types/index.ts'
+import { digestOf, testBatch } from '../cluster.ts'
+import { baseAt, finality, kinds, lock, OneReplica, prepared, proofsOf, sent, stopDataOf } from './one-replica.ts'
 
 /**
  * Pitfalls of protocols that derive from Mod-SMaRt. Each test fails without the rule that avoids the pitfall. Those that

@@ -1,9 +1,9 @@
-import { nobleSuite } from '../../../src/base/crypto/index.js'
-import type { Effect } from '../../../src/consensus/index.js'
-import { makeValue } from '../../../src/protocol/codec/block.js'
-import type { Digest, Message, ReplicaId, Value } from '../../../src/protocol/types/index.js'
-import { Cluster, signedBy } from '../cluster.js'
-import { Transcript } from './transcript.js'
+import { nobleSuite } from '../../../src/base/crypto/index.ts'
+import type { Effect } from '../../../src/consensus/index.ts'
+import { makeValue } from '../../../src/protocol/codec/block.ts'
+import type { Digest, Message, ReplicaId, Value } from '../../../src/protocol/types/index.ts'
+import { Cluster, signedBy } from '../cluster.ts'
+import { Transcript } from './transcript.ts'
 
 /** Delay of every message, ms. Equal for all, so that a transcript reads in rounds. */
 const DELAY_MS = 5

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { Scenario } from './scenario.js'
+import { Scenario } from './scenario.ts'
 
 const FOLDER = new URL('../../scenarios/', import.meta.url)
 /** Writes the events into the files, for review as a diff. */

@@ -1,5 +1,5 @@
-import type { Effect } from '../../../src/consensus/index.js'
-import { chooseForRegency } from '../../../src/consensus/regency-choice.js'
+import type { Effect } from '../../../src/consensus/index.ts'
+import { chooseForRegency } from '../../../src/consensus/regency-choice.ts'
 import type {
   Digest,
   Message,
@@ -9,8 +9,8 @@ import type {
   StopData,
   Sync,
   Value,
-} from '../../../src/protocol/types/index.js'
-import type { Cluster } from '../cluster.js'
+} from '../../../src/protocol/types/index.ts'
+import type { Cluster } from '../cluster.ts'
 
 interface Line {
   readonly atMs: number

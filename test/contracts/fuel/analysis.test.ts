@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../src/base/random.js'
-import { STATE_VALUE_LENGTH_MAX } from '../../../src/contracts/engine/block-state.js'
-import { canonicalBytes } from '../../../src/contracts/engine/canonical.js'
+import { Random } from '../../../src/base/random.ts'
+import { STATE_VALUE_LENGTH_MAX } from '../../../src/contracts/engine/block-state.ts'
+import { canonicalBytes } from '../../../src/contracts/engine/canonical.ts'
 import {
   FINDINGS_SIZE,
   type HeadRecord,
@@ -9,8 +9,8 @@ import {
   PAGES_MAX,
   pages,
   REGION_DISPENSERS_MAX,
-} from '../../../src/contracts/fuel/records.js'
-import { Forecourt, SETTINGS } from './support.js'
+} from '../../../src/contracts/fuel/records.ts'
+import { Forecourt, SETTINGS } from './support.ts'
 
 const IDS = Array.from({ length: 12 }, (_, i) => `d${i}`)
 const VEHICLES = 60

@@ -1,6 +1,6 @@
-import type { StationEvidence } from '../../../src/contracts/index.js'
-import type { Result } from '../support.js'
-import { pump, result, SurveyChain } from './survey-chain.js'
+import type { StationEvidence } from '../../../src/contracts/index.ts'
+import type { Result } from '../support.ts'
+import { pump, result, SurveyChain } from './survey-chain.ts'
 
 /** Returns pumps 1 to `count`, of which pump 3 is `percent` off. */
 export const forecourt = (percent: number, count = 4) =>

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/v1-1/judge.js'
-import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.js'
-import { codeHashOf, judgePumps } from '../../../src/contracts/index.js'
-import { accusing, eventsOf, forecourt, invented, PumpChain } from './pump-chain.js'
-import { at, pump, result } from './survey-chain.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/v1-1/judge.ts'
+import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.ts'
+import { codeHashOf, judgePumps } from '../../../src/contracts/index.ts'
+import { accusing, eventsOf, forecourt, invented, PumpChain } from './pump-chain.ts'
+import { at, pump, result } from './survey-chain.ts'
 
 /** What fuel 1.3.0 adds. It is July 2026, and reports cover January to June unless they say otherwise. */
 

@@ -1,8 +1,8 @@
-import { utf8 } from '../../../src/base/bytes.js'
-import { ENROLLERS_MAX, REGION_DISPENSERS_MAX } from '../../../src/contracts/fuel/records.js'
-import { commitStatement } from '../../../src/metrology/rules/fuel/statements.js'
-import { ed25519Key, hashOf } from '../support.js'
-import { DAY_MS, Forecourt, LITRE, SETTINGS, signWith, TANK } from './support.js'
+import { utf8 } from '../../../src/base/bytes.ts'
+import { ENROLLERS_MAX, REGION_DISPENSERS_MAX } from '../../../src/contracts/fuel/records.ts'
+import { commitStatement } from '../../../src/metrology/rules/fuel/statements.ts'
+import { ed25519Key, hashOf } from '../support.ts'
+import { DAY_MS, Forecourt, LITRE, SETTINGS, signWith, TANK } from './support.ts'
 
 /** Produces every refusal that a method or query of fuel documents, for refusals.test.ts. */
 

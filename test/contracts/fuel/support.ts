@@ -1,14 +1,14 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
-import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { Random } from '../../../src/base/random.js'
-import { settings } from '../../../src/contracts/fuel/settings.js'
+import { toHex, utf8 } from '../../../src/base/bytes.ts'
+import { Random } from '../../../src/base/random.ts'
+import { settings } from '../../../src/contracts/fuel/settings.ts'
 import {
   commitStatement,
   declarationStatement,
   readingStatement,
-} from '../../../src/metrology/rules/fuel/statements.js'
-import type { Role } from '../../../src/protocol/types/index.js'
-import { Chain, ed25519Key, genesisOf, hashOf, type InstrumentKey, keyOf, p256Key, type Result } from '../support.js'
+} from '../../../src/metrology/rules/fuel/statements.ts'
+import type { Role } from '../../../src/protocol/types/index.ts'
+import { Chain, ed25519Key, genesisOf, hashOf, type InstrumentKey, keyOf, p256Key, type Result } from '../support.ts'
 
 const ROLES: Readonly<Record<string, readonly Role[]>> = {
   inmetro: ['nmi'],

@@ -1,6 +1,6 @@
-import { BUILT_IN_CONTRACTS, foundingVersions, type JudgedStation } from '../../../src/contracts/index.js'
-import type { Role } from '../../../src/protocol/types/index.js'
-import { Chain, genesisOf, hashOf, keyOf, type Result, VIEW } from '../support.js'
+import { BUILT_IN_CONTRACTS, foundingVersions, type JudgedStation } from '../../../src/contracts/index.ts'
+import type { Role } from '../../../src/protocol/types/index.ts'
+import { Chain, genesisOf, hashOf, keyOf, type Result, VIEW } from '../support.ts'
 
 export const FLEETS = ['bus', 'cab', 'post', 'taxi', 'van'] as const
 

@@ -1,5 +1,5 @@
-import { hashOf } from '../support.js'
-import { pump, result, SurveyChain } from './survey-chain.js'
+import { hashOf } from '../support.ts'
+import { pump, result, SurveyChain } from './survey-chain.ts'
 
 /** Produces every refusal that fuel 1.1.0 to 1.3.0 add, for refusals.test.ts. */
 

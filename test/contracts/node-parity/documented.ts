@@ -1,5 +1,5 @@
-import type { Case } from './cases.js'
-import type { Outcome } from './engines.js'
+import type { Case } from './cases.ts'
+import type { Outcome } from './engines.ts'
 
 /** The differences that docs/reference/sandbox.md lists. Each rule is as narrow as its sentence there. */
 

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { SandboxFault } from '../../../src/contracts/sandbox/faults.js'
-import { Machine } from '../../../src/contracts/sandbox/machine.js'
-import { type Case, type Member, OPERATORS } from './cases.js'
+import { SandboxFault } from '../../../src/contracts/sandbox/faults.ts'
+import { Machine } from '../../../src/contracts/sandbox/machine.ts'
+import { type Case, type Member, OPERATORS } from './cases.ts'
 
 /** Runs probe.js in the sandbox and in Node. */
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { readCodeFile } from '../../../src/contracts/code/code-file.js'
-import { uploadCalls } from '../../../src/contracts/code/store.js'
-import { hashText } from '../../../src/contracts/engine/text.js'
-import { BUILT_IN_CONTRACTS, defineContract, foundingVersions, TestNetwork } from '../../../src/contracts/index.js'
-import { handWritten } from '../../support/built-code.js'
-import { Chain, genesisOf, transaction, VIEW } from '../support.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { readCodeFile } from '../../../src/contracts/code/code-file.ts'
+import { uploadCalls } from '../../../src/contracts/code/store.ts'
+import { hashText } from '../../../src/contracts/engine/text.ts'
+import { BUILT_IN_CONTRACTS, defineContract, foundingVersions, TestNetwork } from '../../../src/contracts/index.ts'
+import { handWritten } from '../../support/built-code.ts'
+import { Chain, genesisOf, transaction, VIEW } from '../support.ts'
 
 const hashOf = (text: string) => hashText(nativeSuite, text)
 

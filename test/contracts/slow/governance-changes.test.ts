@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
@@ -7,8 +7,8 @@ import {
   defineMethod,
   object,
   Type,
-} from '../../../src/contracts/index.js'
-import { Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from '../support.js'
+} from '../../../src/contracts/index.ts'
+import { Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from '../support.ts'
 
 /**
  * Changes that organizations vote on, except views (docs/explanation/contracts/governance.md). The window of the test network is 8.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { BUILT_IN_CONTRACTS } from '../../../src/contracts/index.js'
-import { instrumentStateKey, judgeAnchored } from '../../../src/entries/client.js'
+import { BUILT_IN_CONTRACTS } from '../../../src/contracts/index.ts'
+import { instrumentStateKey, judgeAnchored } from '../../../src/entries/client.ts'
 import {
   alfenRecord,
   edl40Sml,
@@ -10,10 +10,10 @@ import {
   mennekesXml,
   pcdfRecord,
   signedMeterValue,
-} from '../../support/meter-records.js'
-import { BEGIN, END, type Given, StationChain, stationRecord } from '../pki-station.js'
-import { MeterChain, type TestKey, testKey } from '../pki-support.js'
-import { genesisOf, type Result } from '../support.js'
+} from '../../support/meter-records.ts'
+import { BEGIN, END, type Given, StationChain, stationRecord } from '../pki-station.ts'
+import { MeterChain, type TestKey, testKey } from '../pki-support.ts'
+import { genesisOf, type Result } from '../support.ts'
 
 const of = (RI: string | undefined, ...readings: readonly Given[]): Given[] =>
   readings.map((it) => ({ ...it, more: { RI, ...it.more } }))

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { BEGIN, END, type Given, START_MS, StationChain } from '../pki-station.js'
+import { BEGIN, END, type Given, START_MS, StationChain } from '../pki-station.ts'
 
 /** Findings on records of charging stations that all versions report. None of them makes a record invalid. */
 

@@ -1,14 +1,14 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { STATE_VALUE_LENGTH_MAX } from '../../../src/contracts/engine/block-state.js'
-import { encodeCanonical } from '../../../src/contracts/engine/canonical.js'
-import { KEYS_MAX, REASON_LENGTH_MAX, SEAL_LENGTH_MAX, SEALS_MAX } from '../../../src/contracts/pki/arguments.js'
-import { HISTORY_MAX } from '../../../src/contracts/pki/instrument.js'
-import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
-import { type InstrumentRecord, KEY_USAGES } from '../../../src/metrology/rules/pki/key-status.js'
-import { didKeyOf } from '../../support/encodings.js'
-import { spkiOf } from '../../support/field-files.js'
-import { MeterChain, newKey, testKey } from '../pki-support.js'
+import { STATE_VALUE_LENGTH_MAX } from '../../../src/contracts/engine/block-state.ts'
+import { encodeCanonical } from '../../../src/contracts/engine/canonical.ts'
+import { KEYS_MAX, REASON_LENGTH_MAX, SEAL_LENGTH_MAX, SEALS_MAX } from '../../../src/contracts/pki/arguments.ts'
+import { HISTORY_MAX } from '../../../src/contracts/pki/instrument.ts'
+import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.ts'
+import { type InstrumentRecord, KEY_USAGES } from '../../../src/metrology/rules/pki/key-status.ts'
+import { didKeyOf } from '../../support/encodings.ts'
+import { spkiOf } from '../../support/field-files.ts'
+import { MeterChain, newKey, testKey } from '../pki-support.ts'
 
 /** The life of instruments and keys as described in docs/explanation/contracts/pki.md. */
 

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { ed25519Signer } from '../../../src/client/keys.js'
-import type { Contract } from '../../../src/contracts/index.js'
+import { toHex, utf8 } from '../../../src/base/bytes.ts'
+import { ed25519Signer } from '../../../src/client/keys.ts'
+import type { Contract } from '../../../src/contracts/index.ts'
 import {
   BUILT_IN_CONTRACTS,
   defineMethod,
@@ -9,17 +9,17 @@ import {
   foundingVersions,
   object,
   TestNetwork,
-} from '../../../src/contracts/index.js'
-import { takeoverStatement } from '../../../src/protocol/codec/key-statement.js'
-import { FUEL_CASES } from '../fuel/refusal-cases.js'
-import { SURVEY_CASES } from '../fuel/survey-refusals.js'
-import { LOGBOOK_CASES } from '../logbook-cases.js'
-import { CODE_AND_INSTRUMENT_CASES, MEASURING_CASES } from '../measuring-cases.js'
-import { DEVICE_CASES } from '../measuring-devices.js'
-import { PROGRAM_CASES } from '../measuring-programs.js'
-import { type Case, PKI_CASES } from '../pki-refusals.js'
-import { MeterChain } from '../pki-support.js'
-import { PRIVACY_CASES } from '../privacy-cases.js'
+} from '../../../src/contracts/index.ts'
+import { takeoverStatement } from '../../../src/protocol/codec/key-statement.ts'
+import { FUEL_CASES } from '../fuel/refusal-cases.ts'
+import { SURVEY_CASES } from '../fuel/survey-refusals.ts'
+import { LOGBOOK_CASES } from '../logbook-cases.ts'
+import { CODE_AND_INSTRUMENT_CASES, MEASURING_CASES } from '../measuring-cases.ts'
+import { DEVICE_CASES } from '../measuring-devices.ts'
+import { PROGRAM_CASES } from '../measuring-programs.ts'
+import { type Case, PKI_CASES } from '../pki-refusals.ts'
+import { MeterChain } from '../pki-support.ts'
+import { PRIVACY_CASES } from '../privacy-cases.ts'
 import {
   Chain,
   didOf,
@@ -30,7 +30,7 @@ import {
   p256Key,
   readyArguments,
   VIEW,
-} from '../support.js'
+} from '../support.ts'
 
 /** Produces every refusal that a method or query documents. `describe()` returns the complete list. */
 

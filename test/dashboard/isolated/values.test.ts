@@ -1,11 +1,11 @@
 import { expect, it, vi } from 'vitest'
-import { atLeast } from '../../../src/sealed/contracts/measuring/algorithms/brake-rules.js'
+import { atLeast } from '../../../src/sealed/contracts/measuring/algorithms/brake-rules.ts'
 
 vi.stubGlobal('navigator', { language: 'de-DE' })
-const { isBinary, numberText, stringText, unitOf } = await import('../../../dashboard/src/field-values.js')
-const { formatQuantity } = await import('../../../dashboard/src/quantity.js')
-const { translator } = await import('../../../dashboard/src/texts.js')
-const { demandText } = await import('../../../dashboard/src/demand.js')
+const { isBinary, numberText, stringText, unitOf } = await import('../../../dashboard/src/field-values.ts')
+const { formatQuantity } = await import('../../../dashboard/src/quantity.ts')
+const { translator } = await import('../../../dashboard/src/texts.ts')
+const { demandText } = await import('../../../dashboard/src/demand.ts')
 
 const spaced = (text: string) => text.replaceAll('\u00a0', ' ')
 

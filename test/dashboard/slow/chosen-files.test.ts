@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../../apps/bills/series/operator.js'
-import { recoveryFiles } from '../../apps/evidence/proofs/make-recovery.js'
-import { firstDays, household, ofDriver, withForgery, withGap } from '../../cli/bill-support.js'
-import { inProcess, temporaryFolder } from '../../cli/support.js'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { exportXml, IMPORT, SmartMeterGateway } from '../../support/smart-meter.js'
-import { overflowing, PHONE } from '../page-width.js'
+import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../../apps/bills/series/operator.ts'
+import { recoveryFiles } from '../../apps/evidence/proofs/make-recovery.ts'
+import { firstDays, household, ofDriver, withForgery, withGap } from '../../cli/bill-support.ts'
+import { inProcess, temporaryFolder } from '../../cli/support.ts'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { exportXml, IMPORT, SmartMeterGateway } from '../../support/smart-meter.ts'
+import { overflowing, PHONE } from '../page-width.ts'
 
 /** "Check a bill" shows what follows from the listed files and the form, and agrees with `etalon verify`. */
 

@@ -1,9 +1,9 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
+import { makeMeter, proposal } from '../../../src/apps/demo/meter.ts'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { surveyPumps, surveyStations } from '../../support/surveyed-stations.ts'
 
 const [NMI, NOTIFIED, MAKER] = [0, 1, 2]
 const FIRST_PAGE_BYTES_MAX = 240_000
@@ -58,7 +58,10 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
       await route.fulfill({ response })
     })
     await fresh.goto(network.node(0).url)
-    await fresh.getByRole('region', { name: 'Suspended instruments' }).getByText('stopped').waitFor({ timeout: 120_000 })
+    await fresh
+      .getByRole('region', { name: 'Suspended instruments' })
+      .getByText('stopped')
+      .waitFor({ timeout: 120_000 })
     expect(bytes).toBeGreaterThan(50_000)
     expect(bytes).toBeLessThan(FIRST_PAGE_BYTES_MAX)
     await fresh.unrouteAll({ behavior: 'ignoreErrors' })
@@ -71,7 +74,9 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
     await page.getByText('This page could not be loaded.').waitFor()
     await page.unrouteAll()
     await page.goto(`${network.node(0).url}/#/home`)
-    await expect.poll(() => itemsOf('Suspended instruments').allTextContents(), { timeout: 120_000 }).toEqual(['stopped'])
+    await expect
+      .poll(() => itemsOf('Suspended instruments').allTextContents(), { timeout: 120_000 })
+      .toEqual(['stopped'])
   })
 
   test('lists only what needs attention, and links each item to its page', async () => {

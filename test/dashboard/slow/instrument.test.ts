@@ -1,9 +1,9 @@
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import decodeQR from 'qr/decode.js'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { overflowing, PHONE } from '../page-width.js'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { overflowing, PHONE } from '../page-width.ts'
 
 const DAY_MS = 86_400_000
 const STATE = '**/v1/state/**'

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
-import { inProcess } from '../../cli/support.js'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { makeMeter, proposal } from '../../../src/apps/demo/meter.ts'
+import { inProcess } from '../../cli/support.ts'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
 const DAY_MS = 86_400_000

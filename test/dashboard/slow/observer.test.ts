@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { admittedObserver, caughtUp } from '../../support/forwarding-observer.js'
-import { seemingIdle } from '../../support/seeming-idle.js'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { admittedObserver, caughtUp } from '../../support/forwarding-observer.ts'
+import { seemingIdle } from '../../support/seeming-idle.ts'
 
 // Needs Chromium, which CI installs.
 test.skipIf(!isInstalled)(

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { makeMeter, proposal } from '../../../src/apps/demo/meter.js'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { surveyStations } from '../../support/surveyed-stations.js'
-import { overflowing, PHONE } from '../page-width.js'
+import { makeMeter, proposal } from '../../../src/apps/demo/meter.ts'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { surveyStations } from '../../support/surveyed-stations.ts'
+import { overflowing, PHONE } from '../page-width.ts'
 
 const [NMI, NOTIFIED, MAKER] = [0, 1, 2]
 const PROGRAM = join(import.meta.dirname, '../../../dist/bundle/cli/main.js')

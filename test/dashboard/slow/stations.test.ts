@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { ODD_NAME, surveyPumps, surveyStations } from '../../support/surveyed-stations.js'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { ODD_NAME, surveyPumps, surveyStations } from '../../support/surveyed-stations.ts'
 
 const POLL = { timeout: 120_000 }
 

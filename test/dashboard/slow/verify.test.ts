@@ -5,10 +5,10 @@ import { pathToFileURL } from 'node:url'
 import { parse } from 'csv-parse/sync'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { makeMeter, proposal, signText } from '../../../dist/src/apps/demo/meter.js'
-import { toBase64 } from '../../../dist/src/base/bytes.js'
-import { nativeSuite } from '../../../dist/src/base/crypto/native.js'
-import { verificationPage } from '../../../dist/src/cli/files/verification-page.js'
+import { makeMeter, proposal, signText } from '../../../src/apps/demo/meter.ts'
+import { toBase64 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { verificationPage } from '../../../src/cli/files/verification-page.ts'
 import {
   batchOf,
   fleetBatchOf,
@@ -17,14 +17,14 @@ import {
   instrumentStateKey,
   recordStatement,
   timedRecordStatement,
-} from '../../../dist/src/entries/client.js'
-import type { BareRecord } from '../../../dist/src/metrology/rules/pki/signed-record.js'
-import { batchStatement } from '../../../dist/src/metrology/rules/pki/statements.js'
-import { recoveryFiles } from '../../apps/evidence/proofs/make-recovery.js'
-import { inProcess } from '../../cli/support.js'
-import { isInstalled, launchBrowser, launchFullBrowser, violations } from '../../support/browser.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { withAlteredReceipt } from '../altered-page.js'
+} from '../../../src/entries/client.ts'
+import type { BareRecord } from '../../../src/metrology/rules/pki/signed-record.ts'
+import { batchStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { recoveryFiles } from '../../apps/evidence/proofs/make-recovery.ts'
+import { inProcess } from '../../cli/support.ts'
+import { isInstalled, launchBrowser, launchFullBrowser, violations } from '../../support/browser.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { withAlteredReceipt } from '../altered-page.ts'
 
 /** What readers of a receipt see in the browser, with a server and without one. */
 

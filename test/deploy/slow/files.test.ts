@@ -4,10 +4,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
-import { readConfig } from '../../../src/node/config/config.js'
-import { readSecretText } from '../../../src/node/keys/keystore.js'
-import { BUILT, temporaryFolder } from '../../cli/support.js'
-import { soleNode } from '../../support/real-network.js'
+import { readConfig } from '../../../src/node/config/config.ts'
+import { readSecretText } from '../../../src/node/keys/keystore.ts'
+import { BUILT, temporaryFolder } from '../../cli/support.ts'
+import { soleNode } from '../../support/real-network.ts'
 
 const at = temporaryFolder()
 

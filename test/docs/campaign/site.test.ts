@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import { promisify } from 'node:util'
 import send from '@fastify/send'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { isInstalled, launchBrowser } from '../../support/browser.js'
+import { isInstalled, launchBrowser } from '../../support/browser.ts'
 
 const BASE = '/etalon/'
 const PAGES = [

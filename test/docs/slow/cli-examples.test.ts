@@ -2,10 +2,10 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { LocalCluster } from '../../../dist/src/node/cluster/local-cluster.js'
-import { type Step, stepsOf } from '../../support/console.js'
-import { ELISION, isElision, quoted } from '../../support/page-output.js'
-import { Terminal } from '../../support/terminal.js'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { type Step, stepsOf } from '../../support/console.ts'
+import { ELISION, isElision, quoted } from '../../support/page-output.ts'
+import { Terminal } from '../../support/terminal.ts'
 
 /** Every example of the command line reference, against one network. */
 

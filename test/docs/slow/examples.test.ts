@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, it, onTestFailed, onTestFinished } from 'vitest'
-import { hasClang } from '../../support/clang.js'
-import { followPage } from '../../support/pages.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { Terminal } from '../../support/terminal.js'
+import { hasClang } from '../../support/clang.ts'
+import { followPage } from '../../support/pages.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { Terminal } from '../../support/terminal.ts'
 
 /** The worked examples of the contract pages, command by command, against a network of four replica processes. */
 

@@ -1,14 +1,14 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { afterAll, beforeAll, it } from 'vitest'
-import { governanceScene } from '../../../src/apps/demo/governance.js'
-import type { Stage, Submit } from '../../../src/apps/demo/stage.js'
-import { surveyScene } from '../../../src/apps/demo/survey.js'
-import { resultOf } from '../../../src/apps/fuel/surveys/listings.js'
-import { Random } from '../../../src/base/random.js'
-import { temporaryFolder } from '../../cli/support.js'
-import { followPage } from '../../support/pages.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { Terminal } from '../../support/terminal.js'
+import { governanceScene } from '../../../src/apps/demo/governance.ts'
+import type { Stage, Submit } from '../../../src/apps/demo/stage.ts'
+import { surveyScene } from '../../../src/apps/demo/survey.ts'
+import { resultOf } from '../../../src/apps/fuel/surveys/listings.ts'
+import { Random } from '../../../src/base/random.ts'
+import { temporaryFolder } from '../../cli/support.ts'
+import { followPage } from '../../support/pages.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { Terminal } from '../../support/terminal.ts'
 
 /** The pages on fuel, command by command, in a network with the demo's survey. Each page continues the one before. */
 

@@ -1,8 +1,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { office } from '../../cli/office.js'
-import { followPage } from '../../support/pages.js'
-import { Terminal } from '../../support/terminal.js'
+import { office } from '../../cli/office.ts'
+import { followPage } from '../../support/pages.ts'
+import { Terminal } from '../../support/terminal.ts'
 
 const PAGE = 'docs/how-to/keep-a-register.md'
 

@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { DuckDBInstance } from '@duckdb/node-api'
 import { expect, it, onTestFinished } from 'vitest'
-import { temporaryFolder } from '../../cli/support.js'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const run = promisify(execFile)
 const at = temporaryFolder()

@@ -4,9 +4,9 @@ import { DatabaseSync } from 'node:sqlite'
 import { setTimeout } from 'node:timers/promises'
 import { afterEach, expect, it } from 'vitest'
 import { decode, encode, orders } from '../../../examples/warehouse/warehouse.mjs'
-import { eventually } from '../../support/eventually.js'
-import { changeView, inView } from '../../support/govern.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { eventually } from '../../support/eventually.ts'
+import { changeView, inView } from '../../support/govern.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 const CALLERS = 4
 const FOUNDERS = [0, 1, 2, 3]

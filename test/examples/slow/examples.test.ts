@@ -8,9 +8,9 @@ import { extname, join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { anchoredRecords, EtalonClient, parseGenesis, readMemberKey } from '../../../src/entries/client.js'
-import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
-import { isInstalled, launchBrowser } from '../../support/browser.js'
+import { anchoredRecords, EtalonClient, parseGenesis, readMemberKey } from '../../../src/entries/client.ts'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { isInstalled, launchBrowser } from '../../support/browser.ts'
 
 const run = promisify(execFile)
 const ENTRY = { category: 'note', subject: 'meter-17', payload: 'seal replaced' }
@@ -50,7 +50,7 @@ function printed(child: ChildProcess, pattern: RegExp): Promise<RegExpExecArray>
 }
 
 beforeAll(async () => {
-  await run(process.execPath, ['scripts/pack.mjs', 'client', join(folder, 'dist/client-package')])
+  await run(process.execPath, ['scripts/build/pack.mjs', 'client', join(folder, 'dist/client-package')])
   const types: Readonly<Record<string, string>> = { '.html': 'text/html', '.js': 'text/javascript' }
   site = createServer((request, response) => {
     const { pathname } = new URL(request.url ?? '', 'http://localhost')

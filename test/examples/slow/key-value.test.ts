@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { temporaryFolder } from '../../cli/support.js'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const run = promisify(execFile)
 const at = temporaryFolder()

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { weightRegistry } from '../../../examples/own-contract/contract.js'
-import { weightRegistry11 } from '../../../examples/own-contract/upgrade.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import type { EtalonError } from '../../../src/base/errors.js'
-import { BUILT_IN_CONTRACTS, codeHashOf, TestNetwork } from '../../../src/contracts/index.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
-import { until } from '../../support/in-process.js'
-import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.js'
+import { weightRegistry } from '../../../examples/own-contract/contract.ts'
+import { weightRegistry11 } from '../../../examples/own-contract/upgrade.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import type { EtalonError } from '../../../src/base/errors.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf, TestNetwork } from '../../../src/contracts/index.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { genesisHashOf } from '../../../src/node/storage/genesis-block.ts'
+import { until } from '../../support/in-process.ts'
+import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.ts'
 
 const contracts = [...BUILT_IN_CONTRACTS, weightRegistry]
 

@@ -6,10 +6,10 @@ import { DatabaseSync } from 'node:sqlite'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { Random } from '../../../src/base/random.js'
-import { LocalCluster } from '../../../src/node/cluster/local-cluster.js'
-import { temporaryFolder } from '../../cli/support.js'
-import { shortOrLong } from '../../support/search.js'
+import { Random } from '../../../src/base/random.ts'
+import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
+import { temporaryFolder } from '../../cli/support.ts'
+import { shortOrLong } from '../../support/search.ts'
 
 const at = temporaryFolder()
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']

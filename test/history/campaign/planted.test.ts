@@ -5,8 +5,8 @@ import { join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { build } from 'rolldown'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { codeHashes, THIS_BUILD } from '../build.js'
-import { HISTORIES } from '../files.js'
+import { codeHashes, THIS_BUILD } from '../build.ts'
+import { HISTORIES } from '../files.ts'
 
 /** The replay must notice a change of behaviour, and only that. Each change is planted into a temporary bundle. */
 

@@ -1,13 +1,13 @@
-import type { SoftwareRecord, SystemRecord } from '../../../src/contracts/measuring/records.js'
-import { possessionStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { rawDataStatement } from '../../../src/metrology/rules/raw-data-statement.js'
-import { BRAKE_PARAMETERS, codeHash } from '../../contracts/measuring-support.js'
-import type { TestKey } from '../../contracts/pki-support.js'
-import type { Call, Driver } from '../driver.js'
-import { algorithmFile, uploadDrafter, uploads } from './code.js'
-import { inputsOf } from './measuring.js'
-import { call, enact, keyAt } from './network.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import type { SoftwareRecord, SystemRecord } from '../../../src/contracts/measuring/records.ts'
+import { possessionStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { rawDataStatement } from '../../../src/metrology/rules/raw-data-statement.ts'
+import { BRAKE_PARAMETERS, codeHash } from '../../contracts/measuring-support.ts'
+import type { TestKey } from '../../contracts/pki-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { algorithmFile, uploadDrafter, uploads } from './code.ts'
+import { inputsOf } from './measuring.ts'
+import { call, enact, keyAt } from './network.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 /** What measuring has from version 1.1.0 on. */
 

@@ -1,11 +1,11 @@
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { parametersHash } from '../../../src/contracts/engine/settings.js'
-import type { Driver } from '../driver.js'
-import { approval, ENDORSERS } from './algorithms.js'
-import { contractOf } from './generate.js'
-import { call } from './network.js'
-import { installProgram, measureAttested, PROGRAM, proposeProgram, resultOf, VECTOR } from './programs.js'
-import { sha256, type World } from './world.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { parametersHash } from '../../../src/contracts/engine/settings.ts'
+import type { Driver } from '../driver.ts'
+import { approval, ENDORSERS } from './algorithms.ts'
+import { contractOf } from './generate.ts'
+import { call } from './network.ts'
+import { installProgram, measureAttested, PROGRAM, proposeProgram, resultOf, VECTOR } from './programs.ts'
+import { sha256, type World } from './world.ts'
 
 /** Returns whether a calibration applies from a counter, as it does from measuring 1.4.0 on. */
 export const datesCalibrations = (driver: Driver): boolean =>

@@ -1,6 +1,6 @@
-import { LITRE, refuel } from './fuel.js'
-import { call, DAY_MS, enact, keyAt, settingsChange } from './network.js'
-import type { World } from './world.js'
+import { LITRE, refuel } from './fuel.ts'
+import { call, DAY_MS, enact, keyAt, settingsChange } from './network.ts'
+import type { World } from './world.ts'
 
 export interface City {
   readonly region: string

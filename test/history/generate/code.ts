@@ -1,7 +1,7 @@
-import { type ContractDeclaration, formatCodeFile } from '../../../src/contracts/code/code-file.js'
-import type { Call } from '../driver.js'
-import { call } from './network.js'
-import { type Drafter, sha256 } from './world.js'
+import { type ContractDeclaration, formatCodeFile } from '../../../src/contracts/code/code-file.ts'
+import type { Call } from '../driver.ts'
+import { call } from './network.ts'
+import { type Drafter, sha256 } from './world.ts'
 
 /** Code files are written by hand here, so no history depends on what `etalon code build` emits. */
 

@@ -1,11 +1,11 @@
-import { type ContractDeclaration, readCodeFile } from '../../../src/contracts/code/code-file.js'
-import type { Deployment, Takeover } from '../../../src/contracts/governance/v2-4/records.js'
-import { takeoverStatement } from '../../../src/protocol/codec/key-statement.js'
-import type { TestKey } from '../../contracts/pki-support.js'
-import type { Call, Driver } from '../driver.js'
-import { contractFile, uploadDrafter, uploads } from './code.js'
-import { call, enact, keyAt, memberSignature, proposal, VOTERS } from './network.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import { type ContractDeclaration, readCodeFile } from '../../../src/contracts/code/code-file.ts'
+import type { Deployment, Takeover } from '../../../src/contracts/governance/v2-4/records.ts'
+import { takeoverStatement } from '../../../src/protocol/codec/key-statement.ts'
+import type { TestKey } from '../../contracts/pki-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { contractFile, uploadDrafter, uploads } from './code.ts'
+import { call, enact, keyAt, memberSignature, proposal, VOTERS } from './network.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 /** What governance has from version 2.4.0 on. */
 

@@ -1,11 +1,11 @@
-import type * as records from '../../../src/contracts/fuel/records.js'
-import * as statements from '../../../src/metrology/rules/fuel/statements.js'
-import { defaultKey, type InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import type { Call, Driver } from '../driver.js'
-import { call, DAY_MS, hexSignature, keyAt, settingsOf, signerOf } from './network.js'
-import { someInstrument } from './pki.js'
-import { SURVEYS } from './surveys.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import type * as records from '../../../src/contracts/fuel/records.ts'
+import * as statements from '../../../src/metrology/rules/fuel/statements.ts'
+import { defaultKey, type InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, DAY_MS, hexSignature, keyAt, settingsOf, signerOf } from './network.ts'
+import { someInstrument } from './pki.ts'
+import { SURVEYS } from './surveys.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 export const LITRE = 1_000_000
 

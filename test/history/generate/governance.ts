@@ -1,13 +1,13 @@
-import type * as records from '../../../src/contracts/governance/records.js'
-import { admissionStatement, keyStatement } from '../../../src/protocol/codec/key-statement.js'
-import { readyStatement } from '../../../src/protocol/codec/ready-statement.js'
-import { ROLES } from '../../../src/protocol/types/index.js'
-import type { Driver } from '../driver.js'
-import { DEPLOYING, LATER_CHANGES } from './deployments.js'
-import { memberKey } from './identity.js'
-import { mutatedValue } from './mutate.js'
-import { DAY_MS, hexSignature, memberSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.js'
-import type { Drafter, Repertoire, World } from './world.js'
+import type * as records from '../../../src/contracts/governance/records.ts'
+import { admissionStatement, keyStatement } from '../../../src/protocol/codec/key-statement.ts'
+import { readyStatement } from '../../../src/protocol/codec/ready-statement.ts'
+import { ROLES } from '../../../src/protocol/types/index.ts'
+import type { Driver } from '../driver.ts'
+import { DEPLOYING, LATER_CHANGES } from './deployments.ts'
+import { memberKey } from './identity.ts'
+import { mutatedValue } from './mutate.ts'
+import { DAY_MS, hexSignature, memberSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.ts'
+import type { Drafter, Repertoire, World } from './world.ts'
 
 function replicasOf({ driver }: World): readonly records.ReplicaRecord[] {
   const id = `${driver.get<records.RegisterRecord>('governance/register')?.view}`.padStart(8, '0')

@@ -1,5 +1,5 @@
-import type { MemberRecord } from '../../../src/contracts/identity/records.js'
-import type { Repertoire, World } from './world.js'
+import type { MemberRecord } from '../../../src/contracts/identity/records.ts'
+import type { Repertoire, World } from './world.ts'
 
 export function memberKey(world: World): { keyType: string; publicKey: string } {
   const { curve, compressed } = world.key(world.pick(['ed25519', 'p256'] as const))

@@ -1,6 +1,6 @@
-import { CURVES } from '../../../src/base/crypto/curves.js'
-import type { TestKey } from '../../contracts/pki-support.js'
-import { didKeyOf } from '../../support/encodings.js'
+import { CURVES } from '../../../src/base/crypto/curves.ts'
+import type { TestKey } from '../../contracts/pki-support.ts'
+import { didKeyOf } from '../../support/encodings.ts'
 
 const JWK_CURVES: Readonly<Record<string, string>> = { p256: 'P-256', p384: 'P-384', p521: 'P-521', ed25519: 'Ed25519' }
 

@@ -1,6 +1,6 @@
-import type { DccRecord } from '../../../src/contracts/logbook/records.js'
-import { quantity } from './quantities.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import type { DccRecord } from '../../../src/contracts/logbook/records.ts'
+import { quantity } from './quantities.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 function entry(world: World): object {
   const payload = world.maybe(0.8, world.text())

@@ -1,6 +1,6 @@
-import type { SoftwareRecord, SystemRecord } from '../../../src/contracts/measuring/records.js'
-import { BRAKE_PARAMETERS, codeHash, ENERGY_PARAMETERS, SPEED_PARAMETERS } from '../../contracts/measuring-support.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import type { SoftwareRecord, SystemRecord } from '../../../src/contracts/measuring/records.ts'
+import { BRAKE_PARAMETERS, codeHash, ENERGY_PARAMETERS, SPEED_PARAMETERS } from '../../contracts/measuring-support.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 const ALGORITHMS = ['brake-1', 'brake-2', 'energy-1', 'speed-1']
 const HOUR_MS = 3_600_000

@@ -1,5 +1,5 @@
-import type { Contract } from '../../../src/contracts/index.js'
-import { ODD_CHARACTERS, type World } from './world.js'
+import type { Contract } from '../../../src/contracts/index.ts'
+import { ODD_CHARACTERS, type World } from './world.ts'
 
 export type Schema = Contract['methods'][string]['args']
 

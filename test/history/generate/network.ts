@@ -1,8 +1,8 @@
-import type { KeyCurve } from '../../../src/metrology/formats/frozen/public-key.js'
-import type { Genesis, Role } from '../../../src/protocol/types/index.js'
-import { type TestKey, testKey } from '../../contracts/pki-support.js'
-import { remembered } from '../../support/remembered.js'
-import type { Call, Driver } from '../driver.js'
+import type { KeyCurve } from '../../../src/metrology/formats/frozen/public-key.ts'
+import type { Genesis, Role } from '../../../src/protocol/types/index.ts'
+import { type TestKey, testKey } from '../../contracts/pki-support.ts'
+import { remembered } from '../../support/remembered.ts'
+import type { Call, Driver } from '../driver.ts'
 
 /** The network of generated calls and scenarios. All its keys are throw-away keys, derived from small numbers. */
 

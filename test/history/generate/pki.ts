@@ -1,18 +1,18 @@
-import type { ApprovalRecord, CountersRecord } from '../../../src/contracts/pki/records.js'
-import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
-import { type ArchiveRecord, NO_DIGEST } from '../../../src/metrology/rules/pki/archive.js'
+import type { ApprovalRecord, CountersRecord } from '../../../src/contracts/pki/records.ts'
+import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.ts'
+import { type ArchiveRecord, NO_DIGEST } from '../../../src/metrology/rules/pki/archive.ts'
 import {
   defaultKey,
   type InstrumentRecord,
   KEY_USAGES,
   standingOf,
-} from '../../../src/metrology/rules/pki/key-status.js'
-import { batchStatement, possessionStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { keyTexts } from './key-texts.js'
-import { mutatedText } from './mutate.js'
-import { signerOf } from './network.js'
-import { signedRecord } from './records.js'
-import type { Draft, Drafter, Repertoire, World } from './world.js'
+} from '../../../src/metrology/rules/pki/key-status.ts'
+import { batchStatement, possessionStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { keyTexts } from './key-texts.ts'
+import { mutatedText } from './mutate.ts'
+import { signerOf } from './network.ts'
+import { signedRecord } from './records.ts'
+import type { Draft, Drafter, Repertoire, World } from './world.ts'
 
 /** Returns an instrument whose key for measurements has one of the statuses, with that key. */
 export function someInstrument(world: World, ...statuses: readonly string[]) {

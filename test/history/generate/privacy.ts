@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { fromDigits, paillierOpen, proveModulus, toDigits } from '../../../src/base/crypto/paillier.js'
-import type * as records from '../../../src/contracts/privacy/records.js'
-import { contributionStatement } from '../../../src/metrology/rules/privacy/statements.js'
-import { remembered } from '../../support/remembered.js'
-import { settingsOf } from './network.js'
-import { someInstrument } from './pki.js'
-import { unitText } from './quantities.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { fromDigits, paillierOpen, proveModulus, toDigits } from '../../../src/base/crypto/paillier.ts'
+import type * as records from '../../../src/contracts/privacy/records.ts'
+import { contributionStatement } from '../../../src/metrology/rules/privacy/statements.ts'
+import { remembered } from '../../support/remembered.ts'
+import { settingsOf } from './network.ts'
+import { someInstrument } from './pki.ts'
+import { unitText } from './quantities.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 const VECTORS = JSON.parse(readFileSync('test/vectors/paillier/phe.json', 'utf8')) as {
   keys: { p: string; q: string }[]

@@ -1,6 +1,6 @@
-import { PREFIXES, UNITS } from '../../../src/metrology/formats/frozen/unit-table.js'
-import { mutatedText } from './mutate.js'
-import type { World } from './world.js'
+import { PREFIXES, UNITS } from '../../../src/metrology/formats/frozen/unit-table.ts'
+import { mutatedText } from './mutate.ts'
+import type { World } from './world.ts'
 
 /** Decimal numbers, units and OBIS codes, at and beyond the limits of their readers. */
 

@@ -1,8 +1,8 @@
-import { recordStatement, timedRecordStatement } from '../../../src/metrology/rules/pki/statements.js'
-import type { TestKey } from '../../contracts/pki-support.js'
-import { mutatedText } from './mutate.js'
-import { DECIMALS, OBIS_CODES, quantity } from './quantities.js'
-import type { World } from './world.js'
+import { recordStatement, timedRecordStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import type { TestKey } from '../../contracts/pki-support.ts'
+import { mutatedText } from './mutate.ts'
+import { DECIMALS, OBIS_CODES, quantity } from './quantities.ts'
+import type { World } from './world.ts'
 
 /** Signed records. A change before signing gets past the check of the signature, into the readers. */
 

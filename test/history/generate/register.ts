@@ -1,9 +1,9 @@
-import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
-import { LEGAL_STATUSES } from '../../../src/metrology/rules/pki/legal-status.js'
-import type { LicenceRecord } from '../../../src/metrology/rules/pki/licences.js'
-import { enliven } from '../scenarios/pki-limits.js'
-import { call, DAY_MS } from './network.js'
-import type { Draft, Drafter, Repertoire, World } from './world.js'
+import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
+import { LEGAL_STATUSES } from '../../../src/metrology/rules/pki/legal-status.ts'
+import type { LicenceRecord } from '../../../src/metrology/rules/pki/licences.ts'
+import { enliven } from '../scenarios/pki-limits.ts'
+import { call, DAY_MS } from './network.ts'
+import type { Draft, Drafter, Repertoire, World } from './world.ts'
 
 /** What pki has from version 2.4.0 on. */
 

@@ -1,7 +1,7 @@
-import type * as records from '../../../src/contracts/fuel/v1-1/records.js'
-import type { Call, Driver } from '../driver.js'
-import { call, DAY_MS, enact, settingsChange } from './network.js'
-import { type Drafter, type Repertoire, sha256, type World } from './world.js'
+import type * as records from '../../../src/contracts/fuel/v1-1/records.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, DAY_MS, enact, settingsChange } from './network.ts'
+import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 
 /** What fuel has from version 1.1.0 on. */
 

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
-import { Random } from '../../../src/base/random.js'
-import type { KeyCurve } from '../../../src/metrology/formats/frozen/public-key.js'
-import type { TestKey } from '../../contracts/pki-support.js'
-import type { Call, Driver } from '../driver.js'
-import { keyAt, ORGANIZATIONS } from './network.js'
+import { Random } from '../../../src/base/random.ts'
+import type { KeyCurve } from '../../../src/metrology/formats/frozen/public-key.ts'
+import type { TestKey } from '../../contracts/pki-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { keyAt, ORGANIZATIONS } from './network.ts'
 
 /** A call that is meant to succeed. Without `from`, an organization with a suitable role sends it. */
 export interface Draft extends Partial<Pick<Call, 'member' | 'client'>> {

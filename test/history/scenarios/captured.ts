@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Genesis } from '../../../src/protocol/types/index.js'
-import type { CapturedChain, CapturedStep } from '../../contracts/capture.js'
-import type { Driver } from '../driver.js'
+import type { Genesis } from '../../../src/protocol/types/index.ts'
+import type { CapturedChain, CapturedStep } from '../../contracts/capture.ts'
+import type { Driver } from '../driver.ts'
 
 /** Steps that follow a common start. Tests repeat their preparations, and a history executes each of them once. */
 type Branches = Map<string, Branches>

@@ -1,6 +1,6 @@
-import type { Call, Driver } from '../driver.js'
-import { LITRE, refuel } from '../generate/fuel.js'
-import { call, enact, settingsChange } from '../generate/network.js'
+import type { Call, Driver } from '../driver.ts'
+import { LITRE, refuel } from '../generate/fuel.ts'
+import { call, enact, settingsChange } from '../generate/network.ts'
 import {
   enactRules,
   monthStart,
@@ -11,12 +11,12 @@ import {
   runSurveys,
   SURVEY_RULES,
   spansYears,
-} from '../generate/surveys.js'
-import { ODD_CHARACTERS, World } from '../generate/world.js'
-import { pumpParts } from './fuel-pumps.js'
-import { inspection, VERDICT_PARTS, withdrawal } from './fuel-verdicts.js'
-import { YEARS_PARTS } from './fuel-years.js'
-import { admit } from './governance.js'
+} from '../generate/surveys.ts'
+import { ODD_CHARACTERS, World } from '../generate/world.ts'
+import { pumpParts } from './fuel-pumps.ts'
+import { inspection, VERDICT_PARTS, withdrawal } from './fuel-verdicts.ts'
+import { YEARS_PARTS } from './fuel-years.ts'
+import { admit } from './governance.ts'
 
 /** What fuel has from version 1.1.0 on. */
 

@@ -1,7 +1,7 @@
-import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/v1-1/judge.js'
-import type { Call, Driver } from '../driver.js'
-import { call, enact } from '../generate/network.js'
-import { enactRules, FLEETS, METHODS, monthStart, period, report, result } from '../generate/surveys.js'
+import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/v1-1/judge.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, enact } from '../generate/network.ts'
+import { enactRules, FLEETS, METHODS, monthStart, period, report, result } from '../generate/surveys.ts'
 
 /** How fuel judges listed stations. Each part expects the stations sp/a, sp/b and sp/c without evidence. */
 

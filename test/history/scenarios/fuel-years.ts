@@ -1,7 +1,7 @@
-import type { Call, Driver } from '../driver.js'
-import { call, DAY_MS, enact } from '../generate/network.js'
-import { monthStart, period, report, result } from '../generate/surveys.js'
-import { inspection, withdrawal } from './fuel-verdicts.js'
+import type { Call, Driver } from '../driver.ts'
+import { call, DAY_MS, enact } from '../generate/network.ts'
+import { monthStart, period, report, result } from '../generate/surveys.ts'
+import { inspection, withdrawal } from './fuel-verdicts.ts'
 
 /** What fuel has from version 1.2.0 on. Each part expects the station sp/a without evidence. */
 

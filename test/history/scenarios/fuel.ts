@@ -1,13 +1,13 @@
-import type { DispenserFinding } from '../../../src/contracts/fuel/records.js'
-import type { Driver } from '../driver.js'
-import { runCity } from '../generate/city.js'
-import { LITRE, refuel } from '../generate/fuel.js'
-import { hasSurveys } from '../generate/generate.js'
-import { call, DAY_MS, enact, keyAt, settingsChange } from '../generate/network.js'
-import { World } from '../generate/world.js'
-import { fuelSurveys } from './fuel-surveys.js'
-import { admit } from './governance.js'
-import { enliven } from './pki-limits.js'
+import type { DispenserFinding } from '../../../src/contracts/fuel/records.ts'
+import type { Driver } from '../driver.ts'
+import { runCity } from '../generate/city.ts'
+import { LITRE, refuel } from '../generate/fuel.ts'
+import { hasSurveys } from '../generate/generate.ts'
+import { call, DAY_MS, enact, keyAt, settingsChange } from '../generate/network.ts'
+import { World } from '../generate/world.ts'
+import { fuelSurveys } from './fuel-surveys.ts'
+import { admit } from './governance.ts'
+import { enliven } from './pki-limits.ts'
 
 const vehicle = (id: string, from = 'club', tankMicrolitre = 60 * LITRE + 7) =>
   call('fuel.registerVehicle', from, { vehicle: id, tankMicrolitre, sensorClass: 'can', key: keyAt('ed25519', 0).key })

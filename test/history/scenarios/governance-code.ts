@@ -1,5 +1,5 @@
-import type { Call, Driver } from '../driver.js'
-import { algorithmFile, contractFile, uploads } from '../generate/code.js'
+import type { Call, Driver } from '../driver.ts'
+import { algorithmFile, contractFile, uploads } from '../generate/code.ts'
 import {
   DELAY_MS,
   decision,
@@ -9,10 +9,10 @@ import {
   retirement,
   runDeployments,
   takeoversOf,
-} from '../generate/deployments.js'
-import { call, enact, keyAt, proposal } from '../generate/network.js'
-import { sha256, World } from '../generate/world.js'
-import { admit } from './governance.js'
+} from '../generate/deployments.ts'
+import { call, enact, keyAt, proposal } from '../generate/network.ts'
+import { sha256, World } from '../generate/world.ts'
+import { admit } from './governance.ts'
 
 /** What governance has from version 2.4.0 on. */
 

@@ -1,8 +1,8 @@
-import { observerProposal } from '../../../src/contracts/governance/v2-5/records.js'
-import type { Driver } from '../driver.js'
-import { DELAY_MS, decision, replacement, retireKeys } from '../generate/deployments.js'
-import { switchBack } from '../generate/governance.js'
-import { call, enact, keyAt, proposal } from '../generate/network.js'
+import { observerProposal } from '../../../src/contracts/governance/v2-5/records.ts'
+import type { Driver } from '../driver.ts'
+import { DELAY_MS, decision, replacement, retireKeys } from '../generate/deployments.ts'
+import { switchBack } from '../generate/governance.ts'
+import { call, enact, keyAt, proposal } from '../generate/network.ts'
 
 /** What governance has from version 2.5.0 on. */
 

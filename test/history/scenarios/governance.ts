@@ -1,8 +1,8 @@
-import { admissionStatement } from '../../../src/protocol/codec/key-statement.js'
-import { readyStatement } from '../../../src/protocol/codec/ready-statement.js'
-import type { Call, Driver } from '../driver.js'
-import { provesAdmissions } from '../generate/governance.js'
-import { call, DAY_MS, enact, hexSignature, keyAt, memberSignature, proposal, VOTERS } from '../generate/network.js'
+import { admissionStatement } from '../../../src/protocol/codec/key-statement.ts'
+import { readyStatement } from '../../../src/protocol/codec/ready-statement.ts'
+import type { Call, Driver } from '../driver.ts'
+import { provesAdmissions } from '../generate/governance.ts'
+import { call, DAY_MS, enact, hexSignature, keyAt, memberSignature, proposal, VOTERS } from '../generate/network.ts'
 
 const list = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, index) => make(index))
 

@@ -1,7 +1,7 @@
-import type { Call, Driver } from '../driver.js'
-import { call } from '../generate/network.js'
-import { DECIMALS, EXPONENTS, PREFIX_WORDS, UNIT_WORDS } from '../generate/quantities.js'
-import { ODD_CHARACTERS, sha256 } from '../generate/world.js'
+import type { Call, Driver } from '../driver.ts'
+import { call } from '../generate/network.ts'
+import { DECIMALS, EXPONENTS, PREFIX_WORDS, UNIT_WORDS } from '../generate/quantities.ts'
+import { ODD_CHARACTERS, sha256 } from '../generate/world.ts'
 
 const record = (changed: object): Call =>
   call('logbook.record', 'lab', {

@@ -1,6 +1,6 @@
-import { possessionStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { CAR } from '../../contracts/measuring-support.js'
-import type { Call, Driver } from '../driver.js'
+import { possessionStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { CAR } from '../../contracts/measuring-support.ts'
+import type { Call, Driver } from '../driver.ts'
 import {
   approval,
   approveVersion,
@@ -11,10 +11,10 @@ import {
   runAlgorithms,
   signedBy,
   switchMeasuring,
-} from '../generate/algorithms.js'
-import { algorithmFile, contractFile, uploads } from '../generate/code.js'
-import { call, keyAt } from '../generate/network.js'
-import { sha256, World } from '../generate/world.js'
+} from '../generate/algorithms.ts'
+import { algorithmFile, contractFile, uploads } from '../generate/code.ts'
+import { call, keyAt } from '../generate/network.ts'
+import { sha256, World } from '../generate/world.ts'
 
 /** What measuring has from version 1.1.0 on. Each part expects the systems of `installSystems`. */
 

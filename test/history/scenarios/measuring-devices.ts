@@ -1,9 +1,9 @@
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { parametersHash } from '../../../src/contracts/engine/settings.js'
-import { BRAKE_PARAMETERS, codeHash } from '../../contracts/measuring-support.js'
-import type { Call, Driver } from '../driver.js'
-import { approval, switchMeasuring } from '../generate/algorithms.js'
-import { call, enact } from '../generate/network.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { parametersHash } from '../../../src/contracts/engine/settings.ts'
+import { BRAKE_PARAMETERS, codeHash } from '../../contracts/measuring-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { approval, switchMeasuring } from '../generate/algorithms.ts'
+import { call, enact } from '../generate/network.ts'
 import {
   installProgram,
   measureAttested,
@@ -14,8 +14,8 @@ import {
   uploadParts,
   VECTOR,
   wasmFile,
-} from '../generate/programs.js'
-import { sha256 } from '../generate/world.js'
+} from '../generate/programs.ts'
+import { sha256 } from '../generate/world.ts'
 
 /** What measuring has from version 1.3.0 on. Each part expects the systems of `installProgram`. */
 

@@ -1,9 +1,9 @@
-import { PART_BYTES, PROGRAM_BYTES_MAX } from '../../../src/contracts/measuring/v1-2/records.js'
-import { CAR } from '../../contracts/measuring-support.js'
-import type { Call, Driver } from '../driver.js'
-import { approval, approveVersion, switchMeasuring } from '../generate/algorithms.js'
-import { algorithmFile, contractFile } from '../generate/code.js'
-import { call, enact } from '../generate/network.js'
+import { PART_BYTES, PROGRAM_BYTES_MAX } from '../../../src/contracts/measuring/v1-2/records.ts'
+import { CAR } from '../../contracts/measuring-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { approval, approveVersion, switchMeasuring } from '../generate/algorithms.ts'
+import { algorithmFile, contractFile } from '../generate/code.ts'
+import { call, enact } from '../generate/network.ts'
 import {
   attestersChange,
   completeFile,
@@ -20,8 +20,8 @@ import {
   uploadFile,
   uploadParts,
   wasmFile,
-} from '../generate/programs.js'
-import { sha256, World } from '../generate/world.js'
+} from '../generate/programs.ts'
+import { sha256, World } from '../generate/world.ts'
 
 /** What measuring has from version 1.2.0 on. Each part expects the systems of `installProgram`. */
 

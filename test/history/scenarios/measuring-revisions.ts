@@ -1,12 +1,12 @@
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { parametersHash } from '../../../src/contracts/engine/settings.js'
-import { BRAKE_PARAMETERS, CAR, codeHash } from '../../contracts/measuring-support.js'
-import type { Call, Driver } from '../driver.js'
-import { approval, approveVersion, measureSigned, proposeCode, switchMeasuring } from '../generate/algorithms.js'
-import { algorithmFile } from '../generate/code.js'
-import { call } from '../generate/network.js'
-import { installProgram, measureAttested, PROGRAM, proposeProgram, resultOf, VECTOR } from '../generate/programs.js'
-import { sha256 } from '../generate/world.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { parametersHash } from '../../../src/contracts/engine/settings.ts'
+import { BRAKE_PARAMETERS, CAR, codeHash } from '../../contracts/measuring-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { approval, approveVersion, measureSigned, proposeCode, switchMeasuring } from '../generate/algorithms.ts'
+import { algorithmFile } from '../generate/code.ts'
+import { call } from '../generate/network.ts'
+import { installProgram, measureAttested, PROGRAM, proposeProgram, resultOf, VECTOR } from '../generate/programs.ts'
+import { sha256 } from '../generate/world.ts'
 
 /** What measuring has from version 1.4.0 on. Each part expects version 2.0.0 of `heat`, with a first gain of 0. */
 

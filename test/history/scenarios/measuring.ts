@@ -1,8 +1,8 @@
-import { BRAKE_PARAMETERS, codeHash, ENERGY_PARAMETERS, SPEED_PARAMETERS } from '../../contracts/measuring-support.js'
-import type { Call, Driver } from '../driver.js'
-import { inputsOf } from '../generate/measuring.js'
-import { call, DAY_MS } from '../generate/network.js'
-import { World } from '../generate/world.js'
+import { BRAKE_PARAMETERS, codeHash, ENERGY_PARAMETERS, SPEED_PARAMETERS } from '../../contracts/measuring-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { inputsOf } from '../generate/measuring.ts'
+import { call, DAY_MS } from '../generate/network.ts'
+import { World } from '../generate/world.ts'
 
 const kindOf = (algorithm: string): string => algorithm.slice(0, -2)
 

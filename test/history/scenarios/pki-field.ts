@@ -3,8 +3,8 @@ import {
   recordStatement,
   rotationStatement,
   timedRecordStatement,
-} from '../../../src/metrology/rules/pki/statements.js'
-import { newKey } from '../../contracts/pki-support.js'
+} from '../../../src/metrology/rules/pki/statements.ts'
+import { newKey } from '../../contracts/pki-support.ts'
 import {
   alfenRecord,
   edl40Sml,
@@ -15,12 +15,12 @@ import {
   pcdfRecord,
   signedMeterValue,
   smlFile,
-} from '../../support/meter-records.js'
-import type { Call, Driver } from '../driver.js'
-import { call, DAY_MS, keyAt } from '../generate/network.js'
-import { ocmf, ocmfTime } from '../generate/records.js'
-import { ODD_CHARACTERS } from '../generate/world.js'
-import { enliven } from './pki-limits.js'
+} from '../../support/meter-records.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, DAY_MS, keyAt } from '../generate/network.ts'
+import { ocmf, ocmfTime } from '../generate/records.ts'
+import { ODD_CHARACTERS } from '../generate/world.ts'
+import { enliven } from './pki-limits.ts'
 
 /** What pki has from version 2.1.0 on. The instruments `p256` and `secp192r1` of the first scenario sign the records. */
 

@@ -2,13 +2,13 @@ import {
   recordStatement,
   rotationStatement,
   timedRecordStatement,
-} from '../../../src/metrology/rules/pki/statements.js'
-import { newKey } from '../../contracts/pki-support.js'
-import { edl40Sml, LOCAL_2026 } from '../../support/meter-records.js'
-import type { Call, Driver } from '../driver.js'
-import { call, enact, keyAt } from '../generate/network.js'
-import { ocmf } from '../generate/records.js'
-import { enliven } from './pki-limits.js'
+} from '../../../src/metrology/rules/pki/statements.ts'
+import { newKey } from '../../contracts/pki-support.ts'
+import { edl40Sml, LOCAL_2026 } from '../../support/meter-records.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, enact, keyAt } from '../generate/network.ts'
+import { ocmf } from '../generate/records.ts'
+import { enliven } from './pki-limits.ts'
 
 /** What pki has from version 2.2.0 on. */
 

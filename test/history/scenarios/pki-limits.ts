@@ -1,7 +1,7 @@
-import { rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { newKey, type TestKey } from '../../contracts/pki-support.js'
-import type { Call, Driver } from '../driver.js'
-import { call, enact, keyAt, settingsChange } from '../generate/network.js'
+import { rotationStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { newKey, type TestKey } from '../../contracts/pki-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, enact, keyAt, settingsChange } from '../generate/network.ts'
 
 /** Registers an instrument that has been active since 1970. The network requires one endorsement. */
 export const enliven = (instrument: string, key: TestKey, more: object = {}): Call[] => [

@@ -1,8 +1,8 @@
-import { rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { newKey } from '../../contracts/pki-support.js'
-import type { Call, Driver } from '../driver.js'
-import { call, enact, keyAt } from '../generate/network.js'
-import { enliven } from './pki-limits.js'
+import { rotationStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { newKey } from '../../contracts/pki-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, enact, keyAt } from '../generate/network.ts'
+import { enliven } from './pki-limits.ts'
 
 /** What pki has from version 2.3.0 on. */
 

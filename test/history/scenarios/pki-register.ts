@@ -1,9 +1,9 @@
-import { rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { newKey } from '../../contracts/pki-support.js'
-import type { Call, Driver } from '../driver.js'
-import { call, DAY_MS, keyAt } from '../generate/network.js'
-import { enliven } from './pki-limits.js'
-import { switchTo } from './pki-recall.js'
+import { rotationStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { newKey } from '../../contracts/pki-support.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, DAY_MS, keyAt } from '../generate/network.ts'
+import { enliven } from './pki-limits.ts'
+import { switchTo } from './pki-recall.ts'
 
 /** What pki has from version 2.4.0 on. Each part starts with a scale without keys, a meter with one, and a licence. */
 

@@ -1,11 +1,11 @@
 import { generatePrimeSync, getDiffieHellman } from 'node:crypto'
-import { fromDigits, proveModulus, toDigits } from '../../../src/base/crypto/paillier.js'
-import { contributionStatement } from '../../../src/metrology/rules/privacy/statements.js'
-import type { Call, Driver } from '../driver.js'
-import { call, enact, keyAt, settingsChange } from '../generate/network.js'
-import { paillierKey } from '../generate/privacy.js'
-import { sha256 } from '../generate/world.js'
-import { enliven } from './pki-limits.js'
+import { fromDigits, proveModulus, toDigits } from '../../../src/base/crypto/paillier.ts'
+import { contributionStatement } from '../../../src/metrology/rules/privacy/statements.ts'
+import type { Call, Driver } from '../driver.ts'
+import { call, enact, keyAt, settingsChange } from '../generate/network.ts'
+import { paillierKey } from '../generate/privacy.ts'
+import { sha256 } from '../generate/world.ts'
+import { enliven } from './pki-limits.ts'
 
 const own = (method: string, args: object): Call => call(`privacy.${method}`, 'grid', args)
 

@@ -1,9 +1,9 @@
-import type { Call, Driver } from '../driver.js'
-import { contractOf } from '../generate/generate.js'
-import { ODD_JSON } from '../generate/mutate.js'
-import { call, enact, keyAt } from '../generate/network.js'
-import { ODD_CHARACTERS } from '../generate/world.js'
-import { PROBE_ACTIONS, PROBE_CONTRACTS, PROBE_VALUES } from '../probe.js'
+import type { Call, Driver } from '../driver.ts'
+import { contractOf } from '../generate/generate.ts'
+import { ODD_JSON } from '../generate/mutate.ts'
+import { call, enact, keyAt } from '../generate/network.ts'
+import { ODD_CHARACTERS } from '../generate/world.ts'
+import { PROBE_ACTIONS, PROBE_CONTRACTS, PROBE_VALUES } from '../probe.ts'
 
 /** No hash covers the schemas of queries. The refusal of a wrong argument states its bounds. */
 export async function querySchemas(driver: Driver, contract: string): Promise<void> {

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { ENGINE_HASH } from '../../../src/contracts/sandbox/engine.js'
-import type { Genesis } from '../../../src/protocol/types/index.js'
-import { hashOf } from '../../contracts/support.js'
-import { Replica } from '../../hostile/replica.js'
-import type { Step } from '../../hostile/steps.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { ENGINE_HASH } from '../../../src/contracts/sandbox/engine.ts'
+import type { Genesis } from '../../../src/protocol/types/index.ts'
+import { hashOf } from '../../contracts/support.ts'
+import { Replica } from '../../hostile/replica.ts'
+import type { Step } from '../../hostile/steps.ts'
 
 /** The code files are part of the history, so it does not depend on how they are built today. */
 interface History {

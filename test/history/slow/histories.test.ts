@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { RELEASE } from '../../../src/base/release.js'
-import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
-import { CONDITION_EVENTS } from '../../../src/metrology/rules/pki/condition.js'
-import { LEGAL_STATUSES } from '../../../src/metrology/rules/pki/legal-status.js'
-import { shortOrLong } from '../../support/search.js'
-import { THIS_BUILD } from '../build.js'
-import { fileOf, type History, historyNames, readHistory } from '../files.js'
-import { declaredBy, reachedBy } from '../reach.js'
-import { record } from '../record.js'
-import { replay } from '../replay.js'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import { RELEASE } from '../../../src/base/release.ts'
+import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.ts'
+import { CONDITION_EVENTS } from '../../../src/metrology/rules/pki/condition.ts'
+import { LEGAL_STATUSES } from '../../../src/metrology/rules/pki/legal-status.ts'
+import { shortOrLong } from '../../support/search.ts'
+import { THIS_BUILD } from '../build.ts'
+import { fileOf, type History, historyNames, readHistory } from '../files.ts'
+import { declaredBy, reachedBy } from '../reach.ts'
+import { record } from '../record.ts'
+import { replay } from '../replay.ts'
 
 /** SHA-256 of each history. A line is never changed or removed: a difference in a replay is a bug of the build. */
 const PINNED: Readonly<Record<string, string>> = {
@@ -211,7 +211,7 @@ it.each(
     ['fuel@1.0.0', 'fuel@1.1.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
   ),
 )('a history has the same outcomes with worker threads: %s', async (name) => {
-  const { WorkerPool } = await import('../../../dist/src/node/workers/worker-pool.js')
+  const { WorkerPool } = await import('../../../src/node/workers/worker-pool.ts')
   const pool = new WorkerPool(2)
   onTestFinished(() => pool.close())
   const outputs: (string | undefined)[] = []

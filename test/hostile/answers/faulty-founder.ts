@@ -1,7 +1,7 @@
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeFrame, encodeFrame, type Frame } from '../../../src/protocol/codec/frame.js'
-import { foundAlone, growToFour } from '../../support/grown-network.js'
-import { type InProcessNetwork, type InProcessReplica, until } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeFrame, encodeFrame, type Frame } from '../../../src/protocol/codec/frame.ts'
+import { foundAlone, growToFour } from '../../support/grown-network.ts'
+import { type InProcessNetwork, type InProcessReplica, until } from '../../support/in-process.ts'
 
 export const FOUNDER = 0
 export const VICTIM = 3

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { build } from 'rolldown'
 import { describe, expect, it } from 'vitest'
-import { isLong, shortOrLong } from '../../support/search.js'
-import { Search } from '../search.js'
+import { isLong, shortOrLong } from '../../support/search.ts'
+import { Search } from '../search.ts'
 
 /** Runs seeds on a program in which one text of the sources may be replaced. */
 async function search(seeds: number, [from, to]: readonly [string, string] = ['', '']): Promise<Search> {

@@ -1,7 +1,7 @@
 import { cp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { type Database, openLedger, verifyLedger } from '../../../src/ledger/index.js'
+import { toHex, utf8 } from '../../../src/base/bytes.ts'
+import { type Database, openLedger, verifyLedger } from '../../../src/ledger/index.ts'
 import {
   describeKey,
   heightKey,
@@ -10,10 +10,10 @@ import {
   metaKey,
   spaceRange,
   stateKey,
-} from '../../../src/ledger/keyspaces.js'
-import { openRow, sealRow } from '../../../src/ledger/level/rows.js'
-import { TAIL_BLOCKS } from '../../../src/ledger/open-ledger.js'
-import { sealHeader } from '../../../src/protocol/codec/block.js'
+} from '../../../src/ledger/keyspaces.ts'
+import { openRow, sealRow } from '../../../src/ledger/level/rows.ts'
+import { TAIL_BLOCKS } from '../../../src/ledger/open-ledger.ts'
+import { sealHeader } from '../../../src/protocol/codec/block.ts'
 import {
   appendBlocks,
   digestOf,
@@ -25,7 +25,7 @@ import {
   rawDatabase,
   sha256,
   suite,
-} from '../support.js'
+} from '../support.ts'
 
 /** A closed database that contains a ledger of some blocks. */
 async function written(blocks = 3): Promise<Database> {

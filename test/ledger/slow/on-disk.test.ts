@@ -4,11 +4,11 @@ import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { AbstractChainedBatch } from 'abstract-level'
 import { Level } from 'level'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { filesIn } from '../../../src/apps/operations/backup/files.js'
-import { utf8 } from '../../../src/base/bytes.js'
-import { type Database, verifyLedger } from '../../../src/ledger/index.js'
-import { describeKey, heightKey, metaKey, spaceRange } from '../../../src/ledger/keyspaces.js'
-import { sealRow } from '../../../src/ledger/level/rows.js'
+import { filesIn } from '../../../src/apps/operations/backup/files.ts'
+import { utf8 } from '../../../src/base/bytes.ts'
+import { type Database, verifyLedger } from '../../../src/ledger/index.ts'
+import { describeKey, heightKey, metaKey, spaceRange } from '../../../src/ledger/keyspaces.ts'
+import { sealRow } from '../../../src/ledger/level/rows.ts'
 import {
   appendBlocks,
   fetch,
@@ -19,7 +19,7 @@ import {
   rawDatabase,
   suite,
   watched,
-} from '../support.js'
+} from '../support.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

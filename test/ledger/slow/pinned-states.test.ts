@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { compareUtf8, fromUtf8, utf8 } from '../../../src/base/bytes.js'
-import { Random } from '../../../src/base/random.js'
-import { stateKey } from '../../../src/ledger/keyspaces.js'
-import { sealRow } from '../../../src/ledger/level/rows.js'
-import { PinnedStates } from '../../../src/ledger/state/pinned-states.js'
-import type { PinnedState } from '../../../src/protocol/ports.js'
-import { shortOrLong } from '../../support/search.js'
-import { inFolder, nextBlock, openWith } from '../support.js'
+import { compareUtf8, fromUtf8, utf8 } from '../../../src/base/bytes.ts'
+import { Random } from '../../../src/base/random.ts'
+import { stateKey } from '../../../src/ledger/keyspaces.ts'
+import { sealRow } from '../../../src/ledger/level/rows.ts'
+import { PinnedStates } from '../../../src/ledger/state/pinned-states.ts'
+import type { PinnedState } from '../../../src/protocol/ports.ts'
+import { shortOrLong } from '../../support/search.ts'
+import { inFolder, nextBlock, openWith } from '../support.ts'
 
 /** The last two sort differently in UTF-8 and in UTF-16. */
 const ENDINGS = [...Array.from({ length: 400 }, (_, n) => `${n}`), '\u{1F4CF}', '\uFF21']

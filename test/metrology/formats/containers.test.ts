@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { toBase64, utf8 } from '../../../src/base/bytes.js'
+import { toBase64, utf8 } from '../../../src/base/bytes.ts'
 import {
   CONTAINER_LENGTH_MAX,
   CONTAINER_RECORDS_MAX,
   readContainer,
-} from '../../../src/metrology/formats/containers/container.js'
-import { MESSAGE_DEPTH_MAX } from '../../../src/metrology/formats/containers/messages.js'
-import { ocmfOf, testKey } from '../../contracts/pki-support.js'
+} from '../../../src/metrology/formats/containers/container.ts'
+import { MESSAGE_DEPTH_MAX } from '../../../src/metrology/formats/containers/messages.ts'
+import { ocmfOf, testKey } from '../../contracts/pki-support.ts'
 import {
   alfenRecord,
   bytesOf,
@@ -14,7 +14,7 @@ import {
   householdSml,
   mennekesXml,
   signedMeterValue,
-} from '../../support/meter-records.js'
+} from '../../support/meter-records.ts'
 
 const strong = testKey('p256', 811)
 const weak = testKey('secp192r1', 812)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.js'
-import { key, START_MS, StationChain, stationRecord } from '../../contracts/pki-station.js'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { readAnyRecord } from '../../../src/metrology/rules/pki/any-record.ts'
+import { key, START_MS, StationChain, stationRecord } from '../../contracts/pki-station.ts'
 
 /** The key is endorsed by then. */
 const TIME_MS = START_MS + 60_000

@@ -1,17 +1,17 @@
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { verifyContainer } from '../../../src/apps/evidence/records.js'
-import { formatOf } from '../../../src/apps/records/offline/signatures.js'
-import { toBase64, toHex, utf8 } from '../../../src/base/bytes.js'
+import { verifyContainer } from '../../../src/apps/evidence/records.ts'
+import { formatOf } from '../../../src/apps/records/offline/signatures.ts'
+import { toBase64, toHex, utf8 } from '../../../src/base/bytes.ts'
 import {
   CONTAINER_DEPTH_MAX,
   CONTAINER_RECORDS_MAX,
   readContainer,
-} from '../../../src/metrology/formats/containers/container.js'
-import { recordFileText } from '../../../src/metrology/formats/containers/file-text.js'
-import { parseKeyText } from '../../../src/metrology/formats/containers/key-text.js'
-import { ocmfOf, testKey } from '../../contracts/pki-support.js'
-import { chargeItValue, spkiOf } from '../../support/field-files.js'
+} from '../../../src/metrology/formats/containers/container.ts'
+import { recordFileText } from '../../../src/metrology/formats/containers/file-text.ts'
+import { parseKeyText } from '../../../src/metrology/formats/containers/key-text.ts'
+import { ocmfOf, testKey } from '../../contracts/pki-support.ts'
+import { chargeItValue, spkiOf } from '../../support/field-files.ts'
 import {
   alfenRecord,
   bytesOf,
@@ -19,7 +19,7 @@ import {
   mennekesXml,
   pcdfRecord,
   signedMeterValue,
-} from '../../support/meter-records.js'
+} from '../../support/meter-records.ts'
 
 const strong = testKey('p256', 821)
 const weak = testKey('secp192r1', 822)

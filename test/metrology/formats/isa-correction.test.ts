@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { readCorrected } from '../../../src/metrology/formats/corrections.js'
-import { readWithIsoTimes } from '../../../src/metrology/formats/frozen/records/iso-times.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { isaSml, LOCAL_2026, smlFile } from '../../support/meter-records.js'
+import { readCorrected } from '../../../src/metrology/formats/corrections.ts'
+import { readWithIsoTimes } from '../../../src/metrology/formats/frozen/records/iso-times.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import { isaSml, LOCAL_2026, smlFile } from '../../support/meter-records.ts'
 
 const GENUINE = isaSml(testKey('p256', 802))
 

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest'
-import { toBase64, toHex } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { nobleSuite } from '../../../src/base/crypto/noble.js'
-import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
-import { parsePublicKey } from '../../../src/metrology/formats/frozen/public-key.js'
-import { meterFormatOf, readMeterRecord } from '../../../src/metrology/formats/frozen/records/formats.js'
+import { toBase64, toHex } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
+import { isProblem } from '../../../src/metrology/formats/frozen/problem.ts'
+import { parsePublicKey } from '../../../src/metrology/formats/frozen/public-key.ts'
+import { meterFormatOf, readMeterRecord } from '../../../src/metrology/formats/frozen/records/formats.ts'
 import {
   type MeterFormatName,
   type MeterRecord,
   RECORD_LENGTH_MAX,
-} from '../../../src/metrology/formats/frozen/records/record.js'
-import { SML_BYTES_MAX, SML_DEPTH_MAX } from '../../../src/metrology/formats/frozen/sml.js'
-import { checkSignature } from '../../../src/metrology/rules/pki/signed-record.js'
-import { ocmfOf, testKey } from '../../contracts/pki-support.js'
+} from '../../../src/metrology/formats/frozen/records/record.ts'
+import { SML_BYTES_MAX, SML_DEPTH_MAX } from '../../../src/metrology/formats/frozen/sml.ts'
+import { checkSignature } from '../../../src/metrology/rules/pki/signed-record.ts'
+import { ocmfOf, testKey } from '../../contracts/pki-support.ts'
 import {
   alfenRecord,
   bytesOf,
@@ -23,7 +23,7 @@ import {
   pcdfRecord,
   signedMeterValue,
   smlFile,
-} from '../../support/meter-records.js'
+} from '../../support/meter-records.ts'
 
 const weak = testKey('secp192r1', 801)
 const strong = testKey('p256', 802)

@@ -3,7 +3,7 @@ import {
   DISTRIBUTION_LENGTH_MAX,
   parseQuantity,
   type QuantityText,
-} from '../../../src/metrology/formats/frozen/quantity.js'
+} from '../../../src/metrology/formats/frozen/quantity.ts'
 
 const GOOD: QuantityText = {
   value: '12.50',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseIsoTime, parseShortTime } from '../../../src/metrology/formats/frozen/record-time.js'
+import { parseIsoTime, parseShortTime } from '../../../src/metrology/formats/frozen/record-time.ts'
 
 describe('record times', () => {
   it.each([

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { BEGIN, END, key, stationRecord } from '../../contracts/pki-station.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { spkiOf } from '../../support/field-files.js'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { BEGIN, END, key, stationRecord } from '../../contracts/pki-station.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import { spkiOf } from '../../support/field-files.ts'
 
 const other = testKey('p256', 902)
 const [spki, otherSpki] = [spkiOf(key), spkiOf(other)]

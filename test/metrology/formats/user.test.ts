@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { namesUser, userOf } from '../../../src/metrology/formats/user.js'
-import { testKey } from '../../contracts/pki-support.js'
-import * as samples from '../../support/meter-records.js'
+import { namesUser, userOf } from '../../../src/metrology/formats/user.ts'
+import { testKey } from '../../contracts/pki-support.ts'
+import * as samples from '../../support/meter-records.ts'
 
 const weak = testKey('secp192r1', 801)
 const strong = testKey('p256', 802)

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { isProblem } from '../../../src/metrology/formats/frozen/problem.js'
+import { isProblem } from '../../../src/metrology/formats/frozen/problem.ts'
 import {
   childOf,
   elementsNamed,
   parseXmlText,
   XML_TEXT_DEPTH_MAX,
   XML_TEXT_ELEMENTS_MAX,
-} from '../../../src/metrology/formats/frozen/xml-text.js'
+} from '../../../src/metrology/formats/frozen/xml-text.ts'
 
 const rootOf = (text: string) => {
   const document = parseXmlText(text)

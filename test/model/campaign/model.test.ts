@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { FIRST_RUN, NOT_FOUND } from '../first-runs.js'
-import { HISTORIES } from '../histories.js'
-import { PLANT_NAMES } from '../plants.js'
-import { walkMany, walkWith } from '../searches.js'
-import { modelOf } from '../state.js'
-import { VARIANTS } from '../variants.js'
-import { replay, walkOnce } from '../walk.js'
+import { FIRST_RUN, NOT_FOUND } from '../first-runs.ts'
+import { HISTORIES } from '../histories.ts'
+import { PLANT_NAMES } from '../plants.ts'
+import { walkMany, walkWith } from '../searches.ts'
+import { modelOf } from '../state.ts'
+import { VARIANTS } from '../variants.ts'
+import { replay, walkOnce } from '../walk.ts'
 
 describe('the scripted history', () => {
   it.each(HISTORIES)(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { CORE_VARIANTS, driveCores } from '../searches.js'
+import { CORE_VARIANTS, driveCores } from '../searches.ts'
 
 describe('real consensus cores', () => {
   it.each(CORE_VARIANTS)('vote and decide as the model does: $name', ({ walk }) => {

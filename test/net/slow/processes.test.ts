@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocketServer } from 'ws'
-import { ADDRESS_MS_MAX } from '../../../src/net/names.js'
+import { ADDRESS_MS_MAX } from '../../../src/net/names.ts'
 
 /** Programs that use names, with a `getent` that is silent on some for longer than a test may take. Like Alpine's, it has no options. */
 

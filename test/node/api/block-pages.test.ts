@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { EtalonError } from '../../../src/base/errors.js'
-import { type BlockPage, PAGE_LENGTH_MAX } from '../../../src/protocol/codec/block-page.js'
-import { heightsFrom } from '../../../src/protocol/types/index.js'
-import { expectProblem } from '../../support/http.js'
-import { InProcessNetwork } from '../../support/in-process.js'
+import { EtalonError } from '../../../src/base/errors.ts'
+import { type BlockPage, PAGE_LENGTH_MAX } from '../../../src/protocol/codec/block-page.ts'
+import { heightsFrom } from '../../../src/protocol/types/index.ts'
+import { expectProblem } from '../../support/http.ts'
+import { InProcessNetwork } from '../../support/in-process.ts'
 
 const SMALL_BLOCKS = 30
 let network: InProcessNetwork

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient } from '../../../src/entries/client.js'
-import { expectProblem, post } from '../../support/http.js'
-import { InProcessNetwork, TEST_TOKEN } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { LightClient } from '../../../src/entries/client.ts'
+import { expectProblem, post } from '../../support/http.ts'
+import { InProcessNetwork, TEST_TOKEN } from '../../support/in-process.ts'
 
 let network: InProcessNetwork
 let url: string

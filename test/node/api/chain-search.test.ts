@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify'
 import { describe, expect, it } from 'vitest'
-import { utf8 } from '../../../src/base/bytes.js'
-import { ChainSearch, type Link } from '../../../src/node/api/chains/chain-search.js'
-import { ReadWork } from '../../../src/node/api/read-work.js'
-import { encodeReceipt } from '../../../src/protocol/codec/block.js'
-import type { SealedHeader } from '../../../src/protocol/types/index.js'
+import { utf8 } from '../../../src/base/bytes.ts'
+import { ChainSearch, type Link } from '../../../src/node/api/chains/chain-search.ts'
+import { ReadWork } from '../../../src/node/api/read-work.ts'
+import { encodeReceipt } from '../../../src/protocol/codec/block.ts'
+import type { SealedHeader } from '../../../src/protocol/types/index.ts'
 
 const LINKS = { event: 'meter/', field: 'meter', value: 'm' }
 const idAt = (height: number): string => height.toString(16).padStart(64, '0')

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { COUNTER_FAMILIES, familyOf, metricOf } from '../../../src/node/api/counter-families.js'
-import { soleNode } from '../../support/real-network.js'
+import { COUNTER_FAMILIES, familyOf, metricOf } from '../../../src/node/api/counter-families.ts'
+import { soleNode } from '../../support/real-network.ts'
 
 it('familyOf maps a counter to its metric name and `kind` label', () => {
   expect(familyOf('rejected.bad-signature')).toEqual(['rejected', 'bad-signature'])

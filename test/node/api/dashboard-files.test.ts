@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { brotliDecompressSync, gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { compressedFile } from '../../../src/node/api/compressed-files.js'
-import { soleNode } from '../../support/real-network.js'
+import { compressedFile } from '../../../src/node/api/compressed-files.ts'
+import { soleNode } from '../../support/real-network.ts'
 
 const node = await soleNode()
 const [STYLE] = /assets\/[\w-]+\.css/.exec(readFileSync('dist/dashboard/index.html', 'utf8'))
@@ -31,7 +31,10 @@ it.each([
 ])('a browser that accepts "%s" gets a file with the encoding %s', async (accepted, encoding, decode) => {
   const { headers, body } = await request({ 'accept-encoding': accepted })
   expect(headers['content-encoding']).toBe(encoding)
-  expect(headers).toMatchObject({ 'content-length': `${body.length}`, 'cache-control': expect.stringContaining('immutable') })
+  expect(headers).toMatchObject({
+    'content-length': `${body.length}`,
+    'cache-control': expect.stringContaining('immutable'),
+  })
   expect(headers.vary).toContain('accept-encoding')
   expect(decode(body).equals(PLAIN)).toBe(true)
 })

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { EVENT_BACKLOG_BYTES_MAX, HEARTBEAT_MS } from '../../../src/node/api/events.js'
-import { type BlockEvent, blockEvents, expectProblem } from '../../support/http.js'
-import { InProcessNetwork, testSigner } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { EVENT_BACKLOG_BYTES_MAX, HEARTBEAT_MS } from '../../../src/node/api/events.ts'
+import { type BlockEvent, blockEvents, expectProblem } from '../../support/http.ts'
+import { InProcessNetwork, testSigner } from '../../support/in-process.ts'
 
 let network: InProcessNetwork
 let url: string

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { metricsOf } from '../../../src/node/api/metrics.js'
-import type { ApiModules } from '../../../src/node/api/modules.js'
+import { metricsOf } from '../../../src/node/api/metrics.ts'
+import type { ApiModules } from '../../../src/node/api/modules.ts'
 
 it.each([
   ['etalon_disk_free_bytes', 'diskFreeBytes', 5_000, 5_000],

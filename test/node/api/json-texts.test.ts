@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { EtalonClient } from '../../../src/entries/client.js'
-import { post } from '../../support/http.js'
-import { InProcessNetwork } from '../../support/in-process.js'
+import type { EtalonClient } from '../../../src/entries/client.ts'
+import { post } from '../../support/http.ts'
+import { InProcessNetwork } from '../../support/in-process.ts'
 
 /** Unusual strings and numbers are handled the same way by every entry point: docs/how-to/write-a-client.md. */
 

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { expectProblem, post } from '../../support/http.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { seemingIdle } from '../../support/seeming-idle.js'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { expectProblem, post } from '../../support/http.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { seemingIdle } from '../../support/seeming-idle.ts'
 
 const PUBLIC = 'pki/instruments/nmi::public'
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { schemasOf } from '../../../scripts/response-schemas.mjs'
-import { temporaryFolder } from '../../cli/support.js'
+import { schemasOf } from '../../../scripts/generate/response-schemas.mjs'
+import { temporaryFolder } from '../../cli/support.ts'
 
 const at = temporaryFolder()
 

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient, encodeCall, LightClient } from '../../../src/entries/client.js'
-import { encodeVouched } from '../../../src/node/api/retries/keyed-calls.js'
-import { post } from '../../support/http.js'
-import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.js'
-import { sleepMachine } from '../../support/machine-sleep.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { EtalonClient, encodeCall, LightClient } from '../../../src/entries/client.ts'
+import { encodeVouched } from '../../../src/node/api/retries/keyed-calls.ts'
+import { post } from '../../support/http.ts'
+import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.ts'
+import { sleepMachine } from '../../support/machine-sleep.ts'
 
 const WINDOW_MS = 600_000
 const FIRST = '{"subject":"scale","payload":"80 EUR","category":"fee"}'

@@ -1,19 +1,19 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { toBase64 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { readContent } from '../../../src/client/reads/transaction-content.js'
-import { refusals } from '../../../src/contracts/privacy/refusals.js'
+import { toBase64 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { readContent } from '../../../src/client/reads/transaction-content.ts'
+import { refusals } from '../../../src/contracts/privacy/refusals.ts'
 import {
   type ClientSigner,
   EtalonClient,
   ed25519Signer,
   LightClient,
   parseGenesis,
-} from '../../../src/entries/client.js'
-import { readProvenBlock } from '../../../src/protocol/codec/proven-block.js'
-import { formatSignedRead, readStatement } from '../../../src/protocol/codec/signed-read.js'
-import { expectProblem, post } from '../../support/http.js'
-import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN } from '../../support/in-process.js'
+} from '../../../src/entries/client.ts'
+import { readProvenBlock } from '../../../src/protocol/codec/proven-block.ts'
+import { formatSignedRead, readStatement } from '../../../src/protocol/codec/signed-read.ts'
+import { expectProblem, post } from '../../support/http.ts'
+import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN } from '../../support/in-process.ts'
 
 let network: InProcessNetwork
 let url: string

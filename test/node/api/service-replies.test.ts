@@ -5,14 +5,14 @@ import {
   REPLY_BYTES_MAX,
   REPLY_KEPT_MS_MAX,
   ReplyCache,
-} from '../../../src/node/api/replies/reply-cache.js'
+} from '../../../src/node/api/replies/reply-cache.ts'
 import {
   REPLY_WAIT_MS_MAX,
   type ReplyRequest,
   type ReplySink,
   ServiceReplies,
   WAITING_REPLIES_MAX,
-} from '../../../src/node/api/replies/service-replies.js'
+} from '../../../src/node/api/replies/service-replies.ts'
 
 const signed = { mode: 'signed', keyType: 'ed25519', publicKey: 'key' } as const
 const entry = (id: string) => ({ id, organization: 'utility', authentication: signed })

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { TestNetwork } from '../../../src/contracts/index.js'
-import type { EtalonClient } from '../../../src/entries/client.js'
-import type { NodeParts } from '../../../src/node/create-node.js'
-import { expectProblem, post } from '../../support/http.js'
-import { soleNode } from '../../support/real-network.js'
-import type { RealNode } from '../../support/real-node.js'
+import { TestNetwork } from '../../../src/contracts/index.ts'
+import type { EtalonClient } from '../../../src/entries/client.ts'
+import type { NodeParts } from '../../../src/node/create-node.ts'
+import { expectProblem, post } from '../../support/http.ts'
+import { soleNode } from '../../support/real-network.ts'
+import type { RealNode } from '../../support/real-node.ts'
 
 let files: RealNode
 let node: NodeParts

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
-import { expectProblem } from '../../support/http.js'
-import { InProcessNetwork } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { genesisHashOf } from '../../../src/node/storage/genesis-block.ts'
+import { expectProblem } from '../../support/http.ts'
+import { InProcessNetwork } from '../../support/in-process.ts'
 
 let network: InProcessNetwork
 let url: string

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram'
 import { expect, it } from 'vitest'
-import { claimPorts, freePorts } from '../../../src/node/cluster/local-ports.js'
+import { claimPorts, freePorts } from '../../../src/node/cluster/local-ports.ts'
 
 /** Whether another process could choose the port now. */
 function isClaimed(port: number): Promise<boolean> {

@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocketServer } from 'ws'
-import { FORWARD_WAIT_MS_MAX } from '../../../src/node/forwarding/forwarder.js'
-import { systemClock } from '../../../src/node/machine/system-clock.js'
-import { decodeChannelRequest, encodeChannelAnswer } from '../../../src/protocol/codec/channel.js'
-import { admittedObserver, launch } from '../../support/forwarding-observer.js'
-import type { RealNode } from '../../support/real-node.js'
+import { FORWARD_WAIT_MS_MAX } from '../../../src/node/forwarding/forwarder.ts'
+import { systemClock } from '../../../src/node/machine/system-clock.ts'
+import { decodeChannelRequest, encodeChannelAnswer } from '../../../src/protocol/codec/channel.ts'
+import { admittedObserver, launch } from '../../support/forwarding-observer.ts'
+import type { RealNode } from '../../support/real-node.ts'
 
 /** An observer asks its voters again while one is busy. Its answer must account for every round. */
 

@@ -1,11 +1,11 @@
 import { tmpdir } from 'node:os'
 import { expect, it, vi } from 'vitest'
-import { startNode } from '../../../src/node/create-node.js'
-import { RestartingNode } from '../../../src/node/restarting-node.js'
+import { startNode } from '../../../src/node/create-node.ts'
+import { RestartingNode } from '../../../src/node/restarting-node.ts'
 
-vi.mock('../../../src/node/create-node.js', () => ({ startNode: vi.fn() }))
-vi.mock('../../../src/ledger/index.js', () => ({}))
-vi.mock('../../../src/replica/index.js', () => ({ FREE_BYTES_MIN: 0, ROOM_CHECK_MS: 1 }))
+vi.mock('../../../src/node/create-node.ts', () => ({ startNode: vi.fn() }))
+vi.mock('../../../src/ledger/index.ts', () => ({}))
+vi.mock('../../../src/replica/index.ts', () => ({ FREE_BYTES_MIN: 0, ROOM_CHECK_MS: 1 }))
 
 it.each([
   [0, 'http://127.0.0.1:41234', 41_234],

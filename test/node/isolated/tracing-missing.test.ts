@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
-import type { NodeConfig } from '../../../src/node/config/config.js'
-import { createTracing } from '../../../src/node/monitoring/tracing.js'
+import type { NodeConfig } from '../../../src/node/config/config.ts'
+import { createTracing } from '../../../src/node/monitoring/tracing.ts'
 
 it('tracing warns if no OpenTelemetry SDK is registered, and fails if the OpenTelemetry API is not installed', async () => {
   const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() }

@@ -1,13 +1,13 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { Random } from '../../../src/base/random.js'
-import { followBlocks } from '../../../src/node/embedded/blocks.js'
-import { LedgerTip } from '../../../src/node/embedded/ledger-tip.js'
-import type { NodeBlock } from '../../../src/node/embedded/types.js'
-import { RUN_GATHER_MS } from '../../../src/replica/execution/timing.js'
-import { InProcessNetwork, until } from '../../support/in-process.js'
-import { sleepMachine } from '../../support/machine-sleep.js'
-import { shortOrLong } from '../../support/search.js'
-import { skippingClock } from '../../support/skipping-clock.js'
+import { Random } from '../../../src/base/random.ts'
+import { followBlocks } from '../../../src/node/embedded/blocks.ts'
+import { LedgerTip } from '../../../src/node/embedded/ledger-tip.ts'
+import type { NodeBlock } from '../../../src/node/embedded/types.ts'
+import { RUN_GATHER_MS } from '../../../src/replica/execution/timing.ts'
+import { InProcessNetwork, until } from '../../support/in-process.ts'
+import { sleepMachine } from '../../support/machine-sleep.ts'
+import { shortOrLong } from '../../support/search.ts'
+import { skippingClock } from '../../support/skipping-clock.ts'
 
 const FOLLOWED = 3
 let network: InProcessNetwork

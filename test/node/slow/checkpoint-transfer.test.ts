@@ -1,12 +1,12 @@
 import { buffer } from 'node:stream/consumers'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { BUILT_IN_CONTRACTS, defineLog } from '../../../src/contracts/index.js'
-import { startNetwork } from '../../../src/index.js'
-import { stableIn } from '../../../src/node/embedded/log/checkpoints/log-state.js'
-import { hasHeight } from '../../../src/protocol/types/index.js'
-import { silent, until } from '../../support/in-process.js'
-import { sleepMachine } from '../../support/machine-sleep.js'
-import { Journal, PATIENTLY, ServiceNetwork } from '../../support/replicated.js'
+import { BUILT_IN_CONTRACTS, defineLog } from '../../../src/contracts/index.ts'
+import { startNetwork } from '../../../src/index.ts'
+import { stableIn } from '../../../src/node/embedded/log/checkpoints/log-state.ts'
+import { hasHeight } from '../../../src/protocol/types/index.ts'
+import { silent, until } from '../../support/in-process.ts'
+import { sleepMachine } from '../../support/machine-sleep.ts'
+import { Journal, PATIENTLY, ServiceNetwork } from '../../support/replicated.ts'
 
 const EVERY = 60
 const stock = defineLog({ name: 'stock', checkpointEvery: EVERY })

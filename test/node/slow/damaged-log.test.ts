@@ -1,11 +1,11 @@
 import { cpSync, readFileSync, statSync } from 'node:fs'
 import { afterEach, expect, it } from 'vitest'
-import { createNode } from '../../../src/entries/node.js'
-import { damagedLogsOf } from '../../../src/ledger/level/damaged-logs.js'
-import { readConfig } from '../../../src/node/config/config.js'
-import { spawned } from '../../cli/support.js'
-import { filesBelow, logOf, zero } from '../../support/level-files.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { createNode } from '../../../src/entries/node.ts'
+import { damagedLogsOf } from '../../../src/ledger/level/damaged-logs.ts'
+import { readConfig } from '../../../src/node/config/config.ts'
+import { spawned } from '../../cli/support.ts'
+import { filesBelow, logOf, zero } from '../../support/level-files.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 /** What a replica does about a hole in the log of its state, and about a second start (ADR 24). */
 

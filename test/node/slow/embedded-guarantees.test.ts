@@ -1,10 +1,10 @@
 import { getEventListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { Count, cell, defineContract } from '../../../src/contracts/index.js'
-import { type ContractHandle, OutcomeUnknownError } from '../../../src/entries/client.js'
-import { type CallOptions, type Network, type QueryOptions, startNetwork } from '../../../src/index.js'
-import { silent } from '../../support/in-process.js'
+import { Count, cell, defineContract } from '../../../src/contracts/index.ts'
+import { type ContractHandle, OutcomeUnknownError } from '../../../src/entries/client.ts'
+import { type CallOptions, type Network, type QueryOptions, startNetwork } from '../../../src/index.ts'
+import { silent } from '../../support/in-process.ts'
 
 const value = cell('value', 0)
 const register = defineContract({

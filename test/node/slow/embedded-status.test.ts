@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, expectTypeOf, it, vi } from 'vitest'
-import { defineContract } from '../../../src/contracts/index.js'
-import { type Network, type Node, type NodeStatus, startNetwork } from '../../../src/index.js'
-import { Replica } from '../../../src/replica/index.js'
-import { silent } from '../../support/in-process.js'
+import { defineContract } from '../../../src/contracts/index.ts'
+import { type Network, type Node, type NodeStatus, startNetwork } from '../../../src/index.ts'
+import { Replica } from '../../../src/replica/index.ts'
+import { silent } from '../../support/in-process.ts'
 
 const idle = defineContract({
   name: 'idle',

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { EtalonClient } from '../../../src/entries/client.js'
-import { type Network, startNetwork } from '../../../src/index.js'
-import { packCommands } from '../../../src/protocol/codec/commands.js'
-import { encodeTransaction, encodeTransactionBody } from '../../../src/protocol/codec/transaction.js'
-import { openExport } from '../../apps/export/support.js'
-import { inProcess, temporaryFolder } from '../../cli/support.js'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import { type Network, startNetwork } from '../../../src/index.ts'
+import { packCommands } from '../../../src/protocol/codec/commands.ts'
+import { encodeTransaction, encodeTransactionBody } from '../../../src/protocol/codec/transaction.ts'
+import { openExport } from '../../apps/export/support.ts'
+import { inProcess, temporaryFolder } from '../../cli/support.ts'
 import orders from '../../support/orders-log.mjs'
 
 /** Everything that reads transactions, on a ledger whose arguments are not JSON. */

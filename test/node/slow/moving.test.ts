@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect } from 'node:net'
 import { createServer } from 'node:tls'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { checkPeers } from '../../../src/node/checkup/peer-checkup.js'
-import { freePorts } from '../../../src/node/cluster/local-ports.js'
-import { readConfig } from '../../../src/node/config/config.js'
-import { addressAt, RealNetwork } from '../../support/real-network.js'
-import { writeCertificate } from '../../support/tls-files.js'
+import { checkPeers } from '../../../src/node/checkup/peer-checkup.ts'
+import { freePorts } from '../../../src/node/cluster/local-ports.ts'
+import { readConfig } from '../../../src/node/config/config.ts'
+import { addressAt, RealNetwork } from '../../support/real-network.ts'
+import { writeCertificate } from '../../support/tls-files.ts'
 
 const DAY_MS = 86_400_000
 const PATIENT = { timeout: 200_000 }

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
-import { encodeBytes } from '../../../src/client/calls/transaction.js'
-import { startNetwork } from '../../../src/index.js'
-import { packCommands } from '../../../src/protocol/codec/commands.js'
-import { silent, until } from '../../support/in-process.js'
-import { sleepMachine } from '../../support/machine-sleep.js'
-import { Journal, orders, PATIENTLY, ServiceNetwork, textOf } from '../../support/replicated.js'
+import { encodeBytes } from '../../../src/client/calls/transaction.ts'
+import { startNetwork } from '../../../src/index.ts'
+import { packCommands } from '../../../src/protocol/codec/commands.ts'
+import { silent, until } from '../../support/in-process.ts'
+import { sleepMachine } from '../../support/machine-sleep.ts'
+import { Journal, orders, PATIENTLY, ServiceNetwork, textOf } from '../../support/replicated.ts'
 
 const ALL = [0, 1, 2, 3]
 let network: ServiceNetwork | undefined

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { ReplicaId } from '../../../src/protocol/types/index.js'
-import { createMemoryNetwork } from '../../support/memory-transport.js'
-import { transportCompliance } from '../compliance.js'
-import { type Fabric, frameOf, mesh, NETWORK_ID, type NodeOptions, sendAll, TestNode, until } from '../harness.js'
+import type { ReplicaId } from '../../../src/protocol/types/index.ts'
+import { createMemoryNetwork } from '../../support/memory-transport.ts'
+import { transportCompliance } from '../compliance.ts'
+import { type Fabric, frameOf, mesh, NETWORK_ID, type NodeOptions, sendAll, TestNode, until } from '../harness.ts'
 
 class MemoryFabric implements Fabric {
   readonly network = createMemoryNetwork()

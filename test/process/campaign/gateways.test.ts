@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { hasPostgres } from '../../../bench/feed/postgres.js'
-import { tryFailover } from '../../../bench/gateway/failover.js'
-import { hasMosquitto } from '../../../bench/gateway/mosquitto.js'
+import { hasPostgres } from '../../../bench/feed/postgres.ts'
+import { tryFailover } from '../../../bench/gateway/failover.ts'
+import { hasMosquitto } from '../../../bench/gateway/mosquitto.ts'
 
 const hasServers = hasMosquitto && hasPostgres
 if (!hasServers) console.warn('Mosquitto or PostgreSQL is not installed, so the test of shared gateways is skipped')

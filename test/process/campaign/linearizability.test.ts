@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { ChaosResult } from '../../../bench/chaos/campaign.js'
-import type { Operation } from '../../../bench/chaos/linearizability/history.js'
-import { buildChecker } from '../../../dist/bench/chaos/linearizability/check.js'
+import type { ChaosResult } from '../../../bench/chaos/campaign.ts'
+import { buildChecker } from '../../../bench/chaos/linearizability/check.ts'
+import type { Operation } from '../../../bench/chaos/linearizability/history.ts'
 
 const hasGo = spawnSync('go', ['version']).status === 0
 const OPERATIONS_MIN = 100_000

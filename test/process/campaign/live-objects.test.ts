@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
-import { LocalAuthority } from '../../../bench/timestamp/authority.js'
+import { hasPostgres, Postgres } from '../../../bench/feed/postgres.ts'
+import { LocalAuthority } from '../../../bench/timestamp/authority.ts'
 
 if (!hasPostgres) console.warn('PostgreSQL is not installed, so the live objects of the feed are not counted')
 

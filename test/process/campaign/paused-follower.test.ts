@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { Load } from '../../../bench/chaos/clients.js'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { Load } from '../../../bench/chaos/clients.ts'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 /**
  * Longer than the allowed clock drift of a proposal, so that messages waiting in the sockets are outdated when they are

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { Load } from '../../../bench/chaos/clients.js'
-import { eventually } from '../../support/eventually.js'
-import { changeView, inView } from '../../support/govern.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { Load } from '../../../bench/chaos/clients.ts'
+import { eventually } from '../../support/eventually.ts'
+import { changeView, inView } from '../../support/govern.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 let processes: RealNetwork
 let load: Load

@@ -1,9 +1,9 @@
 import { closeSync, existsSync, openSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { eventually } from '../../support/eventually.js'
-import { soleNode } from '../../support/real-network.js'
-import { etalonStart, MAIN, type RealNode } from '../../support/real-node.js'
+import { eventually } from '../../support/eventually.ts'
+import { soleNode } from '../../support/real-network.ts'
+import { etalonStart, MAIN, type RealNode } from '../../support/real-node.ts'
 
 const LINES = 4_000
 const DROPPED = 'etalon_log_lines_dropped_total'

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, truncateSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
-import { inProcess } from '../../cli/support.js'
-import { soleNode } from '../../support/real-network.js'
+import { inProcess } from '../../cli/support.ts'
+import { soleNode } from '../../support/real-network.ts'
 
 it('after a SIGBUS crash, a replica starts if a LevelDB table that holds blocks is damaged, but exits with status 4 if a table that holds state is damaged', async () => {
   const node = await soleNode()

@@ -3,8 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
-import { UNSHARE } from '../../../bench/links/namespaces.js'
-import { BUILT, temporaryFolder } from '../../cli/support.js'
+import { UNSHARE } from '../../../bench/links/namespaces.ts'
+import { BUILT, temporaryFolder } from '../../cli/support.ts'
 
 const { NGINX_BIN = '/usr/sbin/nginx', SQUID_ROOT = '', PATH, NODE_COMPILE_CACHE } = process.env
 const canRun =

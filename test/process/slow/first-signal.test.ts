@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { BUILT } from '../../cli/support.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { BUILT } from '../../cli/support.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 const AS_PID_1 = ['--map-root-user', '--pid', '--fork', '--kill-child']
 const canRun = spawnSync('unshare', [...AS_PID_1, 'true']).status === 0

@@ -3,14 +3,14 @@ import { chmodSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { connectAsync } from 'mqtt'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { hasMosquitto, Mosquitto } from '../../../bench/gateway/mosquitto.js'
-import { GatewayProcess } from '../../../bench/gateway/processes.js'
-import { benchGateway } from '../../../bench/gateway.js'
-import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
-import { reading, World } from '../../apps/gateway/support.js'
-import { eventually } from '../../support/eventually.js'
-import { shortOrLong } from '../../support/search.js'
-import { writeCertificate } from '../../support/tls-files.js'
+import { hasMosquitto, Mosquitto } from '../../../bench/gateway/mosquitto.ts'
+import { GatewayProcess } from '../../../bench/gateway/processes.ts'
+import { benchGateway } from '../../../bench/gateway.ts'
+import { Topics } from '../../../src/apps/gateway/inputs/topics.ts'
+import { reading, World } from '../../apps/gateway/support.ts'
+import { eventually } from '../../support/eventually.ts'
+import { shortOrLong } from '../../support/search.ts'
+import { writeCertificate } from '../../support/tls-files.ts'
 
 if (!hasMosquitto) console.warn('Mosquitto is not installed, so the tests of the gateway with MQTT are skipped')
 

@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { VIEWS_ANSWER_BYTES_MAX } from '../../../src/p2p/view-stream.js'
-import type { ViewLinkDocument } from '../../../src/protocol/codec/view-links.js'
-import { type ChangingNetwork, foundChanging, loseDisk, move, remove, via } from '../../support/changing-network.js'
-import { eventually } from '../../support/eventually.js'
-import { publicPartOf } from '../../support/real-network.js'
-import type { RealNode } from '../../support/real-node.js'
+import { VIEWS_ANSWER_BYTES_MAX } from '../../../src/p2p/view-stream.ts'
+import type { ViewLinkDocument } from '../../../src/protocol/codec/view-links.ts'
+import { type ChangingNetwork, foundChanging, loseDisk, move, remove, via } from '../../support/changing-network.ts'
+import { eventually } from '../../support/eventually.ts'
+import { publicPartOf } from '../../support/real-network.ts'
+import type { RealNode } from '../../support/real-node.ts'
 
 const says = (node: RealNode, text: string) =>
   node.until(async () => (await node.health()).advice?.includes(text) === true, `says "${text}"`)

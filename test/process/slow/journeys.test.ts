@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { journey } from '../../support/journey.js'
+import { journey } from '../../support/journey.ts'
 
 /**
  * The journeys of operators: every command in these pages runs against real replica processes, and must print what the

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest'
-import { Load } from '../../../bench/chaos/clients.js'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { Load } from '../../../bench/chaos/clients.ts'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 let processes: RealNetwork
 let load: Load

@@ -3,10 +3,10 @@ import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { inProcess, lastJson } from '../../cli/support.js'
-import { eventually } from '../../support/eventually.js'
-import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.js'
-import { MAIN } from '../../support/real-node.js'
+import { inProcess, lastJson } from '../../cli/support.ts'
+import { eventually } from '../../support/eventually.ts'
+import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.ts'
+import { MAIN } from '../../support/real-node.ts'
 
 it('a replica restored from a backup taken under load has a valid ledger, abstains, catches up and votes again', async () => {
   const network = await RealNetwork.found(4, LONG_VALIDITY)

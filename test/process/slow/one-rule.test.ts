@@ -3,21 +3,21 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { parse } from 'csv-parse/sync'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { hasPostgres, Postgres } from '../../../bench/feed/postgres.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
 import {
   type FleetEntry,
   fleetBatchOf,
   fleetLeaf,
   fleetRecordFile,
   instrumentStateKey,
-} from '../../../src/entries/client.js'
-import type { BareRecord } from '../../../src/metrology/rules/pki/signed-record.js'
-import { type Database, openExport, questions } from '../../apps/export/support.js'
-import { inProcess, lastJson, spawned, temporaryFolder } from '../../cli/support.js'
-import { isInstalled, launchBrowser } from '../../support/browser.js'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
+} from '../../../src/entries/client.ts'
+import type { BareRecord } from '../../../src/metrology/rules/pki/signed-record.ts'
+import { type Database, openExport, questions } from '../../apps/export/support.ts'
+import { inProcess, lastJson, spawned, temporaryFolder } from '../../cli/support.ts'
+import { isInstalled, launchBrowser } from '../../support/browser.ts'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 /** Every program that lists readings gives the same verdicts and times for one history, and says what it leaves out. */
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
-import { inProcess, lastJson } from '../../cli/support.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { inProcess, lastJson } from '../../cli/support.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 let processes: RealNetwork
 let folder: string

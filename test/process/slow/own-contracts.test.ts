@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createDevelopmentNetwork } from '../../../src/node/config/network-files.js'
-import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../../cli/support.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { createDevelopmentNetwork } from '../../../src/node/config/network-files.ts'
+import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../../cli/support.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 /** The example runs from a folder without `node_modules`, as it does beside a global installation. */
 

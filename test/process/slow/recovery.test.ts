@@ -1,12 +1,12 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient } from '../../../src/entries/client.js'
-import { inProcess, lastJson, type Outcome } from '../../cli/support.js'
-import { eventually } from '../../support/eventually.js'
-import { changeView, inView } from '../../support/govern.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { LightClient } from '../../../src/entries/client.ts'
+import { inProcess, lastJson, type Outcome } from '../../cli/support.ts'
+import { eventually } from '../../support/eventually.ts'
+import { changeView, inView } from '../../support/govern.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 /**
  * Rule T3 as operators apply it: two of four disks are lost, and the organizations start a new view with a signed

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { EtalonClient } from '../../../src/entries/client.js'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
-import { etalonStart, type RealNode } from '../../support/real-node.js'
+import type { EtalonClient } from '../../../src/entries/client.ts'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
+import { etalonStart, type RealNode } from '../../support/real-node.ts'
 
 /** Clients without a name must not be able to use up the descriptors or the memory of a replica. */
 

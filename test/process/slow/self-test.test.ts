@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { toBase64, toHex, utf8 } from '../../../src/base/bytes.js'
-import { CURVES } from '../../../src/base/crypto/curves.js'
-import { EtalonClient, possessionStatement } from '../../../src/entries/client.js'
-import { createDevelopmentNetwork } from '../../../src/node/config/network-files.js'
-import { spawned, temporaryFolder } from '../../cli/support.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { toBase64, toHex, utf8 } from '../../../src/base/bytes.ts'
+import { CURVES } from '../../../src/base/crypto/curves.ts'
+import { EtalonClient, possessionStatement } from '../../../src/entries/client.ts'
+import { createDevelopmentNetwork } from '../../../src/node/config/network-files.ts'
+import { spawned, temporaryFolder } from '../../cli/support.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 const at = temporaryFolder()
 let processes: RealNetwork | undefined

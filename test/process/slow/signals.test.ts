@@ -2,11 +2,11 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import WebSocket from 'ws'
-import { tokenHash } from '../../../src/node/config/network-files.js'
-import { encodeChannelRequest } from '../../../src/protocol/codec/channel.js'
-import { eventually } from '../../support/eventually.js'
-import { soleNode } from '../../support/real-network.js'
-import { etalonStart, MAIN } from '../../support/real-node.js'
+import { tokenHash } from '../../../src/node/config/network-files.ts'
+import { encodeChannelRequest } from '../../../src/protocol/codec/channel.ts'
+import { eventually } from '../../support/eventually.ts'
+import { soleNode } from '../../support/real-network.ts'
+import { etalonStart, MAIN } from '../../support/real-node.ts'
 
 it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and shuts down gracefully', async () => {
   const node = await soleNode()

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:net'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { soleNode } from '../../support/real-network.js'
-import type { RealNode } from '../../support/real-node.js'
+import { soleNode } from '../../support/real-network.ts'
+import type { RealNode } from '../../support/real-node.ts'
 
 let node: RealNode
 let server: Server

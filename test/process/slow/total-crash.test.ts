@@ -1,9 +1,9 @@
 import { afterEach, expect, test } from 'vitest'
-import { Load, type Seen } from '../../../bench/chaos/clients.js'
-import { toHex } from '../../../src/base/bytes.js'
-import { Random } from '../../../src/base/random.js'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { Load, type Seen } from '../../../bench/chaos/clients.ts'
+import { toHex } from '../../../src/base/bytes.ts'
+import { Random } from '../../../src/base/random.ts'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 const ROUNDS = 4
 const REPLICAS = [0, 1, 2, 3] as const

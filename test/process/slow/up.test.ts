@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { LightClient, parseGenesis, readSeries } from '../../../src/entries/client.js'
-import { followPage } from '../../support/pages.js'
-import { Terminal } from '../../support/terminal.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { LightClient, parseGenesis, readSeries } from '../../../src/entries/client.ts'
+import { followPage } from '../../support/pages.ts'
+import { Terminal } from '../../support/terminal.ts'
 
 const MAIN = fileURLToPath(new URL('../../../dist/bundle/cli/main.js', import.meta.url))
 

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { encodeCall } from '../../../src/entries/client.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { encodeCall } from '../../../src/entries/client.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 let network: RealNetwork
 let failed = true

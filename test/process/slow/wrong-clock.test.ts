@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { eventually } from '../../support/eventually.js'
-import { RealNetwork } from '../../support/real-network.js'
+import { eventually } from '../../support/eventually.ts'
+import { RealNetwork } from '../../support/real-network.ts'
 
 /** One replica of four has a clock that is ten minutes ahead. */
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { createSigner } from '../../../src/node/keys/signer.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { createSigner } from '../../../src/node/keys/signer.ts'
 import {
   batchStatement,
   clientSignature,
@@ -13,12 +13,12 @@ import {
   omitBatches,
   openBody,
   openPartialBody,
-} from '../../../src/protocol/chain/index.js'
-import { encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
-import { decodeTransaction, isRefused } from '../../../src/protocol/codec/transaction.js'
-import type { BlockHeader, Transaction } from '../../../src/protocol/types/index.js'
-import { testGenesis, testSeed } from '../../support/in-process.js'
-import { BATCH, BATCH_DIGEST, CONTEXT, digestOf, encodedTransaction, NETWORK_ID, sha256 } from '../codec/samples.js'
+} from '../../../src/protocol/chain/index.ts'
+import { encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.ts'
+import { decodeTransaction, isRefused } from '../../../src/protocol/codec/transaction.ts'
+import type { BlockHeader, Transaction } from '../../../src/protocol/types/index.ts'
+import { testGenesis, testSeed } from '../../support/in-process.ts'
+import { BATCH, BATCH_DIGEST, CONTEXT, digestOf, encodedTransaction, NETWORK_ID, sha256 } from '../codec/samples.ts'
 
 const value = makeValue(sha256, 1_000, [BATCH_DIGEST])
 const header: BlockHeader = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isBehind, NO_PLACE, takeInOrder } from '../../../src/protocol/chain/index.js'
+import { isBehind, NO_PLACE, takeInOrder } from '../../../src/protocol/chain/index.ts'
 
 const batch = (lane: number, incarnation: number, number: number) => ({ lane, incarnation, number })
 

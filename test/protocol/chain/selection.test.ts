@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { selectTransactions } from '../../../src/protocol/chain/index.js'
-import type { Transaction } from '../../../src/protocol/types/index.js'
+import { selectTransactions } from '../../../src/protocol/chain/index.ts'
+import type { Transaction } from '../../../src/protocol/types/index.ts'
 
 const TIME_MS = 1_000
 const WINDOW_MS = 500

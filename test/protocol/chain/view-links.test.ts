@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { linkProblem, type OldView, type RecoveryChecks } from '../../../src/protocol/chain/index.js'
-import { sealHeader } from '../../../src/protocol/codec/block.js'
-import type { FinalityCertificate, ViewLink } from '../../../src/protocol/types/index.js'
-import { testGenesis } from '../../support/in-process.js'
-import { digestOf, NETWORK_ID, sha256 } from '../codec/samples.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { linkProblem, type OldView, type RecoveryChecks } from '../../../src/protocol/chain/index.ts'
+import { sealHeader } from '../../../src/protocol/codec/block.ts'
+import type { FinalityCertificate, ViewLink } from '../../../src/protocol/types/index.ts'
+import { testGenesis } from '../../support/in-process.ts'
+import { digestOf, NETWORK_ID, sha256 } from '../codec/samples.ts'
 
 const { replicas } = testGenesis(4)
 const OLD: OldView = { view: { id: 0, replicas }, from: 1, hash: digestOf('view 0') }

@@ -1,8 +1,8 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
 import { describe, expect, it } from 'vitest'
-import { toHex } from '../../../src/base/bytes.js'
-import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
+import { toHex } from '../../../src/base/bytes.ts'
+import { parseGenesis } from '../../../src/protocol/codec/genesis.ts'
 
 /** A genesis file defines the network for ever, so a mistake in it must be found before the start. */
 

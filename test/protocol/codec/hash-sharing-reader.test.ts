@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { HashSharingReader } from '../../../src/protocol/codec/hash-sharing-reader.js'
-import { decodeWire, encodeWire, wire } from '../../../src/protocol/codec/wire.js'
+import { HashSharingReader } from '../../../src/protocol/codec/hash-sharing-reader.ts'
+import { decodeWire, encodeWire, wire } from '../../../src/protocol/codec/wire.ts'
 
 const HASH = Uint8Array.from({ length: 32 }, (_, i) => i + 1)
 

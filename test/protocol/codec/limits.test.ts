@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { concatBytes } from '../../../src/base/bytes.js'
-import { DEFAULT_LIMITS } from '../../../src/p2p/limits.js'
+import { concatBytes } from '../../../src/base/bytes.ts'
+import { DEFAULT_LIMITS } from '../../../src/p2p/limits.ts'
 import {
   certificateFromWire,
   decodeFinality,
@@ -8,13 +8,13 @@ import {
   decodeValue,
   encodeCertificate,
   makeValue,
-} from '../../../src/protocol/codec/block.js'
+} from '../../../src/protocol/codec/block.ts'
 import {
   CHANNEL_SUBMISSIONS_MAX,
   decodeChannelRequest,
   encodeChannelRequest,
-} from '../../../src/protocol/codec/channel.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../../src/protocol/codec/consensus.js'
+} from '../../../src/protocol/codec/channel.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../../src/protocol/codec/consensus.ts'
 import {
   decodeFrame,
   encodeFrame,
@@ -23,9 +23,9 @@ import {
   type FetchRequest,
   type SnapshotReply,
   type SnapshotRequest,
-} from '../../../src/protocol/codec/frame.js'
-import { ROUND_TRIP_MS_MAX } from '../../../src/protocol/codec/peer-status.js'
-import { decodeManifest, encodeManifest } from '../../../src/protocol/codec/snapshot.js'
+} from '../../../src/protocol/codec/frame.ts'
+import { ROUND_TRIP_MS_MAX } from '../../../src/protocol/codec/peer-status.ts'
+import { decodeManifest, encodeManifest } from '../../../src/protocol/codec/snapshot.ts'
 import {
   decodeBatch,
   decodeTransaction,
@@ -34,12 +34,12 @@ import {
   encodeTransaction,
   encodeTransactionBody,
   type TransactionFields,
-} from '../../../src/protocol/codec/transaction.js'
-import { decodeWire, encodeWire, FIELDS_MAX, wire } from '../../../src/protocol/codec/wire.js'
-import type { RoundTrip } from '../../../src/protocol/types/index.js'
-import { LIMITS } from '../../../src/protocol/types/index.js'
-import { quorumOf } from '../../../src/protocol/types/quorum.js'
-import { claimsOf } from '../../support/status-claims.js'
+} from '../../../src/protocol/codec/transaction.ts'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from '../../../src/protocol/codec/wire.ts'
+import type { RoundTrip } from '../../../src/protocol/types/index.ts'
+import { LIMITS } from '../../../src/protocol/types/index.ts'
+import { quorumOf } from '../../../src/protocol/types/quorum.ts'
+import { claimsOf } from '../../support/status-claims.ts'
 import {
   CONTEXT,
   digestOf,
@@ -55,7 +55,7 @@ import {
   sha256,
   signed,
   TRANSACTION_FIELDS,
-} from './samples.js'
+} from './samples.ts'
 
 const many = <T>(length: number, make: (i: number) => T): T[] => Array.from({ length }, (_, i) => make(i))
 const NO_SIGNATURE = new Uint8Array()

@@ -1,16 +1,16 @@
 import { deflateRawSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { utf8 } from '../../../src/base/bytes.js'
-import { encodeReceipt, sealHeader } from '../../../src/protocol/codec/block.js'
-import { formatProvenReceipt, type ProvenReceipt } from '../../../src/protocol/codec/proven-receipt.js'
+import { utf8 } from '../../../src/base/bytes.ts'
+import { encodeReceipt, sealHeader } from '../../../src/protocol/codec/block.ts'
+import { formatProvenReceipt, type ProvenReceipt } from '../../../src/protocol/codec/proven-receipt.ts'
 import {
   formatReceiptCode,
   parseReceiptCode,
   RECEIPT_CODE_MESSAGE_BYTES_MAX,
-} from '../../../src/protocol/codec/receipt-code.js'
-import { encodeWire, wire } from '../../../src/protocol/codec/wire.js'
-import type { Receipt, ReplicaSignature, SealedHeader, ViewLink } from '../../../src/protocol/types/index.js'
-import { digestOf, hashOf, NETWORK_ID, sha256 } from './samples.js'
+} from '../../../src/protocol/codec/receipt-code.ts'
+import { encodeWire, wire } from '../../../src/protocol/codec/wire.ts'
+import type { Receipt, ReplicaSignature, SealedHeader, ViewLink } from '../../../src/protocol/types/index.ts'
+import { digestOf, hashOf, NETWORK_ID, sha256 } from './samples.ts'
 
 const SIGNATURES: readonly ReplicaSignature[] = [0, 2, 3].map((replica) => ({
   replica,

@@ -1,16 +1,16 @@
-import { nobleSuite } from '../../../src/base/crypto/index.js'
-import { ed25519Signer, p256Signer } from '../../../src/client/keys.js'
-import { makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../../src/protocol/codec/consensus.js'
-import { DEFAULT_PARAMETERS } from '../../../src/protocol/codec/genesis.js'
-import { batchDigest, transactionId, transactionStatement } from '../../../src/protocol/codec/statements.js'
+import { nobleSuite } from '../../../src/base/crypto/index.ts'
+import { ed25519Signer, p256Signer } from '../../../src/client/keys.ts'
+import { makeValue, sealHeader } from '../../../src/protocol/codec/block.ts'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../../src/protocol/codec/consensus.ts'
+import { DEFAULT_PARAMETERS } from '../../../src/protocol/codec/genesis.ts'
+import { batchDigest, transactionId, transactionStatement } from '../../../src/protocol/codec/statements.ts'
 import {
   encodeBatch,
   encodeBatchBody,
   encodeTransaction,
   encodeTransactionBody,
   type TransactionFields,
-} from '../../../src/protocol/codec/transaction.js'
+} from '../../../src/protocol/codec/transaction.ts'
 import type {
   BlockRecord,
   Certificate,
@@ -23,7 +23,7 @@ import type {
   ReplicaSignature,
   Signed,
   StopData,
-} from '../../../src/protocol/types/index.js'
+} from '../../../src/protocol/types/index.ts'
 
 const NO_DIGEST = '00'.repeat(32)
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { fromHex, toHex } from '../../../src/base/bytes.js'
+import { fromHex, toHex } from '../../../src/base/bytes.ts'
 import {
   certificateFromWire,
   decodeBlockBody,
@@ -12,35 +12,35 @@ import {
   encodeCertificate,
   encodeReceipt,
   viewHash,
-} from '../../../src/protocol/codec/block.js'
+} from '../../../src/protocol/codec/block.ts'
 import {
   decodeChannelAnswer,
   decodeChannelRequest,
   encodeChannelAnswer,
   encodeChannelRequest,
-} from '../../../src/protocol/codec/channel.js'
-import { decodeEnvelope, encodeMessageBody, messageStatement } from '../../../src/protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame } from '../../../src/protocol/codec/frame.js'
-import { genesisView, networkIdOf } from '../../../src/protocol/codec/genesis.js'
-import type { Status } from '../../../src/protocol/codec/peer-status.js'
-import { formatProvenReceipt, parseProvenReceipt } from '../../../src/protocol/codec/proven-receipt.js'
+} from '../../../src/protocol/codec/channel.ts'
+import { decodeEnvelope, encodeMessageBody, messageStatement } from '../../../src/protocol/codec/consensus.ts'
+import { decodeFrame, encodeFrame, type Frame } from '../../../src/protocol/codec/frame.ts'
+import { genesisView, networkIdOf } from '../../../src/protocol/codec/genesis.ts'
+import type { Status } from '../../../src/protocol/codec/peer-status.ts'
+import { formatProvenReceipt, parseProvenReceipt } from '../../../src/protocol/codec/proven-receipt.ts'
 import {
   bodyDigest,
   statementBytes,
   transactionId,
   transactionStatement,
-} from '../../../src/protocol/codec/statements.js'
+} from '../../../src/protocol/codec/statements.ts'
 import {
   decodeBatch,
   decodeTransaction,
   encodeTransactionBody,
   isRefused,
-} from '../../../src/protocol/codec/transaction.js'
-import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../../src/protocol/codec/wal.js'
-import { decodeWire, wire } from '../../../src/protocol/codec/wire.js'
-import type { Message } from '../../../src/protocol/types/index.js'
-import { plain } from '../../support/plain.js'
-import { claimsOf } from '../../support/status-claims.js'
+} from '../../../src/protocol/codec/transaction.ts'
+import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../../src/protocol/codec/wal.ts'
+import { decodeWire, wire } from '../../../src/protocol/codec/wire.ts'
+import type { Message } from '../../../src/protocol/types/index.ts'
+import { plain } from '../../support/plain.ts'
+import { claimsOf } from '../../support/status-claims.ts'
 import {
   ABOVE,
   BATCH,
@@ -66,7 +66,7 @@ import {
   UNCERTIFIED,
   utf8,
   VALUE,
-} from './samples.js'
+} from './samples.ts'
 
 type Vectors = Record<string, string>
 

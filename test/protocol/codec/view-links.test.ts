@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { utf8 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeStoredLinks, decodeViewLinks, readViewLinks } from '../../../src/protocol/codec/view-links.js'
-import { LINKS } from '../../support/recorded.js'
+import { utf8 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeStoredLinks, decodeViewLinks, readViewLinks } from '../../../src/protocol/codec/view-links.ts'
+import { LINKS } from '../../support/recorded.ts'
 
 const { sha256 } = nativeSuite
 const to = (view: number) => ({ ...LINKS[0], view })

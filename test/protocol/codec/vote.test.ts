@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { concatBytes, equalBytes, toHex } from '../../../src/base/bytes.js'
-import { sha256 } from '../../../src/base/crypto/native-sha256.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../../src/protocol/codec/consensus.js'
-import { kindOfNumber, statementBytes } from '../../../src/protocol/codec/statements.js'
-import { decodeWire, wire } from '../../../src/protocol/codec/wire.js'
+import { concatBytes, equalBytes, toHex } from '../../../src/base/bytes.ts'
+import { sha256 } from '../../../src/base/crypto/native-sha256.ts'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../../src/protocol/codec/consensus.ts'
+import { kindOfNumber, statementBytes } from '../../../src/protocol/codec/statements.ts'
+import { decodeWire, wire } from '../../../src/protocol/codec/wire.ts'
 
 const context = { sha256, networkId: new Uint8Array(32) }
 const digestOf = (digit) => digit.padStart(64, '1')

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
 import { it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import type * as Node from '../../../src/index.js'
-import { ageAndJoin, agingSeeds } from '../../support/aging.js'
-import { etalonStart } from '../../support/real-node.js'
-import { importReleased, PREVIOUS, releaseFolder } from '../builds.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import type * as Node from '../../../src/index.ts'
+import { ageAndJoin, agingSeeds } from '../../support/aging.ts'
+import { etalonStart } from '../../support/real-node.ts'
+import { importReleased, PREVIOUS, releaseFolder } from '../builds.ts'
 
 // Earlier releases have no observers.
 const RUNS = releasesSince('5a07349').flatMap((release) => agingSeeds(6).map((seed) => [release, seed] as const))

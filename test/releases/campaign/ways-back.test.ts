@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { builtInCode } from '../../../src/apps/operations/versions.js'
-import { journey } from '../../support/journey.js'
-import { releaseFolder } from '../builds.js'
+import { builtInCode } from '../../../src/apps/operations/versions.ts'
+import { journey } from '../../support/journey.ts'
+import { releaseFolder } from '../builds.ts'
 
 /** Follows the manual on a network that 0.4.0 has founded, and whose switch of governance lies far ahead. */
 

@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.js'
-import { CheckpointDownload } from '../../../src/replica/sync/checkpoints/checkpoint-download.js'
-import { Fetcher } from '../../../src/replica/sync/fetcher.js'
-import { CHECKPOINT_STALL_MS } from '../../../src/replica/sync/timing.js'
-import { PeerSpeeds } from '../../../src/replica/sync/transfer/peer-speeds.js'
-import { silent } from '../../support/in-process.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { PeerStatuses } from '../../../src/replica/peering/peer-statuses.ts'
+import { CheckpointDownload } from '../../../src/replica/sync/checkpoints/checkpoint-download.ts'
+import { Fetcher } from '../../../src/replica/sync/fetcher.ts'
+import { CHECKPOINT_STALL_MS } from '../../../src/replica/sync/timing.ts'
+import { PeerSpeeds } from '../../../src/replica/sync/transfer/peer-speeds.ts'
+import { silent } from '../../support/in-process.ts'
+import { ManualClock } from '../../support/manual-clock.ts'
 
 const ROOT = 'f'.repeat(64)
 const STEP_MS = 100

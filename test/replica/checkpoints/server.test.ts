@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { encodeWire, wire } from '../../../src/protocol/codec/wire.js'
-import { LIMITS } from '../../../src/protocol/types/index.js'
-import { CheckpointServer } from '../../../src/replica/sync/checkpoints/checkpoint-server.js'
-import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../../../src/replica/sync/timing.js'
-import { silent } from '../../support/in-process.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { encodeWire, wire } from '../../../src/protocol/codec/wire.ts'
+import { LIMITS } from '../../../src/protocol/types/index.ts'
+import { CheckpointServer } from '../../../src/replica/sync/checkpoints/checkpoint-server.ts'
+import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../../../src/replica/sync/timing.ts'
+import { silent } from '../../support/in-process.ts'
+import { ManualClock } from '../../support/manual-clock.ts'
 
 const OBSERVER = 100
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { Random } from '../../../src/base/random.js'
-import { contextOf } from '../../../src/replica/index.js'
-import { Assembly } from '../../../src/replica/ordering/flow/spreading/assembly.js'
-import { codeOf, cutFrame } from '../../../src/replica/ordering/flow/spreading/pieces.js'
-import { PeerTime } from '../../../src/replica/peering/peer-time.js'
-import { silent, testGenesis } from '../../support/in-process.js'
-import { ManualClock } from '../../support/manual-clock.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { Random } from '../../../src/base/random.ts'
+import { contextOf } from '../../../src/replica/index.ts'
+import { Assembly } from '../../../src/replica/ordering/flow/spreading/assembly.ts'
+import { codeOf, cutFrame } from '../../../src/replica/ordering/flow/spreading/pieces.ts'
+import { PeerTime } from '../../../src/replica/peering/peer-time.ts'
+import { silent, testGenesis } from '../../support/in-process.ts'
+import { ManualClock } from '../../support/manual-clock.ts'
 
 const genesis = testGenesis(7)
 const context = contextOf(genesis, genesis.replicas[0], nativeSuite)

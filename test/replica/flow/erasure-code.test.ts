@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../src/base/random.js'
-import { encodePieces, pieceBytes, restoreData } from '../../../src/replica/ordering/flow/spreading/erasure-code.js'
+import { Random } from '../../../src/base/random.ts'
+import { encodePieces, pieceBytes, restoreData } from '../../../src/replica/ordering/flow/spreading/erasure-code.ts'
 
 const codeFor = (n) => ({ pieces: n - 1, needed: n - 1 - Math.floor((n - 1) / 3) })
 

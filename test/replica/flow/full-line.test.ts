@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest'
-import { Payloads } from '../../../src/base/payloads.js'
-import { Random } from '../../../src/base/random.js'
-import { decodeFrame } from '../../../src/protocol/codec/frame.js'
-import { PeerBudgets } from '../../../src/replica/peering/peer-budgets.js'
-import { createWorld } from '../../../src/sim/wide-area/experiment.js'
-import { Load } from '../../../src/sim/wide-area/load.js'
-import { settingsOf } from '../../../src/sim/wide-area/settings.js'
+import { Payloads } from '../../../src/base/payloads.ts'
+import { Random } from '../../../src/base/random.ts'
+import { decodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { PeerBudgets } from '../../../src/replica/peering/peer-budgets.ts'
+import { createWorld } from '../../../src/sim/wide-area/experiment.ts'
+import { Load } from '../../../src/sim/wide-area/load.ts'
+import { settingsOf } from '../../../src/sim/wide-area/settings.ts'
 
 /** Starts some of four replicas. `isLost` sees every frame that is sent. */
 async function network(settings, started = [0, 1, 2, 3]) {

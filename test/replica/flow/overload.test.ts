@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { Payloads } from '../../../src/base/payloads.js'
-import { Random } from '../../../src/base/random.js'
-import { decodeFrame } from '../../../src/protocol/codec/frame.js'
-import { EPOCH_MS } from '../../../src/sim/process.js'
-import { TransactionMaker } from '../../../src/sim/transactions.js'
-import { createWorld } from '../../../src/sim/wide-area/experiment.js'
-import { settingsOf } from '../../../src/sim/wide-area/settings.js'
+import { Payloads } from '../../../src/base/payloads.ts'
+import { Random } from '../../../src/base/random.ts'
+import { decodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { EPOCH_MS } from '../../../src/sim/process.ts'
+import { TransactionMaker } from '../../../src/sim/transactions.ts'
+import { createWorld } from '../../../src/sim/wide-area/experiment.ts'
+import { settingsOf } from '../../../src/sim/wide-area/settings.ts'
 
 /** Four replicas. By default, their lines carry about four entries per second. */
 async function slowNetwork(uplinkMbit = 0.5) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { RateMeter } from '../../../src/replica/ordering/flow/rate-meter.js'
-import { ModeChoice } from '../../../src/replica/ordering/flow/sending-mode.js'
-import { supportOf } from '../../../src/replica/ordering/flow/spreading/support.js'
+import { RateMeter } from '../../../src/replica/ordering/flow/rate-meter.ts'
+import { ModeChoice } from '../../../src/replica/ordering/flow/sending-mode.ts'
+import { supportOf } from '../../../src/replica/ordering/flow/spreading/support.ts'
 
 const PERIOD_MS = 500
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { Random } from '../../../src/base/random.js'
-import { decodeFrame } from '../../../src/protocol/codec/frame.js'
-import { unpackFrame } from '../../../src/replica/common/deflation.js'
-import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.js'
-import { Uplink } from '../../../src/replica/ordering/flow/uplink.js'
-import { BASE_DELAY_VALID_MS, IN_TRANSIT_MS_MAX, UNFILLED_WINDOW_MS } from '../../../src/replica/ordering/timing.js'
-import { transportMs, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { Random } from '../../../src/base/random.ts'
+import { decodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { unpackFrame } from '../../../src/replica/common/deflation.ts'
+import { WINDOW_BYTES_MIN } from '../../../src/replica/ordering/flow/send-window.ts'
+import { Uplink } from '../../../src/replica/ordering/flow/uplink.ts'
+import { BASE_DELAY_VALID_MS, IN_TRANSIT_MS_MAX, UNFILLED_WINDOW_MS } from '../../../src/replica/ordering/timing.ts'
+import { transportMs, WASTE_MS_PER_SECOND } from '../../../src/replica/peering/peer-time.ts'
 
 const PEERS = [1, 2, 3]
 /** Compression leaves it as it is, so the line carries what the lane sends. */

@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { MODULUS_DIGITS } from '../../../src/base/crypto/paillier.js'
-import { verifyLedger } from '../../../src/ledger/index.js'
-import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
-import { makeValue } from '../../../src/protocol/codec/block.js'
-import type { Height, ProposalBounds } from '../../../src/protocol/types/index.js'
-import { ByzantineMember } from '../../support/byzantine.js'
-import { InProcessNetwork, until } from '../../support/in-process.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { MODULUS_DIGITS } from '../../../src/base/crypto/paillier.ts'
+import { verifyLedger } from '../../../src/ledger/index.ts'
+import { genesisHashOf } from '../../../src/node/storage/genesis-block.ts'
+import { makeValue } from '../../../src/protocol/codec/block.ts'
+import type { Height, ProposalBounds } from '../../../src/protocol/types/index.ts'
+import { ByzantineMember } from '../../support/byzantine.ts'
+import { InProcessNetwork, until } from '../../support/in-process.ts'
 
 /** Votes change the bounds of a proposal at one height for all replicas (rule N1). */
 

@@ -1,9 +1,9 @@
 import { afterEach, expect, it } from 'vitest'
-import { statusOf } from '../../../src/apps/operations/replica-states.js'
-import { runningFindings } from '../../../src/apps/operations/running-checkup.js'
-import { StopCheck } from '../../../src/apps/operations/stop-check.js'
-import { explain } from '../../../src/cli/text/explanation.js'
-import { InProcessNetwork, PATIENT, until } from '../../support/in-process.js'
+import { statusOf } from '../../../src/apps/operations/replica-states.ts'
+import { runningFindings } from '../../../src/apps/operations/running-checkup.ts'
+import { StopCheck } from '../../../src/apps/operations/stop-check.ts'
+import { explain } from '../../../src/cli/text/explanation.ts'
+import { InProcessNetwork, PATIENT, until } from '../../support/in-process.ts'
 
 let network: InProcessNetwork
 afterEach(() => network.close())

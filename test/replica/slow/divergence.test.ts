@@ -1,14 +1,14 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, createRuntime, defineContract } from '../../../src/contracts/index.js'
-import { verifyEvidence } from '../../../src/entries/verify.js'
-import { batchStatement } from '../../../src/protocol/chain/index.js'
-import { decodeHeader, encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
-import { encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { batchDigest, statementBytes } from '../../../src/protocol/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../../src/protocol/codec/transaction.js'
-import type { DivergenceDocument } from '../../../src/replica/execution/audit/divergence-file.js'
-import { type InProcessNetwork, testGenesis, testSigner, until } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, createRuntime, defineContract } from '../../../src/contracts/index.ts'
+import { verifyEvidence } from '../../../src/entries/verify.ts'
+import { batchStatement } from '../../../src/protocol/chain/index.ts'
+import { decodeHeader, encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.ts'
+import { encodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { batchDigest, statementBytes } from '../../../src/protocol/codec/statements.ts'
+import { encodeBatch, encodeBatchBody } from '../../../src/protocol/codec/transaction.ts'
+import type { DivergenceDocument } from '../../../src/replica/execution/audit/divergence-file.ts'
+import { type InProcessNetwork, testGenesis, testSigner, until } from '../../support/in-process.ts'
 import {
   addObserver,
   isLevel,
@@ -16,8 +16,8 @@ import {
   observableNetwork,
   observedNetwork,
   VOTERS,
-} from '../../support/observed-network.js'
-import { otherRelease } from '../../support/other-release.js'
+} from '../../support/observed-network.ts'
+import { otherRelease } from '../../support/other-release.ts'
 
 const { sha256 } = nativeSuite
 const ENTRY = { category: 'test', subject: 'subject', payload: 'entry' }

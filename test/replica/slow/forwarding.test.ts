@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { FORWARDED_BYTES_MAX } from '../../../src/replica/intake/forwarding.js'
-import { testReplica, until } from '../../support/in-process.js'
-import { addObserver, isLevel, observableNetwork, VOTERS } from '../../support/observed-network.js'
+import { FORWARDED_BYTES_MAX } from '../../../src/replica/intake/forwarding.ts'
+import { testReplica, until } from '../../support/in-process.ts'
+import { addObserver, isLevel, observableNetwork, VOTERS } from '../../support/observed-network.ts'
 
 it('a replica forwards transactions only while it is an observer, and limits the bytes that it has in flight', async () => {
   const network = observableNetwork()

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { InProcessNetwork, testReplica, until } from '../../support/in-process.js'
+import { InProcessNetwork, testReplica, until } from '../../support/in-process.ts'
 
 /** A replica that lost its disk but not its key (rule T2). */
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { foundAlone } from '../../support/grown-network.js'
-import { type InProcessNetwork, testReplica, until } from '../../support/in-process.js'
+import { foundAlone } from '../../support/grown-network.ts'
+import { type InProcessNetwork, testReplica, until } from '../../support/in-process.ts'
 
 /** A network of one admits a second replica. If that one abstained, the network would stop. */
 

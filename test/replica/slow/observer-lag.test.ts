@@ -1,10 +1,10 @@
 import { afterEach, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { OBSERVER_LAG_MS_MAX } from '../../../src/replica/ordering/timing.js'
-import { type InProcessNetwork, until } from '../../support/in-process.js'
-import { numberOf, observedNetwork } from '../../support/observed-network.js'
-import { skippingClock } from '../../support/skipping-clock.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { OBSERVER_LAG_MS_MAX } from '../../../src/replica/ordering/timing.ts'
+import { type InProcessNetwork, until } from '../../support/in-process.ts'
+import { numberOf, observedNetwork } from '../../support/observed-network.ts'
+import { skippingClock } from '../../support/skipping-clock.ts'
 
 /** An observer measures its lag against the height that f + 1 voters report, because one of them is correct. */
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
-import { type InProcessNetwork, statusOf, testReplica, until } from '../../support/in-process.js'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { type InProcessNetwork, statusOf, testReplica, until } from '../../support/in-process.ts'
 import {
   addObserver,
   isLevel,
@@ -10,8 +10,8 @@ import {
   observedNetwork,
   removeObserver,
   VOTERS,
-} from '../../support/observed-network.js'
-import { skippingClock } from '../../support/skipping-clock.js'
+} from '../../support/observed-network.ts'
+import { skippingClock } from '../../support/skipping-clock.ts'
 
 let network: InProcessNetwork
 afterEach(() => network.close())

@@ -1,10 +1,10 @@
 import { cpSync, rmSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { CoreTimings } from '../../../src/consensus/index.js'
-import { markerOf } from '../../../src/node/startup/starts.js'
-import type { Logger } from '../../../src/protocol/ports.js'
-import { PATIENT, silent, until } from '../../support/in-process.js'
-import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.js'
+import type { CoreTimings } from '../../../src/consensus/index.ts'
+import { markerOf } from '../../../src/node/startup/starts.ts'
+import type { Logger } from '../../../src/protocol/ports.ts'
+import { PATIENT, silent, until } from '../../support/in-process.ts'
+import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.ts'
 
 /**
  * A data folder is restored from a copy that was made since the last start (rule T1), with real ledgers, logs and

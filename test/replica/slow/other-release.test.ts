@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { Runtime } from '../../../src/contracts/index.js'
-import { InProcessNetwork, until } from '../../support/in-process.js'
-import { OTHER_RELEASE_KEY, otherRelease } from '../../support/other-release.js'
+import type { Runtime } from '../../../src/contracts/index.ts'
+import { InProcessNetwork, until } from '../../support/in-process.ts'
+import { OTHER_RELEASE_KEY, otherRelease } from '../../support/other-release.ts'
 
 /** Replicas on a release that executes differently (rules N8 and D3). */
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { governanceKeys, type ProposalRecord } from '../../../src/contracts/index.js'
-import { InProcessNetwork, testReplica, until } from '../../support/in-process.js'
+import { governanceKeys, type ProposalRecord } from '../../../src/contracts/index.ts'
+import { InProcessNetwork, testReplica, until } from '../../support/in-process.ts'
 
 /** Views that change while transactions are ordered (rules V1 to V4). */
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { openWriteAheadLog } from '../../../src/ledger/index.js'
-import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../../src/protocol/codec/wal.js'
-import { InProcessNetwork, PATIENT, testReplica, until } from '../../support/in-process.js'
+import { openWriteAheadLog } from '../../../src/ledger/index.ts'
+import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../../src/protocol/codec/wal.ts'
+import { InProcessNetwork, PATIENT, testReplica, until } from '../../support/in-process.ts'
 
 /** Which replicas may vote after a restart (rules D3 and D4). */
 

@@ -1,11 +1,11 @@
 import { cpSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { freePorts } from '../../../src/node/cluster/local-ports.js'
-import { CounterMap } from '../../../src/node/monitoring/counters.js'
-import { TwinWatch } from '../../../src/replica/peering/twin-watch.js'
-import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.js'
-import { addressAt, LONG_VALIDITY, RealNetwork } from '../../support/real-network.js'
-import type { RealNode } from '../../support/real-node.js'
+import { freePorts } from '../../../src/node/cluster/local-ports.ts'
+import { CounterMap } from '../../../src/node/monitoring/counters.ts'
+import { TwinWatch } from '../../../src/replica/peering/twin-watch.ts'
+import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.ts'
+import { addressAt, LONG_VALIDITY, RealNetwork } from '../../support/real-network.ts'
+import type { RealNode } from '../../support/real-node.ts'
 
 /** Two processes with one key (rule T5). */
 

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { BUILT_IN_CONTRACTS, codeHashOf } from '../../../src/contracts/index.js'
-import { administratorsOf } from '../../../src/node/storage/administrators.js'
-import { takeoverStatement } from '../../../src/protocol/codec/key-statement.js'
-import { InProcessNetwork, PATIENT, testSigner, until } from '../../support/in-process.js'
+import { toHex, utf8 } from '../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { BUILT_IN_CONTRACTS, codeHashOf } from '../../../src/contracts/index.ts'
+import { administratorsOf } from '../../../src/node/storage/administrators.ts'
+import { takeoverStatement } from '../../../src/protocol/codec/key-statement.ts'
+import { InProcessNetwork, PATIENT, testSigner, until } from '../../support/in-process.ts'
 
 /** What replicas do by themselves after a vote, on a network that gets no other transactions. */
 

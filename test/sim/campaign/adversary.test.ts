@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { BODY_FIELDS, ENVELOPE_FIELDS } from '../../../src/sim/adversary/mutate.js'
-import { DRAWN_STRATEGIES, SPREADING_STRATEGIES, STRATEGIES } from '../../../src/sim/adversary/strategies.js'
-import { LASTING } from '../../../src/sim/faults/fault.js'
-import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import { BODY_FIELDS, ENVELOPE_FIELDS } from '../../../src/sim/adversary/mutate.ts'
+import { DRAWN_STRATEGIES, SPREADING_STRATEGIES, STRATEGIES } from '../../../src/sim/adversary/strategies.ts'
+import { LASTING } from '../../../src/sim/faults/fault.ts'
+import { makePlan, type Plan } from '../../../src/sim/search/plan.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 
 const HOURS = 0.03
 

@@ -1,9 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { expect, it, vi } from 'vitest'
-import { run } from '../../../src/sim/program.js'
+import { run } from '../../../src/sim/program.ts'
 
 const sim = (...args: readonly string[]) =>
-  spawnSync(process.execPath, ['dist/src/sim/main.js', ...args], { encoding: 'utf8' })
+  spawnSync(process.execPath, ['--import', './scripts/from-source.mjs', 'src/sim/main.ts', ...args], {
+    encoding: 'utf8',
+  })
 
 it('the simulator runs two seeds, and prints a single JSON object with --json', () => {
   const { status, stdout } = sim('--seeds', '2', '--hours', '0.01', '--json')

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { AUTHOR_LIES } from '../../../src/sim/adversary/false-author.js'
-import type { Strategy } from '../../../src/sim/adversary/strategies.js'
-import type { Fault } from '../../../src/sim/faults/fault.js'
-import type { HistoryResult } from '../../../src/sim/history.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import { AUTHOR_LIES } from '../../../src/sim/adversary/false-author.ts'
+import type { Strategy } from '../../../src/sim/adversary/strategies.ts'
+import type { Fault } from '../../../src/sim/faults/fault.ts'
+import type { HistoryResult } from '../../../src/sim/history.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { makePlan, type Plan } from '../../../src/sim/search/plan.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 
 const HOURS = 0.02
 const ROUND_MS = 12_000

@@ -1,20 +1,20 @@
-import { Random } from '../../../src/base/random.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
+import { Random } from '../../../src/base/random.ts'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.ts'
 import {
   type ClientClock,
   type EncodedTransaction,
   EtalonClient,
   EtalonError,
   OutcomeUnknownError,
-} from '../../../src/entries/client.js'
-import { type SimAnswer, type SimRequest, simApi } from '../../../src/sim/adapters/api.js'
-import { memberKeyName, organizationName } from '../../../src/sim/genesis.js'
-import type { Machine, Running } from '../../../src/sim/machine.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { EPOCH_MS } from '../../../src/sim/process.js'
-import { TransactionMaker } from '../../../src/sim/transactions.js'
-import { World } from '../../../src/sim/world.js'
-import { lying } from './liar.js'
+} from '../../../src/entries/client.ts'
+import { type SimAnswer, type SimRequest, simApi } from '../../../src/sim/adapters/api.ts'
+import { memberKeyName, organizationName } from '../../../src/sim/genesis.ts'
+import type { Machine, Running } from '../../../src/sim/machine.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { EPOCH_MS } from '../../../src/sim/process.ts'
+import { TransactionMaker } from '../../../src/sim/transactions.ts'
+import { World } from '../../../src/sim/world.ts'
+import { lying } from './liar.ts'
 
 const FAULTY_MS = 100_000
 /** Time after the last fault in which every program must get its answer, if need be for a time from a wrong clock. */

@@ -1,6 +1,6 @@
-import type { Random } from '../../../src/base/random.js'
-import { refusal, type SimAnswer, type SimRequest } from '../../../src/sim/adapters/api.js'
-import type { Scheduler } from '../../../src/sim/scheduler.js'
+import type { Random } from '../../../src/base/random.ts'
+import { refusal, type SimAnswer, type SimRequest } from '../../../src/sim/adapters/api.ts'
+import type { Scheduler } from '../../../src/sim/scheduler.ts'
 
 const REFUSALS = [
   'transaction/expired',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../../src/sim/faults/fault.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import type { Fault } from '../../../src/sim/faults/fault.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 
 const HOURS = 0.02
 

@@ -1,13 +1,13 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.js'
-import { DeploymentHistory } from '../../../src/contracts/governance/deployment-history.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
-import { Memory } from '../../../src/contracts/sandbox/memory.js'
-import type { Fault } from '../../../src/sim/faults/fault.js'
-import { History } from '../../../src/sim/history.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan } from '../../../src/sim/search/plan.js'
-import type { World } from '../../../src/sim/world.js'
+import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.ts'
+import { DeploymentHistory } from '../../../src/contracts/governance/deployment-history.ts'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.ts'
+import { Memory } from '../../../src/contracts/sandbox/memory.ts'
+import type { Fault } from '../../../src/sim/faults/fault.ts'
+import { History } from '../../../src/sim/history.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { makePlan } from '../../../src/sim/search/plan.ts'
+import type { World } from '../../../src/sim/world.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../../src/base/random.js'
-import { decodeLog } from '../../../src/ledger/wal/log-format.js'
-import { decodeLogRecord } from '../../../src/protocol/codec/wal.js'
-import type { Fault } from '../../../src/sim/faults/fault.js'
-import { History } from '../../../src/sim/history.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { EPOCH_MS } from '../../../src/sim/process.js'
-import { TransactionMaker } from '../../../src/sim/transactions.js'
-import { World } from '../../../src/sim/world.js'
+import { Random } from '../../../src/base/random.ts'
+import { decodeLog } from '../../../src/ledger/wal/log-format.ts'
+import { decodeLogRecord } from '../../../src/protocol/codec/wal.ts'
+import type { Fault } from '../../../src/sim/faults/fault.ts'
+import { History } from '../../../src/sim/history.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { EPOCH_MS } from '../../../src/sim/process.ts'
+import { TransactionMaker } from '../../../src/sim/transactions.ts'
+import { World } from '../../../src/sim/world.ts'
 
 /** Disks that become full during operation (consensus.md, rule D5). */
 

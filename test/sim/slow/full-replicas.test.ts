@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { History } from '../../../src/sim/history.js'
-import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
+import { History } from '../../../src/sim/history.ts'
+import { makePlan, type Plan } from '../../../src/sim/search/plan.ts'
 
 /** Its clients send enough transactions for pruning to begin. */
 const SEED = 21

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { AssertionFailed } from '../../../src/base/assert.js'
-import type { Round } from '../../../src/sim/faults/fault.js'
-import { History } from '../../../src/sim/history.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
-import { shortOrLong } from '../../support/search.js'
+import { AssertionFailed } from '../../../src/base/assert.ts'
+import type { Round } from '../../../src/sim/faults/fault.ts'
+import { History } from '../../../src/sim/history.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { makePlan, type Plan } from '../../../src/sim/search/plan.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
+import { shortOrLong } from '../../support/search.ts'
 
 const HOURS = 0.03
 const quiet: Round = { lastsMs: 15_000, restMs: 2_000, faults: [] }

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Fault } from '../../../src/sim/faults/fault.js'
-import { History } from '../../../src/sim/history.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { run } from '../../../src/sim/program.js'
-import { makePlan } from '../../../src/sim/search/plan.js'
+import type { Fault } from '../../../src/sim/faults/fault.ts'
+import { History } from '../../../src/sim/history.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { run } from '../../../src/sim/program.ts'
+import { makePlan } from '../../../src/sim/search/plan.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { stripTypeScriptTypes } from 'node:module'
 import { parseSync } from 'rolldown/utils'
 import { describe, expect, it } from 'vitest'
-import { variantsOf } from '../../../src/sim/planted/anchor.js'
-import { MUTANTS } from '../../../src/sim/planted/mutants.js'
-import { placeOf, readProgram, runPlanted } from '../../../src/sim/planted/run.js'
-import { SIMULATED } from '../../../src/sim/planted/simulated.js'
-import { TESTED } from '../../../src/sim/planted/tested.js'
+import { variantsOf } from '../../../src/sim/planted/anchor.ts'
+import { MUTANTS } from '../../../src/sim/planted/mutants.ts'
+import { placeOf, readProgram, runPlanted } from '../../../src/sim/planted/run.ts'
+import { SIMULATED } from '../../../src/sim/planted/simulated.ts'
+import { TESTED } from '../../../src/sim/planted/tested.ts'
 
 describe('planted bugs', () => {
   it('have a unique name, a rule and a description', () => {
@@ -33,18 +34,14 @@ describe('planted bugs', () => {
     expect(result).toMatchObject({ planted: 1, found: 1, control: true, mutants: [{ kind: 'test' }] })
   })
 
-  // `npm test` compiles the program before it runs the tests.
   const program = readProgram('.')
 
-  it.each(MUTANTS)(
-    'each match exactly one location in the compiled program, and produce valid code: $name',
-    (mutant) => {
-      const { code, planted } = placeOf(program, mutant)
-      expect(planted).not.toBe(code)
-      // Semantic errors include the use of a private field that the class no longer has.
-      expect(parseSync('planted.js', planted, { showSemanticErrors: true }).errors).toEqual([])
-    },
-  )
+  it.each(MUTANTS)('each match exactly one location in the sources, and produce valid code: $name', (mutant) => {
+    const { code, planted } = placeOf(program, mutant)
+    expect(planted).not.toBe(stripTypeScriptTypes(code))
+    // Semantic errors include the use of a private field that the class no longer has.
+    expect(parseSync('planted.js', planted, { showSemanticErrors: true }).errors).toEqual([])
+  })
 })
 
 describe("a planted bug's patch", () => {

@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { ReplicaCore } from '../../../src/consensus/index.js'
-import { OrderedCalls } from '../../../src/replica/intake/ordered-calls.js'
-import type { Fault } from '../../../src/sim/faults/fault.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import { ReplicaCore } from '../../../src/consensus/index.ts'
+import { OrderedCalls } from '../../../src/replica/intake/ordered-calls.ts'
+import type { Fault } from '../../../src/sim/faults/fault.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { History } from '../../../src/sim/history.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
+import { History } from '../../../src/sim/history.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
 
 describe('T3: the loss of more than f disks', () => {
   it.each([{ lost: [2, 3] }, { lost: [0, 1, 3] }])(

@@ -1,12 +1,12 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { GuardedClock } from '../../../src/replica/host/guarded-clock.js'
-import { Replica } from '../../../src/replica/index.js'
-import { KeyAnnouncer } from '../../../src/replica/intake/governance/key-announcer.js'
-import { FATES } from '../../../src/sim/clients/operators.js'
-import { type Fault, type FaultKind, ROUTINE_KINDS, type Round } from '../../../src/sim/faults/fault.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan } from '../../../src/sim/search/plan.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import { GuardedClock } from '../../../src/replica/host/guarded-clock.ts'
+import { Replica } from '../../../src/replica/index.ts'
+import { KeyAnnouncer } from '../../../src/replica/intake/governance/key-announcer.ts'
+import { FATES } from '../../../src/sim/clients/operators.ts'
+import { type Fault, type FaultKind, ROUTINE_KINDS, type Round } from '../../../src/sim/faults/fault.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { makePlan } from '../../../src/sim/search/plan.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 
 const fault = (kind: FaultKind, at: number, until: number, target = 0, parameters = {}): Fault => ({
   kind,

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { LightClient } from '../../../src/client/light-client.js'
-import type { Round } from '../../../src/sim/faults/fault.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan, type Plan, SCENARIO_SEEDS, SCENARIOS } from '../../../src/sim/search/plan.js'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import { LightClient } from '../../../src/client/light-client.ts'
+import type { Round } from '../../../src/sim/faults/fault.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { makePlan, type Plan, SCENARIO_SEEDS, SCENARIOS } from '../../../src/sim/search/plan.ts'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 
 async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
   const rounds = [{ lastsMs: 1_000, restMs: 0, faults: [], ...round }]

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type EncodedTransaction, EtalonClient, type EtalonError } from '../../../src/entries/client.js'
-import { isLong, shortOrLong } from '../../support/search.js'
-import { SdkHistory, type SdkResult } from '../sdk/history.js'
+import { type EncodedTransaction, EtalonClient, type EtalonError } from '../../../src/entries/client.ts'
+import { isLong, shortOrLong } from '../../support/search.ts'
+import { SdkHistory, type SdkResult } from '../sdk/history.ts'
 
 /** `ETALON_SDK_SEEDS=1000` searches longer. */
 const SEEDS = Array.from({ length: Number(process.env.ETALON_SDK_SEEDS ?? shortOrLong(2, 6)) }, (_, i) => i + 1)

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { toBase64, utf8 } from '../../../src/base/bytes.js'
-import { Random } from '../../../src/base/random.js'
-import { possessionStatement, recordStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
-import { decodeReceipt } from '../../../src/protocol/codec/block.js'
-import { GOOD_LINK } from '../../../src/sim/network.js'
-import { EPOCH_MS } from '../../../src/sim/process.js'
-import { type Call, TransactionMaker } from '../../../src/sim/transactions.js'
-import { World } from '../../../src/sim/world.js'
-import { shortOrLong } from '../../support/search.js'
+import { toBase64, utf8 } from '../../../src/base/bytes.ts'
+import { Random } from '../../../src/base/random.ts'
+import { possessionStatement, recordStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.ts'
+import { decodeReceipt } from '../../../src/protocol/codec/block.ts'
+import { GOOD_LINK } from '../../../src/sim/network.ts'
+import { EPOCH_MS } from '../../../src/sim/process.ts'
+import { type Call, TransactionMaker } from '../../../src/sim/transactions.ts'
+import { World } from '../../../src/sim/world.ts'
+import { shortOrLong } from '../../support/search.ts'
 
 const METERS = 20
 const ROUNDS = 8

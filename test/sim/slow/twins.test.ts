@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { runSeed } from '../../../src/sim/search/run-seed.js'
+import { runSeed } from '../../../src/sim/search/run-seed.ts'
 import {
   countTwins,
   enumerateTwins,
@@ -7,8 +7,8 @@ import {
   sampleTwins,
   type TwinsScenario,
   twinsScenario,
-} from '../../../src/sim/search/twins.js'
-import { shortOrLong } from '../../support/search.js'
+} from '../../../src/sim/search/twins.ts'
+import { shortOrLong } from '../../support/search.ts'
 
 const SIDES = ['a', 'b', 'both'] as const
 

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { run } from '../../../bench/wide-area/program.js'
-import { PUBLISHED_STUDIES } from '../../../bench/wide-area/studies.js'
+import { run } from '../../../bench/wide-area/program.ts'
+import { PUBLISHED_STUDIES } from '../../../bench/wide-area/studies.ts'
 
 async function wideArea(line: string, ...more: string[]) {
   const out: string[] = []

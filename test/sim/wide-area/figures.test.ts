@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { type Figures, latencyOf, limitOf, serviceOf } from '../../../src/sim/wide-area/figures.js'
-import type { Call } from '../../../src/sim/wide-area/load.js'
-import { missesOf, WIDE_AREA_SCENARIOS } from '../../../src/sim/wide-area/scenarios.js'
-import { settingsOf } from '../../../src/sim/wide-area/settings.js'
+import { type Figures, latencyOf, limitOf, serviceOf } from '../../../src/sim/wide-area/figures.ts'
+import type { Call } from '../../../src/sim/wide-area/load.ts'
+import { missesOf, WIDE_AREA_SCENARIOS } from '../../../src/sim/wide-area/scenarios.ts'
+import { settingsOf } from '../../../src/sim/wide-area/settings.ts'
 
 const call = (state: Call['state'], sentMs: number, endMs = Infinity): Call => ({ state, sentMs, endMs })
 

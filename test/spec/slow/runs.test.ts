@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { ACTIONS } from '../../../spec/actions/index.js'
-import { INVARIANTS } from '../../../spec/invariants.js'
-import { sizesOf } from '../../../spec/quorums.js'
-import * as state from '../../../spec/state.js'
-import { AXIOMS } from '../../../spec/system.js'
-import { THEOREMS } from '../../../spec/theorems.js'
-import { assigned, brokenGuards, evaluate, step } from '../../../spec/tools/evaluate.js'
-import { quorumOf } from '../../../src/consensus/index.js'
-import { LIMITS } from '../../../src/protocol/types/index.js'
+import { ACTIONS } from '../../../spec/actions/index.ts'
+import { INVARIANTS } from '../../../spec/invariants.ts'
+import { sizesOf } from '../../../spec/quorums.ts'
+import * as state from '../../../spec/state.ts'
+import { AXIOMS } from '../../../spec/system.ts'
+import { THEOREMS } from '../../../spec/theorems.ts'
+import { assigned, brokenGuards, evaluate, step } from '../../../spec/tools/evaluate.ts'
+import { quorumOf } from '../../../src/consensus/index.ts'
+import { LIMITS } from '../../../src/protocol/types/index.ts'
 
 /**
  * Concrete runs of the specification, which show that the proof is not vacuous. The view `old` has nodes 0 to 3, and `new`

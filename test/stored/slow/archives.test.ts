@@ -1,13 +1,13 @@
 import { openSync, readdirSync, writeFileSync } from 'node:fs'
 import { DuckDBInstance } from '@duckdb/node-api'
 import { describe, expect, it } from 'vitest'
-import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
-import { GatewayProcess } from '../../../bench/gateway/processes.js'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { eventually } from '../../support/eventually.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
+import { hasPostgres, Postgres } from '../../../bench/feed/postgres.ts'
+import { GatewayProcess } from '../../../bench/gateway/processes.ts'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { eventually } from '../../support/eventually.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { etalon, fixtureCopies, jsonOf, textOf } from '../support.ts'
 
 /** test/fixtures/README.md lists the state of each record in these archives. */
 

@@ -1,14 +1,14 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { SHELVES, Shelves, STOCK } from '../../../scripts/fixtures/shelves.mjs'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { defineLog } from '../../../src/contracts/index.js'
-import { startNetwork } from '../../../src/index.js'
-import { stableIn } from '../../../src/node/embedded/log/checkpoints/log-state.js'
-import { spawned } from '../../cli/support.js'
-import { PATIENTLY } from '../../support/replicated.js'
-import { changeJson, etalon, fixtureCopies, jsonOf, type Place, sha256Of } from '../support.js'
+import { SHELVES, Shelves, STOCK } from '../../../scripts/release/fixtures/shelves.mjs'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { defineLog } from '../../../src/contracts/index.ts'
+import { startNetwork } from '../../../src/index.ts'
+import { stableIn } from '../../../src/node/embedded/log/checkpoints/log-state.ts'
+import { spawned } from '../../cli/support.ts'
+import { PATIENTLY } from '../../support/replicated.ts'
+import { changeJson, etalon, fixtureCopies, jsonOf, type Place, sha256Of } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. */
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { etalon, fixtureCopies, jsonOf, textOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. surveys.test.ts repeats the club's report in its network. */
 

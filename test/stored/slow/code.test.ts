@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.js'
-import { isLong } from '../../support/search.js'
-import { etalon, fixtureCopies, jsonOf, judgedOffline, sha256Of, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.ts'
+import { isLong } from '../../support/search.ts'
+import { etalon, fixtureCopies, jsonOf, judgedOffline, sha256Of, textOf } from '../support.ts'
 
 /** The release built these files and printed their outcomes. test/fixtures/README.md describes them. */
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { eventually } from '../../support/eventually.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { eventually } from '../../support/eventually.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.ts'
 
 /** test/fixtures/README.md lists what happened on this ledger. */
 

@@ -1,8 +1,8 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { RELEASES, releasesSince } from '../../../scripts/releases.mjs'
-import { toHex } from '../../../src/base/bytes.js'
-import { nobleSuite } from '../../../src/base/crypto/index.js'
+import { RELEASES, releasesSince } from '../../../scripts/release/releases.mjs'
+import { toHex } from '../../../src/base/bytes.ts'
+import { nobleSuite } from '../../../src/base/crypto/index.ts'
 import {
   formatProvenReceipt,
   LightClient,
@@ -11,12 +11,12 @@ import {
   readLogExport,
   readMemberKey,
   readStateFile,
-} from '../../../src/entries/client.js'
-import { readStoredConfig } from '../../../src/node/config/config.js'
-import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
-import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
-import { isLong } from '../../support/search.js'
-import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.js'
+} from '../../../src/entries/client.ts'
+import { readStoredConfig } from '../../../src/node/config/config.ts'
+import { readReplicaKeys } from '../../../src/node/keys/keystore.ts'
+import { genesisHashOf } from '../../../src/node/storage/genesis-block.ts'
+import { isLong } from '../../support/search.ts'
+import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.ts'
 
 const copy = fixtureCopies()
 const { sha256 } = nobleSuite

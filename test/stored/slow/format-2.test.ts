@@ -1,11 +1,11 @@
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { EtalonClient, LightClient, parseGenesis, verifyDisclosure } from '../../../src/entries/client.js'
-import { createNode } from '../../../src/entries/node.js'
-import { readStoredConfig } from '../../../src/node/config/config.js'
-import { createLogger } from '../../../src/node/monitoring/logger.js'
-import { DEFAULT_PARAMETERS } from '../../../src/protocol/codec/genesis.js'
-import { changeJson, describeFolder, etalon, fixtureCopies, forgeRow, jsonOf, type Place, textOf } from '../support.js'
+import { EtalonClient, LightClient, parseGenesis, verifyDisclosure } from '../../../src/entries/client.ts'
+import { createNode } from '../../../src/entries/node.ts'
+import { readStoredConfig } from '../../../src/node/config/config.ts'
+import { createLogger } from '../../../src/node/monitoring/logger.ts'
+import { DEFAULT_PARAMETERS } from '../../../src/protocol/codec/genesis.ts'
+import { changeJson, describeFolder, etalon, fixtureCopies, forgeRow, jsonOf, type Place, textOf } from '../support.ts'
 
 const copy = fixtureCopies()
 const LEDGER = 'network/nmi/data/ledger'

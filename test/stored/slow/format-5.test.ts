@@ -1,13 +1,13 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { readContexts } from '../../../src/cli/connect/contexts.js'
-import { pendingTransaction } from '../../../src/cli/submit/pending-transactions.js'
-import { parseReceiptCode } from '../../../src/entries/client.js'
-import { spawned } from '../../cli/support.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
+import { readContexts } from '../../../src/cli/connect/contexts.ts'
+import { pendingTransaction } from '../../../src/cli/submit/pending-transactions.ts'
+import { parseReceiptCode } from '../../../src/entries/client.ts'
+import { spawned } from '../../cli/support.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
 import {
   describeFolder,
   etalon,
@@ -18,7 +18,7 @@ import {
   ORGANIZATIONS,
   type Place,
   textOf,
-} from '../support.js'
+} from '../support.ts'
 
 const copy = fixtureCopies()
 

@@ -1,12 +1,12 @@
 import { cpSync, rmSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { EtalonClient } from '../../../src/entries/client.js'
-import type { NodeStatus } from '../../../src/node/api/responses.js'
-import { eventually } from '../../support/eventually.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { changeJson, etalon, fixtureCopies, formatOf, jsonOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { EtalonClient } from '../../../src/entries/client.ts'
+import type { NodeStatus } from '../../../src/node/api/responses.ts'
+import { eventually } from '../../support/eventually.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { changeJson, etalon, fixtureCopies, formatOf, jsonOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these folders. */
 

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { RELEASES } from '../../../scripts/releases.mjs'
-import { canonicalText } from '../../../src/protocol/codec/genesis.js'
-import { inProcess } from '../../cli/support.js'
-import { isLong } from '../../support/search.js'
-import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
+import { RELEASES } from '../../../scripts/release/releases.mjs'
+import { canonicalText } from '../../../src/protocol/codec/genesis.ts'
+import { inProcess } from '../../cli/support.ts'
+import { isLong } from '../../support/search.ts'
+import { etalon, fixtureCopies, jsonOf, textOf } from '../support.ts'
 
 /** Files of the releases after other programs or people have handled them. */
 

@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { defineLog } from '../../../src/contracts/index.js'
-import { startNetwork } from '../../../src/index.js'
-import { isLong } from '../../support/search.js'
-import { etalon, fixtureCopies, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { defineLog } from '../../../src/contracts/index.ts'
+import { startNetwork } from '../../../src/index.ts'
+import { isLong } from '../../support/search.ts'
+import { etalon, fixtureCopies, textOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. */
 

@@ -5,9 +5,9 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
-import { nobleSuite } from '../../../src/base/crypto/index.js'
-import { FILE_FORMATS, newerFormat } from '../../../src/base/file-formats.js'
-import { pendingTransaction } from '../../../src/cli/submit/pending-transactions.js'
+import { nobleSuite } from '../../../src/base/crypto/index.ts'
+import { FILE_FORMATS, newerFormat } from '../../../src/base/file-formats.ts'
+import { pendingTransaction } from '../../../src/cli/submit/pending-transactions.ts'
 import {
   LightClient,
   openEnvelope,
@@ -16,8 +16,8 @@ import {
   readLogExport,
   readMemberKey,
   readStateFile,
-} from '../../../src/entries/client.js'
-import { changeJson, etalon, fixtureCopies, forgeRow, textOf } from '../support.js'
+} from '../../../src/entries/client.ts'
+import { changeJson, etalon, fixtureCopies, forgeRow, textOf } from '../support.ts'
 
 const copy = fixtureCopies()
 const at = copy('1e5742b')

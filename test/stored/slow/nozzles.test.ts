@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { resume } from '../resume.js'
-import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { resume } from '../resume.ts'
+import { etalon, fixtureCopies, jsonOf, textOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. */
 

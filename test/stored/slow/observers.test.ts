@@ -1,13 +1,13 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { freePorts } from '../../../src/node/cluster/local-ports.js'
-import { readConfig } from '../../../src/node/config/config.js'
-import { startNode } from '../../../src/node/create-node.js'
-import { eventually } from '../../support/eventually.js'
-import { silent } from '../../support/in-process.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { changeJson, etalon, fixtureCopies, jsonOf, type Place, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { freePorts } from '../../../src/node/cluster/local-ports.ts'
+import { readConfig } from '../../../src/node/config/config.ts'
+import { startNode } from '../../../src/node/create-node.ts'
+import { eventually } from '../../support/eventually.ts'
+import { silent } from '../../support/in-process.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { changeJson, etalon, fixtureCopies, jsonOf, type Place, textOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these folders. */
 

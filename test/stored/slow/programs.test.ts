@@ -1,10 +1,10 @@
 import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { profileProblem } from '../../../src/apps/measuring/attestation/profile.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { changeJson, etalon, fixtureCopies, jsonOf, judgedOffline, ORGANIZATIONS } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { profileProblem } from '../../../src/apps/measuring/attestation/profile.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { changeJson, etalon, fixtureCopies, jsonOf, judgedOffline, ORGANIZATIONS } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. */
 

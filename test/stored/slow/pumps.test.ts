@@ -1,10 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { etalon, fixtureCopies, jsonOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { etalon, fixtureCopies, jsonOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. */
 

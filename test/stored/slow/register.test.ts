@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { openExport } from '../../apps/export/support.js'
-import { resume } from '../resume.js'
-import { etalon, fixtureCopies, jsonOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { openExport } from '../../apps/export/support.ts'
+import { resume } from '../resume.ts'
+import { etalon, fixtureCopies, jsonOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. Their days are those of Berlin. */
 

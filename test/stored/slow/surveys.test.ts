@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { keepReport, readReportFile } from '../../../src/apps/fuel/surveys/report-file.js'
-import { isLong } from '../../support/search.js'
-import { resume } from '../resume.js'
-import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { keepReport, readReportFile } from '../../../src/apps/fuel/surveys/report-file.ts'
+import { isLong } from '../../support/search.ts'
+import { resume } from '../resume.ts'
+import { etalon, fixtureCopies, jsonOf, textOf } from '../support.ts'
 
 /** test/fixtures/README.md describes these files. */
 

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { hasFaketime, LocalAuthority } from '../../../bench/timestamp/authority.js'
-import { releasesSince } from '../../../scripts/releases.mjs'
-import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
-import { Stamps } from '../../apps/timestamp/stamps.js'
-import { isLong } from '../../support/search.js'
-import { etalon, fixtureCopies, jsonOf, type Place, sha256Of, textOf } from '../support.js'
+import { hasFaketime, LocalAuthority } from '../../../bench/timestamp/authority.ts'
+import { releasesSince } from '../../../scripts/release/releases.mjs'
+import { parseGenesis } from '../../../src/protocol/codec/genesis.ts'
+import { Stamps } from '../../apps/timestamp/stamps.ts'
+import { isLong } from '../../support/search.ts'
+import { etalon, fixtureCopies, jsonOf, type Place, sha256Of, textOf } from '../support.ts'
 
 /** No test renews these stamps, because that would ask the authority of the recording for its revocation lists. */
 

@@ -1,13 +1,13 @@
-import type { MakeActor } from '../../../adversary/actor.js'
-import { Adversary } from '../../../adversary/adversary.js'
-import { Flooder } from '../../../adversary/floods.js'
-import { censorLane, equivocate, pacedLeader, silent } from '../../../adversary/strategies.js'
-import type { NodeParts } from '../../../node/create-node.js'
-import { systemClock } from '../../../node/machine/system-clock.js'
-import type { ReplicaId } from '../../../protocol/types/index.js'
-import { type Behaviour, faultyOf } from '../behaviours.js'
-import { textWorkload } from '../workloads.js'
-import type { Attack, Insider } from './run.js'
+import type { MakeActor } from '../../../adversary/actor.ts'
+import { Adversary } from '../../../adversary/adversary.ts'
+import { Flooder } from '../../../adversary/floods.ts'
+import { censorLane, equivocate, pacedLeader, silent } from '../../../adversary/strategies.ts'
+import type { NodeParts } from '../../../node/create-node.ts'
+import { systemClock } from '../../../node/machine/system-clock.ts'
+import type { ReplicaId } from '../../../protocol/types/index.ts'
+import { type Behaviour, faultyOf } from '../behaviours.ts'
+import { textWorkload } from '../workloads.ts'
+import type { Attack, Insider } from './run.ts'
 
 /** An attack in which the replica behaves correctly until `begin` is called. */
 export interface TimedAttack extends Attack {

@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8'
-import { V8_FLAGS } from '../../../node/machine/v8-flags.js'
-import { BEHAVIOURS } from '../behaviours.js'
-import { ATTACKS } from './attacks.js'
-import { runAttacker } from './run.js'
+import { V8_FLAGS } from '../../../node/machine/v8-flags.ts'
+import { BEHAVIOURS } from '../behaviours.ts'
+import { ATTACKS } from './attacks.ts'
+import { runAttacker } from './run.ts'
 
 /**
  * The faulty replica of `etalon bench run --byzantine`. It is a separate program, so that `etalon start` contains no

@@ -1,10 +1,10 @@
 import { once } from 'node:events'
-import { readConfig } from '../../../node/config/config.js'
-import { type NodeParts, startNode } from '../../../node/create-node.js'
-import { createLogger } from '../../../node/monitoring/logger.js'
-import type { Signer, Transport } from '../../../protocol/ports.js'
-import type { ReplicaId } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../../replica/index.js'
+import { readConfig } from '../../../node/config/config.ts'
+import { type NodeParts, startNode } from '../../../node/create-node.ts'
+import { createLogger } from '../../../node/monitoring/logger.ts'
+import type { Signer, Transport } from '../../../protocol/ports.ts'
+import type { ReplicaId } from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../../replica/index.ts'
 
 /** The parts of its own replica that an attack may use. */
 export interface Insider {

@@ -1,4 +1,4 @@
-import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
+import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.ts'
 import {
   compareDecimals,
   type Decimal,
@@ -6,18 +6,18 @@ import {
   formatDecimal,
   multiplyDecimals,
   parseDecimal,
-} from '../../../metrology/formats/frozen/decimal.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { isOfUser, outletOf } from '../../../metrology/formats/user.js'
-import type { Checked } from '../../records/index.js'
-import type { BillVerdict } from '../series/bill.js'
-import { chargeKey } from '../series/energy.js'
-import { cleanAmount, withPlaces } from '../series/precision.js'
-import type { BillLine } from '../series/sources.js'
-import { exactDecimal } from '../series/values.js'
-import { comparePeriods, type PeriodsFinding } from './charge-periods.js'
-import { compareTimes, type StatedTime } from './charge-times.js'
-import { billOf, energiesIn, type RecordsBill, withUnconfirmedKey } from './records-bill.js'
+} from '../../../metrology/formats/frozen/decimal.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { isOfUser, outletOf } from '../../../metrology/formats/user.ts'
+import type { Checked } from '../../records/index.ts'
+import type { BillVerdict } from '../series/bill.ts'
+import { chargeKey } from '../series/energy.ts'
+import { cleanAmount, withPlaces } from '../series/precision.ts'
+import type { BillLine } from '../series/sources.ts'
+import { exactDecimal } from '../series/values.ts'
+import { comparePeriods, type PeriodsFinding } from './charge-periods.ts'
+import { compareTimes, type StatedTime } from './charge-times.ts'
+import { billOf, energiesIn, type RecordsBill, withUnconfirmedKey } from './records-bill.ts'
 
 /** Compares OCPI and OICP charge detail records with their signed values. Each record is one line of a bill. */
 

@@ -1,7 +1,7 @@
-import { HOUR_MS } from '../../../base/units.js'
-import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
-import { parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
-import type { PeriodsFinding } from './charge-periods.js'
+import { HOUR_MS } from '../../../base/units.ts'
+import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.ts'
+import { parseDecimal } from '../../../metrology/formats/frozen/decimal.ts'
+import type { PeriodsFinding } from './charge-periods.ts'
 
 /**
  * Reads the hours of charging, parking and reservation that an OCPI record states. Nobody signed them, so each explains

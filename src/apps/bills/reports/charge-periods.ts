@@ -1,14 +1,14 @@
-import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
+import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.ts'
 import {
   compareDecimals,
   type Decimal,
   decimalOf,
   parseDecimal,
   subtractDecimals,
-} from '../../../metrology/formats/frozen/decimal.js'
-import { cleanAmount } from '../series/precision.js'
-import { exactDecimal, exactText, sumOf } from '../series/values.js'
-import type { RecordsBill } from './records-bill.js'
+} from '../../../metrology/formats/frozen/decimal.ts'
+import { cleanAmount } from '../series/precision.ts'
+import { exactDecimal, exactText, sumOf } from '../series/values.ts'
+import type { RecordsBill } from './records-bill.ts'
 
 /**
  * A mismatch between the signed session and the energy or the hours in an OCPI record's charging periods. The price is

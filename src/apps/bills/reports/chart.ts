@@ -1,6 +1,6 @@
-import { DAY_MS, HOUR_MS } from '../../../base/units.js'
-import type { SeriesVerdict } from '../series/verdict.js'
-import type { Wording } from './wording.js'
+import { DAY_MS, HOUR_MS } from '../../../base/units.ts'
+import type { SeriesVerdict } from '../series/verdict.ts'
+import type { Wording } from './wording.ts'
 
 /** Draws the energy in a series as a bar chart, by day, month or year. */
 

@@ -1,7 +1,7 @@
-import { HOUR_MS } from '../../../base/units.js'
-import { concernsOnlyTime } from '../series/energy.js'
-import type { SeriesFinding, SeriesFindingCode } from '../series/findings.js'
-import type { Translated, Wording } from './wording.js'
+import { HOUR_MS } from '../../../base/units.ts'
+import { concernsOnlyTime } from '../series/energy.ts'
+import type { SeriesFinding, SeriesFindingCode } from '../series/findings.ts'
+import type { Translated, Wording } from './wording.ts'
 
 /** Explains what a finding on a series means and whether it matters, for a reader who is new to etalon. */
 

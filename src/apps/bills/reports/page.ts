@@ -1,13 +1,13 @@
-import { toHex } from '../../../base/bytes.js'
-import { timeText } from '../../../base/time-text.js'
-import type { LightClient } from '../../../client/light-client.js'
-import { fields, html, list, section, webPage } from '../../common/page.js'
-import type { SeriesSum } from '../series/sum.js'
-import type { SeriesVerdict } from '../series/verdict.js'
-import { energyChart } from './chart.js'
-import { LOCALES } from './languages.js'
-import { type BillReport, seriesReport, sumReport } from './report.js'
-import type { Wording } from './wording.js'
+import { toHex } from '../../../base/bytes.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import { fields, html, list, section, webPage } from '../../common/page.ts'
+import type { SeriesSum } from '../series/sum.ts'
+import type { SeriesVerdict } from '../series/verdict.ts'
+import { energyChart } from './chart.ts'
+import { LOCALES } from './languages.ts'
+import { type BillReport, seriesReport, sumReport } from './report.ts'
+import type { Wording } from './wording.ts'
 
 /** Renders the verdict on a bill's series as a single, phone-friendly web page. */
 

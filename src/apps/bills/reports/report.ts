@@ -1,13 +1,13 @@
-import { versionText } from '../../../metrology/formats/firmware.js'
-import type { ApprovalNotice } from '../../records/index.js'
-import { usersOf } from '../series/circumstances.js'
-import type { SeriesCharge, SeriesEnergy } from '../series/energy.js'
-import type { Period, SeriesFinding, SeriesFindingCode } from '../series/findings.js'
-import { mixesDirections, type SeriesSum } from '../series/sum.js'
-import type { SeriesVerdict } from '../series/verdict.js'
-import { findingText, weightOf } from './finding-text.js'
-import { billText, isOpen, type Outcome, rangeText, sentenceOf } from './sentence.js'
-import type { Wording } from './wording.js'
+import { versionText } from '../../../metrology/formats/firmware.ts'
+import type { ApprovalNotice } from '../../records/index.ts'
+import { usersOf } from '../series/circumstances.ts'
+import type { SeriesCharge, SeriesEnergy } from '../series/energy.ts'
+import type { Period, SeriesFinding, SeriesFindingCode } from '../series/findings.ts'
+import { mixesDirections, type SeriesSum } from '../series/sum.ts'
+import type { SeriesVerdict } from '../series/verdict.ts'
+import { findingText, weightOf } from './finding-text.ts'
+import { billText, isOpen, type Outcome, rangeText, sentenceOf } from './sentence.ts'
+import type { Wording } from './wording.ts'
 
 /** Puts the verdict on a series into words. The CLI, its HTML page and the verification page all show these texts. */
 

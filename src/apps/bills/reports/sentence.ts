@@ -1,8 +1,8 @@
-import type { BillVerdict } from '../series/bill.js'
-import type { SeriesEnergy } from '../series/energy.js'
-import { isUndecided, type SeriesFindingCode } from '../series/findings.js'
-import type { SeriesVerdict } from '../series/verdict.js'
-import type { Wording } from './wording.js'
+import type { BillVerdict } from '../series/bill.ts'
+import type { SeriesEnergy } from '../series/energy.ts'
+import { isUndecided, type SeriesFindingCode } from '../series/findings.ts'
+import type { SeriesVerdict } from '../series/verdict.ts'
+import type { Wording } from './wording.ts'
 
 /** The sentences that state a verdict on a bill. */
 

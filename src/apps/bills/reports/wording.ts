@@ -1,5 +1,5 @@
-import { LANGUAGES, type Language } from './languages.js'
-import { TEXTS } from './texts.js'
+import { LANGUAGES, type Language } from './languages.ts'
+import { TEXTS } from './texts.ts'
 
 /** Formats texts, times and energies for the reader of a bill, in one language and one named time zone. */
 

@@ -1,4 +1,4 @@
-import { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.ts'
 import {
   compareDecimals,
   type Decimal,
@@ -7,9 +7,9 @@ import {
   parseDecimal,
   roundDecimal,
   subtractDecimals,
-} from '../../../metrology/formats/frozen/decimal.js'
-import { type SeriesEnergy, sumOfAll } from './energy.js'
-import { exactDecimal, exactText, sumOf } from './values.js'
+} from '../../../metrology/formats/frozen/decimal.ts'
+import { type SeriesEnergy, sumOfAll } from './energy.ts'
+import { exactDecimal, exactText, sumOf } from './values.ts'
 
 /** Compares the amount on a bill with the signed energy. */
 

@@ -1,9 +1,9 @@
-import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { type Billed, compareBill } from './bill.js'
-import { energiesOf, hasGapsIn, type Register, type SeriesEnergy } from './energy.js'
-import type { SeriesFinding } from './findings.js'
-import type { BillLine } from './sources.js'
+import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { type Billed, compareBill } from './bill.ts'
+import { energiesOf, hasGapsIn, type Register, type SeriesEnergy } from './energy.ts'
+import type { SeriesFinding } from './findings.ts'
+import type { BillLine } from './sources.ts'
 
 /** Determines which register a bill refers to. */
 

@@ -1,10 +1,10 @@
-import { concatBytes, fromHex, utf8 } from '../../../base/bytes.js'
-import { hashParts } from '../../../base/crypto/hash-parts.js'
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import { u64 } from '../../../metrology/rules/pki/archive.js'
-import { judgedTime } from '../../../metrology/rules/pki/record-verdict.js'
-import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { Digest, TimeMs } from '../../../protocol/types/index.js'
+import { concatBytes, fromHex, utf8 } from '../../../base/bytes.ts'
+import { hashParts } from '../../../base/crypto/hash-parts.ts'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import { u64 } from '../../../metrology/rules/pki/archive.ts'
+import { judgedTime } from '../../../metrology/rules/pki/record-verdict.ts'
+import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { Digest, TimeMs } from '../../../protocol/types/index.ts'
 
 /**
  * The chain of an instrument's records, as gateways build it and verifiers follow it (docs/reference/proofs.md#series).

@@ -1,6 +1,6 @@
-import { compareDecimals, type Decimal } from '../../../metrology/formats/frozen/decimal.js'
-import { riseOf, type Value } from './sources.js'
-import { exactText } from './values.js'
+import { compareDecimals, type Decimal } from '../../../metrology/formats/frozen/decimal.ts'
+import { riseOf, type Value } from './sources.ts'
+import { exactText } from './values.ts'
 
 /** Groups one register's values into charging sessions, whatever their file format. Incomplete charges are kept. */
 

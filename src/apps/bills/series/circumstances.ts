@@ -1,12 +1,12 @@
-import { HOUR_MS } from '../../../base/units.js'
-import { type InstrumentRecord, statusAt } from '../../../metrology/rules/pki/key-status.js'
-import { operatorsBetween } from '../../../metrology/rules/pki/legal-life.js'
-import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.js'
-import type { Counted, Counters, Stream } from './counters.js'
-import { concernsOnlyTime, namesSerial, type Register } from './energy.js'
-import type { Period, SeriesFinding, SeriesFindingCode } from './findings.js'
-import { fitsName } from './line.js'
-import type { ProvenChain } from './proof.js'
+import { HOUR_MS } from '../../../base/units.ts'
+import { type InstrumentRecord, statusAt } from '../../../metrology/rules/pki/key-status.ts'
+import { operatorsBetween } from '../../../metrology/rules/pki/legal-life.ts'
+import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.ts'
+import type { Counted, Counters, Stream } from './counters.ts'
+import { concernsOnlyTime, namesSerial, type Register } from './energy.ts'
+import type { Period, SeriesFinding, SeriesFindingCode } from './findings.ts'
+import { fitsName } from './line.ts'
+import type { ProvenChain } from './proof.ts'
 
 /** Findings on the context of a series: the meter's legal status and history, its users, and what the file omits. */
 

@@ -1,9 +1,9 @@
-import { equalBytes } from '../../../base/bytes.js'
-import { isBegin, isEnd, leavesOpen } from '../../../metrology/rules/pki/findings/transaction.js'
-import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Period, SeriesFinding } from './findings.js'
-import type { Shown } from './proof.js'
+import { equalBytes } from '../../../base/bytes.ts'
+import { isBegin, isEnd, leavesOpen } from '../../../metrology/rules/pki/findings/transaction.ts'
+import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { Period, SeriesFinding } from './findings.ts'
+import type { Shown } from './proof.ts'
 
 /** Checks that the signed counters of a series run unbroken from one boundary of its period to the other. */
 

@@ -1,10 +1,10 @@
-import { compareDecimals, type Decimal, decimalOf } from '../../../metrology/formats/frozen/decimal.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { type Charge, chargesOf, isFirm } from './charges.js'
-import type { Counted, Stream } from './counters.js'
-import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.js'
-import { type Bounds, boundsOfIncrease, increase } from './increase.js'
-import { isDue, isOfMeter, leastOf, mostAcrossGaps, ofParty, ofTime, stepsOf } from './line.js'
+import { compareDecimals, type Decimal, decimalOf } from '../../../metrology/formats/frozen/decimal.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { type Charge, chargesOf, isFirm } from './charges.ts'
+import type { Counted, Stream } from './counters.ts'
+import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.ts'
+import { type Bounds, boundsOfIncrease, increase } from './increase.ts'
+import { isDue, isOfMeter, leastOf, mostAcrossGaps, ofParty, ofTime, stepsOf } from './line.ts'
 import {
   type EnergyQuestion,
   errorIn,
@@ -14,9 +14,9 @@ import {
   type Step,
   sourcesOf,
   type Value,
-} from './sources.js'
-import { mayCrossBoundary } from './uncertain-time.js'
-import { exactText, sumOf } from './values.js'
+} from './sources.ts'
+import { mayCrossBoundary } from './uncertain-time.ts'
+import { exactText, sumOf } from './values.ts'
 
 /** Computes the exact energy for one line item of a bill, per register. */
 

@@ -1,13 +1,13 @@
-import { EtalonError } from '../../../base/errors.js'
-import { parseExactJson } from '../../../base/exact-json.js'
-import { newerFormat, refuseNewer } from '../../../base/file-formats.js'
-import { withoutMark } from '../../../base/file-text.js'
-import { jsonExcess } from '../../../base/json-limits.js'
-import { integer, list, optional, record, type Shape, text } from '../../../base/shape.js'
-import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { Digest, TimeMs } from '../../../protocol/types/index.js'
-import { entryProblem } from '../../records/index.js'
-import { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX, tooLarge, VALUES_MAX } from './size.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { parseExactJson } from '../../../base/exact-json.ts'
+import { newerFormat, refuseNewer } from '../../../base/file-formats.ts'
+import { withoutMark } from '../../../base/file-text.ts'
+import { jsonExcess } from '../../../base/json-limits.ts'
+import { integer, list, optional, record, type Shape, text } from '../../../base/shape.ts'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { Digest, TimeMs } from '../../../protocol/types/index.ts'
+import { entryProblem } from '../../records/index.ts'
+import { SERIES_CLOSINGS_MAX, SERIES_ENTRIES_MAX, SERIES_LENGTH_MAX, tooLarge, VALUES_MAX } from './size.ts'
 
 /** The series file format: an instrument's records for a period, with the proof that none is omitted. */
 

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 
 /** The findings that a verifier can report on a series. */
 

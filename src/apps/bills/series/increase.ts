@@ -1,9 +1,9 @@
-import { HOUR_MS } from '../../../base/units.js'
-import { type Decimal, decimalOf } from '../../../metrology/formats/frozen/decimal.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { enclosing, lastUntil } from './counters.js'
-import type { Period, SeriesFindingCode } from './findings.js'
-import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type Step, type Value } from './sources.js'
+import { HOUR_MS } from '../../../base/units.ts'
+import { type Decimal, decimalOf } from '../../../metrology/formats/frozen/decimal.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { enclosing, lastUntil } from './counters.ts'
+import type { Period, SeriesFindingCode } from './findings.ts'
+import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type Step, type Value } from './sources.ts'
 
 /** Computes the energy of a register that has no transactions, as its increase over a period. */
 

@@ -1,11 +1,11 @@
-import { type Decimal, decimalOf } from '../../../metrology/formats/frozen/decimal.js'
-import { isSameUser } from '../../../metrology/formats/user.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { type Charge, isFirm } from './charges.js'
-import { SERIES_TIME_MS_MAX } from './file.js'
-import type { Period } from './findings.js'
-import { type EnergyQuestion, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
-import { sumOf } from './values.js'
+import { type Decimal, decimalOf } from '../../../metrology/formats/frozen/decimal.ts'
+import { isSameUser } from '../../../metrology/formats/user.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { type Charge, isFirm } from './charges.ts'
+import { SERIES_TIME_MS_MAX } from './file.ts'
+import type { Period } from './findings.ts'
+import { type EnergyQuestion, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.ts'
+import { sumOf } from './values.ts'
 
 /** Selects the charges for a bill's line item by meter, outlet, card and time, but never by the billed amount. */
 

@@ -1,6 +1,6 @@
-import { type Decimal, roundDecimal } from '../../../metrology/formats/frozen/decimal.js'
-import { withoutNoise } from './bill.js'
-import { exactDecimal, exactText } from './values.js'
+import { type Decimal, roundDecimal } from '../../../metrology/formats/frozen/decimal.ts'
+import { withoutNoise } from './bill.ts'
+import { exactDecimal, exactText } from './values.ts'
 
 /**
  * Handles the precision of billed amounts in a list. Spreadsheets and JSON drop trailing zeros, so an amount counts as

@@ -1,13 +1,13 @@
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import { EMPTY_HASH, verifyStateProof } from '../../../base/crypto/sparse-merkle.js'
-import type { LightClient } from '../../../client/light-client.js'
-import { readStateFile } from '../../../client/reads/state-file.js'
-import { type ClosingRecord, closingDigest, NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
-import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { fleetLeaf, newestState, type ProvenKeys } from '../../records/index.js'
-import { chainValue, entryHash, hashBytes, nextLink } from './chain.js'
-import { bareRecordOf, notProven, type SeriesClosing, type SeriesFile } from './file.js'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import { EMPTY_HASH, verifyStateProof } from '../../../base/crypto/sparse-merkle.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import { readStateFile } from '../../../client/reads/state-file.ts'
+import { type ClosingRecord, closingDigest, NO_DIGEST } from '../../../metrology/rules/pki/archive.ts'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { fleetLeaf, newestState, type ProvenKeys } from '../../records/index.ts'
+import { chainValue, entryHash, hashBytes, nextLink } from './chain.ts'
+import { bareRecordOf, notProven, type SeriesClosing, type SeriesFile } from './file.ts'
 
 /** Proves that a series lists every entry that its closings added to the instrument's chain. */
 

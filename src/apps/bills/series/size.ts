@@ -1,4 +1,4 @@
-import { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.ts'
 
 /**
  * Maximum length of a series file. A year of 15-minute readings takes about half of this.

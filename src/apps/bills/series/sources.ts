@@ -1,9 +1,9 @@
-import { compareDecimals, type Decimal, subtractDecimals } from '../../../metrology/formats/frozen/decimal.js'
-import { outletOf, userOf } from '../../../metrology/formats/user.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { type Counted, enclosing, follows, type Stream } from './counters.js'
-import type { Period, SeriesFindingCode } from './findings.js'
-import { type EnergyValue, energyValuesOf } from './values.js'
+import { compareDecimals, type Decimal, subtractDecimals } from '../../../metrology/formats/frozen/decimal.ts'
+import { outletOf, userOf } from '../../../metrology/formats/user.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { type Counted, enclosing, follows, type Stream } from './counters.ts'
+import type { Period, SeriesFindingCode } from './findings.ts'
+import { type EnergyValue, energyValuesOf } from './values.ts'
 
 /** Groups the values of a series by register, and chooses the stream that each register's values are taken from. */
 

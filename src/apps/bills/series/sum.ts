@@ -1,12 +1,12 @@
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { LightClient } from '../../../client/light-client.js'
-import { type BillVerdict, compareBill, parseBilled, total } from './bill.js'
-import { isExport, mayLackImport } from './billed-register.js'
-import { parseSeries } from './file.js'
-import type { Period } from './findings.js'
-import { exactText } from './values.js'
-import { readSeries, type SeriesOptions, type SeriesVerdict } from './verdict.js'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import { type BillVerdict, compareBill, parseBilled, total } from './bill.ts'
+import { isExport, mayLackImport } from './billed-register.ts'
+import { parseSeries } from './file.ts'
+import type { Period } from './findings.ts'
+import { exactText } from './values.ts'
+import { readSeries, type SeriesOptions, type SeriesVerdict } from './verdict.ts'
 
 /** The verdict on several series that belong to one bill, such as those of a meter and its successor. */
 export interface SeriesSum extends Period {

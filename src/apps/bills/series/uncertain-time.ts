@@ -1,10 +1,10 @@
-import { HOUR_MS } from '../../../base/units.js'
-import { isLocal, ZONES } from '../../../metrology/rules/pki/findings/times.js'
-import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { byCounter, type Counted } from './counters.js'
-import type { Period } from './findings.js'
-import { energyValuesOf } from './values.js'
+import { HOUR_MS } from '../../../base/units.ts'
+import { isLocal, ZONES } from '../../../metrology/rules/pki/findings/times.ts'
+import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { byCounter, type Counted } from './counters.ts'
+import type { Period } from './findings.ts'
+import { energyValuesOf } from './values.ts'
 
 /**
  * Estimates the time of records whose meter signs no time zone, or whose clock was not set. Their energy is still

@@ -1,21 +1,21 @@
-import { fromUtf8 } from '../../../base/bytes.js'
+import { fromUtf8 } from '../../../base/bytes.ts'
 import {
   addDecimals,
   type Decimal,
   decimalOf,
   formatDecimal,
   parseDecimal,
-} from '../../../metrology/formats/frozen/decimal.js'
-import { isJsonNumber, isJsonObject, parseJsonText } from '../../../metrology/formats/frozen/json-text.js'
-import { parseJws } from '../../../metrology/formats/frozen/jws.js'
-import { formatObis, isAccumulating, parseObis } from '../../../metrology/formats/frozen/obis.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { type Reading, reportsError } from '../../../metrology/formats/frozen/reading.js'
-import { withSignedReason } from '../../../metrology/formats/user.js'
-import { isBegin, isEnd } from '../../../metrology/rules/pki/findings/transaction.js'
-import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { readCorrectedRecord } from '../../records/index.js'
+} from '../../../metrology/formats/frozen/decimal.ts'
+import { isJsonNumber, isJsonObject, parseJsonText } from '../../../metrology/formats/frozen/json-text.ts'
+import { parseJws } from '../../../metrology/formats/frozen/jws.ts'
+import { formatObis, isAccumulating, parseObis } from '../../../metrology/formats/frozen/obis.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { type Reading, reportsError } from '../../../metrology/formats/frozen/reading.ts'
+import { withSignedReason } from '../../../metrology/formats/user.ts'
+import { isBegin, isEnd } from '../../../metrology/rules/pki/findings/transaction.ts'
+import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { readCorrectedRecord } from '../../records/index.ts'
 
 /** Extracts the energy values from a signed record. */
 

@@ -1,13 +1,13 @@
-import { toHex } from '../../../base/bytes.js'
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { LightClient } from '../../../client/light-client.js'
-import { type FirmwareChange, firmwareChanges } from '../../../metrology/formats/firmware.js'
-import { type CryptographicVerdict, checkRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import { type ApprovalNotice, approvalNotice } from '../../records/index.js'
-import { type BillVerdict, compareBill, parseBilled } from './bill.js'
-import { billedEnergy } from './billed-register.js'
+import { toHex } from '../../../base/bytes.ts'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import { type FirmwareChange, firmwareChanges } from '../../../metrology/formats/firmware.ts'
+import { type CryptographicVerdict, checkRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
+import { type ApprovalNotice, approvalNotice } from '../../records/index.ts'
+import { type BillVerdict, compareBill, parseBilled } from './bill.ts'
+import { billedEnergy } from './billed-register.ts'
 import {
   concernsSession,
   hiddenFindings,
@@ -16,14 +16,14 @@ import {
   periodInPlace,
   rangeFindings,
   spanOf,
-} from './circumstances.js'
-import { judgeCounters, type SeriesSegment } from './counters.js'
-import { recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
-import { parseSeries, SERIES_TIME_MS_MAX } from './file.js'
-import { isUndecided, makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
-import { proveChain } from './proof.js'
-import { judgeShown, readShown, type SignatureCheck } from './records.js'
-import type { BillLine } from './sources.js'
+} from './circumstances.ts'
+import { judgeCounters, type SeriesSegment } from './counters.ts'
+import { recordsUsed, registersOf, type SeriesEnergy } from './energy.ts'
+import { parseSeries, SERIES_TIME_MS_MAX } from './file.ts'
+import { isUndecided, makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.ts'
+import { proveChain } from './proof.ts'
+import { judgeShown, readShown, type SignatureCheck } from './records.ts'
+import type { BillLine } from './sources.ts'
 
 /** Options for verifying a series. */
 export interface SeriesOptions extends BillLine {

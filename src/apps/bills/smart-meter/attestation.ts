@@ -1,18 +1,18 @@
-import { toHex } from '../../../base/bytes.js'
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { LightClient } from '../../../client/light-client.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.js'
-import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
+import { toHex } from '../../../base/bytes.ts'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { causeOfStatus } from '../../../metrology/rules/pki/legal-status.ts'
+import { judgeKey } from '../../../metrology/rules/pki/record-verdict.ts'
 import {
   type ApprovalNotice,
   approvalNotice,
   instrumentStateKey,
   readDatedState,
   withinEvidence,
-} from '../../records/index.js'
-import type { Period } from '../series/findings.js'
+} from '../../records/index.ts'
+import type { Period } from '../series/findings.ts'
 
 /** The status of a smart meter gateway's key, as attested by a network. */
 export interface KeyAttestation extends ApprovalNotice {

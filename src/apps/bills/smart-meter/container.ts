@@ -1,6 +1,6 @@
-import { fromBase64, toHex } from '../../../base/bytes.js'
-import { EtalonError } from '../../../base/errors.js'
-import { fileText, packedChunks } from '../../../base/file-text.js'
+import { fromBase64, toHex } from '../../../base/bytes.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { fileText, packedChunks } from '../../../base/file-text.ts'
 
 /**
  * Extracts the XML from a German smart meter gateway's download (BSI TR-03109-1). Each reading has its own signature,

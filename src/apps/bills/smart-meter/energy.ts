@@ -1,8 +1,8 @@
-import { compareDecimals, subtractDecimals } from '../../../metrology/formats/frozen/decimal.js'
-import type { SeriesEnergy } from '../series/energy.js'
-import type { Period } from '../series/findings.js'
-import { exactText } from '../series/values.js'
-import type { StatedReading } from './profile.js'
+import { compareDecimals, subtractDecimals } from '../../../metrology/formats/frozen/decimal.ts'
+import type { SeriesEnergy } from '../series/energy.ts'
+import type { Period } from '../series/findings.ts'
+import { exactText } from '../series/values.ts'
+import type { StatedReading } from './profile.ts'
 
 /**
  * Computes the energy for a period. An export has no record counter, so anyone can remove readings unnoticed. The

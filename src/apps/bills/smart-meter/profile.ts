@@ -1,10 +1,10 @@
-import { EtalonError } from '../../../base/errors.js'
-import { parseTime } from '../../../base/time-text.js'
-import { type Decimal, parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
-import { formatObis, isAccumulating, parseObis } from '../../../metrology/formats/frozen/obis.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { XML_TEXT_DEPTH_MAX } from '../../../metrology/formats/frozen/xml-text.js'
-import { exportTooLarge, PROFILE_NAMESPACE, SMART_METER_BYTES_MAX } from './container.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { parseTime } from '../../../base/time-text.ts'
+import { type Decimal, parseDecimal } from '../../../metrology/formats/frozen/decimal.ts'
+import { formatObis, isAccumulating, parseObis } from '../../../metrology/formats/frozen/obis.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { XML_TEXT_DEPTH_MAX } from '../../../metrology/formats/frozen/xml-text.ts'
+import { exportTooLarge, PROFILE_NAMESPACE, SMART_METER_BYTES_MAX } from './container.ts'
 
 /**
  * Parses the XML that PPC's smart meter gateways export. The format was inferred from few real samples, so it is not

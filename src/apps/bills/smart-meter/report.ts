@@ -1,8 +1,8 @@
-import { type BillReport, uncheckedApproval } from '../reports/report.js'
-import { billedText, billText, rangeText, undecidedText } from '../reports/sentence.js'
-import type { Wording } from '../reports/wording.js'
-import { TEXTS } from './texts.js'
-import type { SmartMeterVerdict } from './verdict.js'
+import { type BillReport, uncheckedApproval } from '../reports/report.ts'
+import { billedText, billText, rangeText, undecidedText } from '../reports/sentence.ts'
+import type { Wording } from '../reports/wording.ts'
+import { TEXTS } from './texts.ts'
+import type { SmartMeterVerdict } from './verdict.ts'
 
 /**
  * Puts the verdict on a smart meter gateway export into words, for the CLI, its HTML page and the verification page.

@@ -1,7 +1,7 @@
-import { fromHex, utf8 } from '../../../base/bytes.js'
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.js'
-import type { StatedReading } from './profile.js'
+import { fromHex, utf8 } from '../../../base/bytes.ts'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.ts'
+import type { StatedReading } from './profile.ts'
 
 /** Checks the signatures of a smart meter gateway's readings. */
 

@@ -1,7 +1,7 @@
 import type { XmlDocument, XmlElement } from 'libxml2-wasm'
-import { EtalonError } from '../../../base/errors.js'
-import { parseUnit } from '../../../metrology/formats/frozen/units.js'
-import { attributeOf, children, only, select, textOf } from './xml.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { parseUnit } from '../../../metrology/formats/frozen/units.ts'
+import { attributeOf, children, only, select, textOf } from './xml.ts'
 
 /** The fields of a digital calibration certificate that the registry needs (PTB, DCC schema 2.1 to 3.4). */
 export interface Certificate {

@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto'
-import { openContainer } from '../../common/x509/cms.js'
+import { openContainer } from '../../common/x509/cms.ts'
 import {
   type SignatureFinding,
   type SignatureReport,
   TRUST_NOT_CHECKED,
   type TrustFinding,
-} from '../../common/x509/report.js'
-import { judgeTrust, oneLine, type TrustStore } from '../../common/x509/trust.js'
-import { type Certificate, certificateOf } from './certificate.js'
-import { checkXmlSignature } from './signature.js'
-import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './size.js'
-import { readXml } from './xml.js'
+} from '../../common/x509/report.ts'
+import { judgeTrust, oneLine, type TrustStore } from '../../common/x509/trust.ts'
+import { type Certificate, certificateOf } from './certificate.ts'
+import { checkXmlSignature } from './signature.ts'
+import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './size.ts'
+import { readXml } from './xml.ts'
 
 /** A certificate and the result of checking its signature, read from an XML file or from a signed container. */
 export interface CertificateFile {

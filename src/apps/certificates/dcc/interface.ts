@@ -1,6 +1,6 @@
-import type { Undecided } from '../../common/undecided.js'
-import type { SignatureReport } from '../../common/x509/report.js'
-import type { Certificate } from './certificate.js'
+import type { Undecided } from '../../common/undecided.ts'
+import type { SignatureReport } from '../../common/x509/report.ts'
+import type { Certificate } from './certificate.ts'
 
 /**
  * The offline verdict on a calibration certificate. Only its registry can tell whether it was revoked or superseded.

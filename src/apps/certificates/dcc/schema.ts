@@ -9,9 +9,9 @@ import {
   xmlRegisterInputProvider,
 } from 'libxml2-wasm'
 import { XmlErrorStruct } from 'libxml2-wasm/lib/libxml2.mjs'
-import { fromUtf8, utf8 } from '../../../base/bytes.js'
-import { EtalonError } from '../../../base/errors.js'
-import { readXml } from './xml.js'
+import { fromUtf8, utf8 } from '../../../base/bytes.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { readXml } from './xml.ts'
 
 // Disable the library's computation of each error's node path by patching it, since there is no option for this. The
 // computation takes quadratic time in the number of invalid siblings, and only the line number is needed.

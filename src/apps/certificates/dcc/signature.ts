@@ -1,11 +1,11 @@
 import { verify, X509Certificate } from 'node:crypto'
 import type { XmlDocument, XmlElement } from 'libxml2-wasm'
-import { isPostQuantum } from '../../common/x509/post-quantum.js'
-import type { SignatureFinding } from '../../common/x509/report.js'
-import { type CertificateDigest, selectSigner } from '../../common/x509/signer.js'
-import { DCC_NAMESPACE, SI_NAMESPACE } from './certificate.js'
-import { children, only, select, textOf } from './xml.js'
-import { DIGESTS, DS, SIGNATURES } from './xml-algorithms.js'
+import { isPostQuantum } from '../../common/x509/post-quantum.ts'
+import type { SignatureFinding } from '../../common/x509/report.ts'
+import { type CertificateDigest, selectSigner } from '../../common/x509/signer.ts'
+import { DCC_NAMESPACE, SI_NAMESPACE } from './certificate.ts'
+import { children, only, select, textOf } from './xml.ts'
+import { DIGESTS, DS, SIGNATURES } from './xml-algorithms.ts'
 import {
   algorithmOf,
   canonical,
@@ -14,7 +14,7 @@ import {
   hasDigest,
   readReference,
   Unsupported,
-} from './xml-reference.js'
+} from './xml-reference.ts'
 
 /** Verifies the XML signature of a certificate (W3C XML Signature, on which XAdES builds). */
 

@@ -1,8 +1,8 @@
-import { UNCOVERED_SIGNER, unconfirmedKeys } from '../../common/undecided.js'
-import { fingerprintOf } from '../../common/x509/signer.js'
-import type { TrustStore } from '../../common/x509/trust.js'
-import { readCertificateFile, reportSignature } from './file.js'
-import type { CertificateVerdict } from './interface.js'
+import { UNCOVERED_SIGNER, unconfirmedKeys } from '../../common/undecided.ts'
+import { fingerprintOf } from '../../common/x509/signer.ts'
+import type { TrustStore } from '../../common/x509/trust.ts'
+import { readCertificateFile, reportSignature } from './file.ts'
+import type { CertificateVerdict } from './interface.ts'
 
 /**
  * Verifies a certificate, given as XML or in a signed container. There is no proof of when it was signed, so every

@@ -1,4 +1,4 @@
-import { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.ts'
 
 const DECLARED = /^<\?xml\s[^>]{0,200}?encoding\s*=\s*["']([^"']{1,40})["']/
 const LATIN_1 = /^(iso[-_]?8859-1|latin-?1)$/

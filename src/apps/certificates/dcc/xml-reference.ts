@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { type C14NOptions, type XmlDocument, type XmlElement, XmlError } from 'libxml2-wasm'
-import { attributeOf, children, only, select, textOf, XML_NAMESPACES_MAX } from './xml.js'
-import { CANONICAL_1_0, CANONICALIZATIONS, DIGESTS, DS, ENVELOPED, EXCLUSIVE, FILTER_2 } from './xml-algorithms.js'
+import { attributeOf, children, only, select, textOf, XML_NAMESPACES_MAX } from './xml.ts'
+import { CANONICAL_1_0, CANONICALIZATIONS, DIGESTS, DS, ENVELOPED, EXCLUSIVE, FILTER_2 } from './xml-algorithms.ts'
 
 /**
  * The references of an XML signature: which nodes each one selects, and their digest (W3C XML Signature, section

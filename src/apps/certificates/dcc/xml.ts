@@ -1,6 +1,6 @@
 import { ParseOption, XmlDocument, XmlElement, type XmlNode, XmlParseError } from 'libxml2-wasm'
-import { EtalonError } from '../../../base/errors.js'
-import { xmlText } from './xml-encoding.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { xmlText } from './xml-encoding.ts'
 
 /**
  * A parser for untrusted XML. Before parsing, one pass over the text rejects document type declarations, and thus

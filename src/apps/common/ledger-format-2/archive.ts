@@ -1,20 +1,20 @@
-import { fromBase64, fromUtf8, toBase64 } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { parseExactJson } from '../../../base/exact-json.js'
-import { timeText } from '../../../base/time-text.js'
-import type { LightClient } from '../../../client/index.js'
-import { decodeHeader } from '../../../protocol/codec/block.js'
+import { fromBase64, fromUtf8, toBase64 } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { parseExactJson } from '../../../base/exact-json.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { LightClient } from '../../../client/index.ts'
+import { decodeHeader } from '../../../protocol/codec/block.ts'
 import {
   type ProvenBlock,
   type ProvenBlockDocument,
   provenBlockDocument,
-} from '../../../protocol/codec/proven-block.js'
-import { isSameJson } from '../../../protocol/codec/same-json.js'
-import { certificateOf, readFinalityDocument } from '../../../protocol/codec/view-links.js'
-import type { BlockHeader, Height } from '../../../protocol/types/index.js'
-import { receiptsProblem, transactionsProblem } from './block.js'
-import { StateRoot } from './state-root.js'
-import { decodeTransaction, type Format2Transaction } from './wire.js'
+} from '../../../protocol/codec/proven-block.ts'
+import { isSameJson } from '../../../protocol/codec/same-json.ts'
+import { certificateOf, readFinalityDocument } from '../../../protocol/codec/view-links.ts'
+import type { BlockHeader, Height } from '../../../protocol/types/index.ts'
+import { receiptsProblem, transactionsProblem } from './block.ts'
+import { StateRoot } from './state-root.ts'
+import { decodeTransaction, type Format2Transaction } from './wire.ts'
 
 /**
  * The line formats for exporting a format-2 ledger. No current replica can serve such a ledger, so the export also

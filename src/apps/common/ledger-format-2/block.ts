@@ -1,13 +1,13 @@
-import { fromHex, toHex } from '../../../base/bytes.js'
-import { MerkleTree } from '../../../base/crypto/index.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { isSignedBy } from '../../../protocol/chain/index.js'
-import { decodeReceipt } from '../../../protocol/codec/block.js'
-import { format2Statement } from '../../../protocol/codec/format-2.js'
-import { digestBytes, transactionStatement, valueDigest } from '../../../protocol/codec/statements.js'
-import type { BlockHeader, Digest } from '../../../protocol/types/index.js'
-import type { ProvenView } from './views.js'
-import type { Format2Batch, Format2Body, Format2Transaction } from './wire.js'
+import { fromHex, toHex } from '../../../base/bytes.ts'
+import { MerkleTree } from '../../../base/crypto/index.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { isSignedBy } from '../../../protocol/chain/index.ts'
+import { decodeReceipt } from '../../../protocol/codec/block.ts'
+import { format2Statement } from '../../../protocol/codec/format-2.ts'
+import { digestBytes, transactionStatement, valueDigest } from '../../../protocol/codec/statements.ts'
+import type { BlockHeader, Digest } from '../../../protocol/types/index.ts'
+import type { ProvenView } from './views.ts'
+import type { Format2Batch, Format2Body, Format2Transaction } from './wire.ts'
 
 /** Checks a block's contents against its header. Each check describes the first problem, or returns `undefined`. */
 

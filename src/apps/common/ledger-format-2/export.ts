@@ -1,7 +1,7 @@
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { LightClient } from '../../../client/index.js'
-import { corrupt } from '../../../ledger/corrupt.js'
-import { type ViewLinkDocument, viewLinkDocument } from '../../../protocol/codec/view-links.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { LightClient } from '../../../client/index.ts'
+import { corrupt } from '../../../ledger/corrupt.ts'
+import { type ViewLinkDocument, viewLinkDocument } from '../../../protocol/codec/view-links.ts'
 import {
   type Finality,
   type Genesis,
@@ -9,7 +9,7 @@ import {
   LIMITS,
   type SealedHeader,
   type ViewId,
-} from '../../../protocol/types/index.js'
+} from '../../../protocol/types/index.ts'
 import {
   ArchiveCheck,
   type BlockLine,
@@ -18,11 +18,11 @@ import {
   stateLine,
   type UnprovenLine,
   unprovenBlockLine,
-} from './archive.js'
-import { executedOf, receiptsProblem, transactionsProblem } from './block.js'
-import { StateRoot } from './state-root.js'
-import { type Store, withStore } from './store.js'
-import { finalityOf, Views } from './views.js'
+} from './archive.ts'
+import { executedOf, receiptsProblem, transactionsProblem } from './block.ts'
+import { StateRoot } from './state-root.ts'
+import { type Store, withStore } from './store.ts'
+import { finalityOf, Views } from './views.ts'
 
 /** Reads a format-2 ledger as export lines, and verifies them. Its methods throw `ledger/corrupt`. */
 export class ArchiveSource {

@@ -1,13 +1,13 @@
-import { toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
+import { toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
 import {
   EMPTY_HASH,
   stateKeyHash,
   stateLeafHash,
   stateNodeHash,
   stateValueHash,
-} from '../../../base/crypto/sparse-merkle.js'
-import type { Digest } from '../../../protocol/types/index.js'
+} from '../../../base/crypto/sparse-merkle.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
 
 const { sha256 } = nativeSuite
 

@@ -1,12 +1,12 @@
-import { fromUtf8, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import type { Format2Certificate } from '../../../client/format-2.js'
-import type { LightClient } from '../../../client/index.js'
-import { corrupt } from '../../../ledger/corrupt.js'
-import { type Members, membersOf } from '../../../protocol/chain/index.js'
-import { viewHash } from '../../../protocol/codec/block.js'
-import { genesisView } from '../../../protocol/codec/genesis.js'
-import { certificateOf } from '../../../protocol/codec/view-links.js'
+import { fromUtf8, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import type { Format2Certificate } from '../../../client/format-2.ts'
+import type { LightClient } from '../../../client/index.ts'
+import { corrupt } from '../../../ledger/corrupt.ts'
+import { type Members, membersOf } from '../../../protocol/chain/index.ts'
+import { viewHash } from '../../../protocol/codec/block.ts'
+import { genesisView } from '../../../protocol/codec/genesis.ts'
+import { certificateOf } from '../../../protocol/codec/view-links.ts'
 import type {
   Digest,
   FinalityCertificate,
@@ -14,8 +14,8 @@ import type {
   SealedHeader,
   View,
   ViewLink,
-} from '../../../protocol/types/index.js'
-import type { Store } from './store.js'
+} from '../../../protocol/types/index.ts'
+import type { Store } from './store.ts'
 
 export interface ProvenView {
   readonly view: View

@@ -1,8 +1,8 @@
 import protobuf from 'protobufjs/minimal.js'
-import { toHex } from '../../../base/bytes.js'
-import type { Format2Certificate } from '../../../client/format-2.js'
-import { batchDigest, type Sha256, toDigest, transactionId } from '../../../protocol/codec/statements.js'
-import type { Authentication, Digest, ReplicaId, TimeMs, ViewId } from '../../../protocol/types/index.js'
+import { toHex } from '../../../base/bytes.ts'
+import type { Format2Certificate } from '../../../client/format-2.ts'
+import { batchDigest, type Sha256, toDigest, transactionId } from '../../../protocol/codec/statements.ts'
+import type { Authentication, Digest, ReplicaId, TimeMs, ViewId } from '../../../protocol/types/index.ts'
 
 /**
  * Decodes the messages in format-2 blocks. Later releases number some fields differently, and accept only one encoding

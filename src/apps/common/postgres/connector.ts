@@ -1,8 +1,8 @@
 import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import pg from 'pg'
-import { passwordOf, tlsOf } from './credentials.js'
-import { isPermanent, Refused } from './permanent-errors.js'
-import type { Host, Settings } from './settings.js'
+import { passwordOf, tlsOf } from './credentials.ts'
+import { isPermanent, Refused } from './permanent-errors.ts'
+import type { Host, Settings } from './settings.ts'
 
 /** Idle time after which TCP starts sending keep-alive probes. */
 const KEEP_ALIVE_MS = 10_000

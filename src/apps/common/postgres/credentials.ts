@@ -3,9 +3,9 @@ import { isIP } from 'node:net'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { type ConnectionOptions, checkServerIdentity, type PeerCertificate } from 'node:tls'
-import { remedyIfShared } from '../../../platform/private-files.js'
-import { Refused } from './permanent-errors.js'
-import { type Host, type Settings, SOCKET_FOLDER } from './settings.js'
+import { remedyIfShared } from '../../../platform/private-files.ts'
+import { Refused } from './permanent-errors.ts'
+import { type Host, type Settings, SOCKET_FOLDER } from './settings.ts'
 
 /**
  * Loads passwords and certificates. Their files are reread for each connection, so they can be rotated without a

@@ -1,8 +1,8 @@
 import type pg from 'pg'
-import { Connector, destroy } from './connector.js'
-import { settingsOf } from './settings.js'
+import { Connector, destroy } from './connector.ts'
+import { settingsOf } from './settings.ts'
 
-export { isPermanent } from './permanent-errors.js'
+export { isPermanent } from './permanent-errors.ts'
 
 interface PoolOptions {
   /** The PostgreSQL connection URL (see docs/reference/postgres.md). */

@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os'
 import { unescape as decode } from 'node:querystring'
-import { isLoopback } from '../../../platform/loopback.js'
-import { Refused } from './permanent-errors.js'
+import { isLoopback } from '../../../platform/loopback.ts'
+import { Refused } from './permanent-errors.ts'
 
 /**
  * Default connection timeout per PostgreSQL host; `connect_timeout` overrides it.

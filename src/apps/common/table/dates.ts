@@ -1,5 +1,5 @@
-import { usage } from '../../../base/errors.js'
-import { VALUE_LENGTH_MAX } from './numbers.js'
+import { usage } from '../../../base/errors.ts'
+import { VALUE_LENGTH_MAX } from './numbers.ts'
 
 /** Parses dates in cells, in ISO 8601 and in the German, Brazilian and US formats. */
 

@@ -1,4 +1,4 @@
-import type { Dropped } from './table.js'
+import type { Dropped } from './table.ts'
 
 /** Summarizes the lines that a reader has dropped. */
 

@@ -1,4 +1,4 @@
-import { badTable, quoted } from './records.js'
+import { badTable, quoted } from './records.ts'
 
 /**
  * Translates month names as phone apps write them, in the locales with a two-letter code that Node supports, and in

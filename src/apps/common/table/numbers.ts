@@ -1,4 +1,4 @@
-import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
+import { MERGED_NUMBER } from '../unwrap/merged-cells.ts'
 
 /** Parses numbers in cells, with either a decimal point or a decimal comma. */
 

@@ -1,4 +1,4 @@
-import { plainTitle } from './table.js'
+import { plainTitle } from './table.ts'
 
 /** Recognizes the row numbers that portals, GIS programs and data frames add. They change with every edition. */
 

@@ -1,4 +1,4 @@
-import { possibleNumbers } from './numbers.js'
+import { possibleNumbers } from './numbers.ts'
 
 /** Detects the character that separates the cells of a table. */
 

@@ -2,11 +2,11 @@ import { createReadStream, type Stats, statSync } from 'node:fs'
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
 import { parse as parseText } from 'csv-parse/sync'
-import { guessEncoding } from '../../../base/file-text.js'
-import { unreadable } from '../../../node/files/bounded-file.js'
-import { readBinaryFile } from '../../../node/files/whole-file.js'
-import { isWrapperFile } from '../unwrap/file.js'
-import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
+import { guessEncoding } from '../../../base/file-text.ts'
+import { unreadable } from '../../../node/files/bounded-file.ts'
+import { readBinaryFile } from '../../../node/files/whole-file.ts'
+import { isWrapperFile } from '../unwrap/file.ts'
+import { WRAPPER_BYTES_MAX } from '../unwrap/part.ts'
 import {
   badQuotes,
   badTable,
@@ -22,8 +22,8 @@ import {
   rowOf,
   separatorOf,
   unwrapTable,
-} from './records.js'
-import { RowMeter } from './row-meter.js'
+} from './records.ts'
+import { RowMeter } from './row-meter.ts'
 
 /**
  * Streams a text table of any size from its file in chunks, in as many passes as needed. A table inside a workbook or

@@ -1,7 +1,7 @@
-import { usage } from '../../../base/errors.js'
-import { readDateInAnyOrder } from './dates.js'
-import { isSpreadsheetError, possibleNumbers } from './numbers.js'
-import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'
+import { usage } from '../../../base/errors.ts'
+import { readDateInAnyOrder } from './dates.ts'
+import { isSpreadsheetError, possibleNumbers } from './numbers.ts'
+import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.ts'
 
 /**
  * Parses tables saved by people, spreadsheets and loggers. Cells remain strings, for numbers.ts and dates.ts to parse.

@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../../base/units.js'
+import { DAY_MS } from '../../../base/units.ts'
 
 /**
  * Time zones, based on the runtime's zone data. A local time is represented as the ms timestamp that shows the same

@@ -1,6 +1,6 @@
 import { format, getFormatDateInfo, getFormatInfo, isValidFormat, tokenize } from 'numfmt'
-import { DAY_MS } from '../../../base/units.js'
-import { EPOCH_MS } from '../table/dates.js'
+import { DAY_MS } from '../../../base/units.ts'
+import { EPOCH_MS } from '../table/dates.ts'
 
 /**
  * Formats a workbook's numbers as locale-independent text. A cell's format determines whether its number is a date, an

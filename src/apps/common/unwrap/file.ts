@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
-import { wrapperFormatOf } from './unwrap.js'
+import { wrapperFormatOf } from './unwrap.ts'
 
 /** Returns whether a file starts like a wrapper (a ZIP archive, workbook or PDF), which has a higher size limit. */
 export function isWrapperFile(path: string): boolean {

@@ -1,4 +1,4 @@
-import { overLimit } from './part.js'
+import { overLimit } from './part.ts'
 
 /**
  * Fills in merged cells. A workbook stores the value only in the first cell, but it visually applies to all of them.

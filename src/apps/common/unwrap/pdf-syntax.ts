@@ -1,5 +1,5 @@
 import { PdfArray, PdfDict, PdfName, PdfNumber, PdfRef, PdfString } from '@libpdf/core'
-import { bufferOf, overLimit } from './part.js'
+import { bufferOf, overLimit } from './part.ts'
 
 /** Bounds what the PDF library allocates for objects. It parses each object in one piece, and has no limits. */
 

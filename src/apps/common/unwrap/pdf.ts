@@ -12,8 +12,8 @@ import {
   Refusal,
   type SizeLimit,
   SMALL_BYTES_MAX,
-} from './part.js'
-import { checkObjects, countValues, PDF_OBJECT_BYTES_MAX, PDF_OBJECTS_MAX } from './pdf-syntax.js'
+} from './part.ts'
+import { checkObjects, countValues, PDF_OBJECT_BYTES_MAX, PDF_OBJECTS_MAX } from './pdf-syntax.ts'
 
 /**
  * Maximum nesting depth of a PDF document's page tree.

@@ -1,7 +1,7 @@
-import { type NumberText, numberText } from './cell-text.js'
-import { CELL_END, fillMerged, type Range } from './merged-cells.js'
-import { overLimit } from './part.js'
-import { appended, type Element, eachElement } from './xml-elements.js'
+import { type NumberText, numberText } from './cell-text.ts'
+import { CELL_END, fillMerged, type Range } from './merged-cells.ts'
+import { overLimit } from './part.ts'
+import { appended, type Element, eachElement } from './xml-elements.ts'
 
 /**
  * Converts one sheet of a workbook to semicolon-separated CSV. Empty rows are kept, so line numbers match row numbers.

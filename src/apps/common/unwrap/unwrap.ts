@@ -1,5 +1,5 @@
-import type { ErrorCode } from '../../../base/error-catalogue.js'
-import { EtalonError } from '../../../base/errors.js'
+import type { ErrorCode } from '../../../base/error-catalogue.ts'
+import { EtalonError } from '../../../base/errors.ts'
 import {
   Budget,
   bufferOf,
@@ -10,8 +10,8 @@ import {
   Refusal,
   type SizeLimit,
   WRAPPER_BYTES_MAX,
-} from './part.js'
-import type { SheetOptions } from './sheet.js'
+} from './part.ts'
+import type { SheetOptions } from './sheet.ts'
 
 /**
  * Extracts one file from a ZIP archive or PDF document, or one sheet from a workbook. Libraries are loaded on demand.
@@ -135,7 +135,7 @@ async function open(
     throw otherOffice('in a legacy Office format (xls)')
   }
   if (format === 'pdf') {
-    const { parts, isSigned } = await (await import('./pdf.js')).pdfParts(bytes, budget)
+    const { parts, isSigned } = await (await import('./pdf.ts')).pdfParts(bytes, budget)
     if (parts.length === 0) {
       throw new Refusal(
         'it is a PDF document without attachments; its pages and any signature of its own are not checked',
@@ -144,11 +144,11 @@ async function open(
     }
     return { format, parts, rest: ['the visible pages of the PDF', ...(isSigned ? ["the PDF's own signature"] : [])] }
   }
-  const parts = await (await import('./zip.js')).zipParts(bytes, budget)
+  const parts = await (await import('./zip.ts')).zipParts(bytes, budget)
   const has = (name: string): boolean => parts.some((it) => it.name === name)
   for (const [first, second, what] of OTHER_OFFICE) if (has(first) && has(second)) throw otherOffice(what)
   if (!has('xl/workbook.xml')) return { format: 'zip', parts }
-  return { format: 'xlsx', parts: await (await import('./workbook.js')).sheetParts(parts, wanted, options) }
+  return { format: 'xlsx', parts: await (await import('./workbook.ts')).sheetParts(parts, wanted, options) }
 }
 
 const NOUNS = { zip: 'file', xlsx: 'sheet', pdf: 'attachment' } as const

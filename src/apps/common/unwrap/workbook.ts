@@ -1,9 +1,9 @@
 import { posix } from 'node:path'
 import { getFormatFromId } from 'numfmt'
-import { type NumberText, numberText } from './cell-text.js'
-import { overLimit, PARTS_MAX, type Part } from './part.js'
-import { isTextRun, type SheetOptions, sheetBytes } from './sheet.js'
-import { eachElement, WORKBOOK_TEXT_MAX, xmlText } from './xml-elements.js'
+import { type NumberText, numberText } from './cell-text.ts'
+import { overLimit, PARTS_MAX, type Part } from './part.ts'
+import { isTextRun, type SheetOptions, sheetBytes } from './sheet.ts'
+import { eachElement, WORKBOOK_TEXT_MAX, xmlText } from './xml-elements.ts'
 
 /** Reads the sheets of an xlsx workbook (ECMA-376, part 1, section 18). */
 

@@ -1,6 +1,6 @@
 import { Parser } from 'saxen'
-import { fileText } from '../../../base/file-text.js'
-import { bufferOf, overLimit } from './part.js'
+import { fileText } from '../../../base/file-text.ts'
+import { bufferOf, overLimit } from './part.ts'
 
 export interface Element {
   /** The name without its namespace prefix. Prefixes are also stripped from attribute names. */

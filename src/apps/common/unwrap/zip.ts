@@ -13,7 +13,7 @@ import {
   Refusal,
   type SizeLimit,
   SMALL_BYTES_MAX,
-} from './part.js'
+} from './part.ts'
 
 /** Matches the entries to ignore: folders, and the metadata files that macOS and Windows add automatically. */
 const NO_CONTENT = /^$|\/$|(?:^|\/)(?:__MACOSX\/|\._[^/]*$|(?:\.DS_Store|Thumbs\.db|desktop\.ini)$)/

@@ -2,7 +2,7 @@ import { constants, type KeyObject, type VerifyKeyObjectInput, verify, type X509
 import { RsaSaPssParams } from '@peculiar/asn1-rsa'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import type { AlgorithmIdentifier } from '@peculiar/asn1-x509'
-import { isPostQuantum, parameterSetOf } from './post-quantum.js'
+import { isPostQuantum, parameterSetOf } from './post-quantum.ts'
 
 /** Signature algorithms of X.509 and CMS, as Node names them. SHA-1 is excluded, because collisions are feasible. */
 export interface SignatureScheme {

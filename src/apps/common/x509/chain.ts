@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
-import { missingSupportOf } from './post-quantum.js'
-import type { Profile } from './profile.js'
-import { profileOf } from './x509.js'
+import { missingSupportOf } from './post-quantum.ts'
+import type { Profile } from './profile.ts'
+import { profileOf } from './x509.ts'
 
 /** Builds and validates chains of certificates (RFC 5280, section 6.1). */
 

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import type { AlgorithmIdentifier } from '@peculiar/asn1-x509'
-import { DIGESTS } from './algorithms.js'
-import { der, TAG } from './der.js'
-import type { ParameterSet } from './post-quantum.js'
+import { DIGESTS } from './algorithms.ts'
+import { der, TAG } from './der.ts'
+import type { ParameterSet } from './post-quantum.ts'
 
 /** The digests with which a CMS signature may cover its content. */
 

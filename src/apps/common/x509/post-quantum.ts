@@ -1,5 +1,5 @@
 import { createPublicKey, verify } from 'node:crypto'
-import { der, oid, TAG } from './der.js'
+import { der, oid, TAG } from './der.ts'
 
 /**
  * The pure forms of ML-DSA (RFC 9881, RFC 9882) and SLH-DSA (RFC 9909, RFC 9814), with an empty context. One object

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto'
-import type { RevocationList } from './revocation-list.js'
+import type { RevocationList } from './revocation-list.ts'
 
 /**
  * The result of checking a certificate's signature. Validity, trust and revocation are reported separately: a valid

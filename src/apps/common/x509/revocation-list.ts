@@ -1,10 +1,10 @@
 import { AsnConvert } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { fromBER, Integer } from 'asn1js'
-import { isSignatureOf, signatureFlawOf, signatureSchemeOf } from './algorithms.js'
-import { ASN1_DEPTH_MAX } from './der.js'
-import type { Profile } from './profile.js'
-import { extensionFlawOf, extensionOf, nameOf, pointNamesOf, reasonsOf, serialOf } from './x509.js'
+import { isSignatureOf, signatureFlawOf, signatureSchemeOf } from './algorithms.ts'
+import { ASN1_DEPTH_MAX } from './der.ts'
+import type { Profile } from './profile.ts'
+import { extensionFlawOf, extensionOf, nameOf, pointNamesOf, reasonsOf, serialOf } from './x509.ts'
 
 /** Reads a certificate revocation list (RFC 5280, section 5). */
 

@@ -1,8 +1,8 @@
-import type { Chain } from './chain.js'
-import type { Profile } from './profile.js'
-import type { TrustReport } from './report.js'
-import type { Entry, RevocationList } from './revocation-list.js'
-import { ALL_REASONS } from './x509.js'
+import type { Chain } from './chain.ts'
+import type { Profile } from './profile.ts'
+import type { TrustReport } from './report.ts'
+import type { Entry, RevocationList } from './revocation-list.ts'
+import { ALL_REASONS } from './x509.ts'
 
 /**
  * Decides whether a chain is revoked (RFC 5280, section 6.3). An entry in any authentic list proves a revocation. The

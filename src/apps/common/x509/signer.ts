@@ -1,5 +1,5 @@
 import { createHash, type X509Certificate } from 'node:crypto'
-import type { SignatureFinding } from './report.js'
+import type { SignatureFinding } from './report.ts'
 
 /**
  * Selects the signer's certificate. One key can have several certificates with different names, only some of which may

@@ -1,15 +1,15 @@
 import { X509Certificate } from 'node:crypto'
-import { EtalonError } from '../../../base/errors.js'
-import { fileText } from '../../../base/file-text.js'
-import { type Chain, chainFlawOf, findChains, isUnverifiable, missingSupportIn, type Purpose } from './chain.js'
-import { bundledCertificates } from './cms.js'
-import type { Profile } from './profile.js'
-import type { TrustFinding, TrustReport } from './report.js'
-import { isSignerRevoked, revocationOf } from './revocation.js'
-import { parseRevocationList, type RevocationList } from './revocation-list.js'
-import { profileOf } from './x509.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { fileText } from '../../../base/file-text.ts'
+import { type Chain, chainFlawOf, findChains, isUnverifiable, missingSupportIn, type Purpose } from './chain.ts'
+import { bundledCertificates } from './cms.ts'
+import type { Profile } from './profile.ts'
+import type { TrustFinding, TrustReport } from './report.ts'
+import { isSignerRevoked, revocationOf } from './revocation.ts'
+import { parseRevocationList, type RevocationList } from './revocation-list.ts'
+import { profileOf } from './x509.ts'
 
-export { oneLine } from './profile.js'
+export { oneLine } from './profile.ts'
 
 /** Decides whether the signer of a certificate is trusted, from trust anchors and revocation lists (RFC 5280). */
 

@@ -1,9 +1,9 @@
 import type { X509Certificate } from 'node:crypto'
 import { AsnConvert, AsnProp, AsnPropTypes } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
-import { keyFlawOf, signatureFlawOf } from './algorithms.js'
-import { parameterSetOf } from './post-quantum.js'
-import { oneLine, type Profile } from './profile.js'
+import { keyFlawOf, signatureFlawOf } from './algorithms.ts'
+import { parameterSetOf } from './post-quantum.ts'
+import { oneLine, type Profile } from './profile.ts'
 
 /** Reads the fields of an X.509 certificate that path validation needs (RFC 5280, section 4). */
 

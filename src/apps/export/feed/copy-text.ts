@@ -1,8 +1,8 @@
-import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
-import type { Cell, ColumnType } from '../tables/cells.js'
-import { type Row, rowsOf } from '../tables/rows.js'
-import { TABLE_NAMES, TABLES, type TableName } from '../tables/schema.js'
+import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.ts'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
+import type { Cell, ColumnType } from '../tables/cells.ts'
+import { type Row, rowsOf } from '../tables/rows.ts'
+import { TABLE_NAMES, TABLES, type TableName } from '../tables/schema.ts'
 
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 const PREVIOUS = TABLES.blocks.columns.findIndex(({ name }) => name === 'previous_hash')

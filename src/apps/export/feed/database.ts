@@ -1,12 +1,12 @@
 import { pipeline } from 'node:stream/promises'
 import pg from 'pg'
 import { from as copyFrom } from 'pg-copy-streams'
-import { EtalonError } from '../../../base/errors.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { isPermanent, Pool } from '../../common/postgres/pool.js'
-import { ownTimeouts } from '../../common/postgres/timeouts.js'
-import { SQL_TYPES } from '../tables/cells.js'
-import { rowsOfStored, type StoredEvent } from '../tables/rows.js'
+import { EtalonError } from '../../../base/errors.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { isPermanent, Pool } from '../../common/postgres/pool.ts'
+import { ownTimeouts } from '../../common/postgres/timeouts.ts'
+import { SQL_TYPES } from '../tables/cells.ts'
+import { rowsOfStored, type StoredEvent } from '../tables/rows.ts'
 import {
   LATER_EVENTS,
   LATER_TABLES,
@@ -15,8 +15,8 @@ import {
   TABLES,
   type TableName,
   tablesAfter,
-} from '../tables/schema.js'
-import { copyText, type Position, type Run } from './copy-text.js'
+} from '../tables/schema.ts'
+import { copyText, type Position, type Run } from './copy-text.ts'
 
 /**
  * Timeout for a PostgreSQL transaction in which a feed writes rows.

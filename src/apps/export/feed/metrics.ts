@@ -1,5 +1,5 @@
-import type { MetricFamily } from '../../../node/monitoring/metric-families.js'
-import type { Progress } from './feed.js'
+import type { MetricFamily } from '../../../node/monitoring/metric-families.ts'
+import type { Progress } from './feed.ts'
 
 const lagOf = ({ finalized, position }: Progress): number => Math.max(0, finalized - position.height)
 

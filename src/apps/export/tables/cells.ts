@@ -1,4 +1,4 @@
-import { formatDecimal, parseDecimal } from '../../../sealed/formats/decimal.js'
+import { formatDecimal, parseDecimal } from '../../../sealed/formats/decimal.ts'
 
 /** The column types, whose values Parquet, DuckDB and PostgreSQL can all store without loss. */
 

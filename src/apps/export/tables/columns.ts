@@ -1,4 +1,4 @@
-import type { ColumnType } from './cells.js'
+import type { ColumnType } from './cells.ts'
 
 /** Column types and common columns, from which the files in groups/ define the tables. */
 

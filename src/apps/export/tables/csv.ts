@@ -1,8 +1,8 @@
 import { parse } from 'csv-parse/sync'
-import { marked, unmarked } from '../../../metrology/formats/spreadsheet.js'
-import type { Cell, ColumnType } from './cells.js'
-import type { Row } from './rows.js'
-import type { Table } from './schema.js'
+import { marked, unmarked } from '../../../metrology/formats/spreadsheet.ts'
+import type { Cell, ColumnType } from './cells.ts'
+import type { Row } from './rows.ts'
+import type { Table } from './schema.ts'
 
 /** Starts each CSV file, because spreadsheet programs do not detect UTF-8 without a byte order mark. */
 const BYTE_ORDER_MARK = '\ufeff'

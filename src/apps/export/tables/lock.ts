@@ -1,5 +1,5 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.ts'
 
 /**
  * Creates a lock file containing this process's id, so that a scheduled export cannot start while the previous one is

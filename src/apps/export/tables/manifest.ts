@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
-import { EtalonError } from '../../../base/errors.js'
-import { newerRelease, newerText, refuseNewer } from '../../../base/file-formats.js'
-import { fileText } from '../../../base/file-text.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { SCHEMA_VERSION, TABLE_NAMES, type TableName, tablesAfter } from './schema.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { newerRelease, newerText, refuseNewer } from '../../../base/file-formats.ts'
+import { fileText } from '../../../base/file-text.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { SCHEMA_VERSION, TABLE_NAMES, type TableName, tablesAfter } from './schema.ts'
 
 export type FileFormat = 'parquet' | 'csv'
 

@@ -1,8 +1,8 @@
 import { parquetReadObjects } from 'hyparquet'
 import { type ParquetWriteOptions, parquetWriteBuffer } from 'hyparquet-writer'
-import { type Cell, type ColumnType, DECIMAL } from './cells.js'
-import type { Row } from './rows.js'
-import type { Table } from './schema.js'
+import { type Cell, type ColumnType, DECIMAL } from './cells.ts'
+import type { Row } from './rows.ts'
+import type { Table } from './schema.ts'
 
 type Element = NonNullable<ParquetWriteOptions['schema']>[number]
 

@@ -1,11 +1,11 @@
-import { assert } from '../../../base/assert.js'
-import { fromBase64 } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { decodeHeader } from '../../../protocol/codec/block.js'
-import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
-import type { BlockHeader } from '../../../protocol/types/index.js'
-import { CELL_OF, type Cell, parseJsonCell } from './cells.js'
-import { TABLE_NAMES, TABLES, type Table, type TableName } from './schema.js'
+import { assert } from '../../../base/assert.ts'
+import { fromBase64 } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { decodeHeader } from '../../../protocol/codec/block.ts'
+import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.ts'
+import type { BlockHeader } from '../../../protocol/types/index.ts'
+import { CELL_OF, type Cell, parseJsonCell } from './cells.ts'
+import { TABLE_NAMES, TABLES, type Table, type TableName } from './schema.ts'
 
 /** Cells in the order of the columns. */
 export type Row = readonly Cell[]

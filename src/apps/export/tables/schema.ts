@@ -1,16 +1,16 @@
-import type { Table } from './columns.js'
-import { CHAIN } from './groups/chain.js'
-import { FUEL } from './groups/fuel.js'
-import { LOGBOOK } from './groups/logbook.js'
-import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, RETIREMENTS, SIGNED_MEASURING } from './groups/measuring.js'
-import { APPROVALS, LEGAL_LIFE, PKI } from './groups/pki.js'
-import { PUMPS } from './groups/pumps.js'
-import { REGISTER } from './groups/register.js'
-import { STATIONS } from './groups/stations.js'
-import { SUSPENSIONS } from './groups/suspensions.js'
+import type { Table } from './columns.ts'
+import { CHAIN } from './groups/chain.ts'
+import { FUEL } from './groups/fuel.ts'
+import { LOGBOOK } from './groups/logbook.ts'
+import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, RETIREMENTS, SIGNED_MEASURING } from './groups/measuring.ts'
+import { APPROVALS, LEGAL_LIFE, PKI } from './groups/pki.ts'
+import { PUMPS } from './groups/pumps.ts'
+import { REGISTER } from './groups/register.ts'
+import { STATIONS } from './groups/stations.ts'
+import { SUSPENSIONS } from './groups/suspensions.ts'
 
-export type { ColumnType } from './cells.js'
-export type { Column, Table } from './columns.js'
+export type { ColumnType } from './cells.ts'
+export type { Column, Table } from './columns.ts'
 
 /**
  * Lists all tables that the ledger is exported to, in the order in which they were added. docs/reference/tables.md is

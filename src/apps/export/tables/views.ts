@@ -1,6 +1,6 @@
-import { SQL_TYPES } from './cells.js'
-import type { FileFormat } from './manifest.js'
-import { type Column, TABLE_NAMES, TABLES, type TableName } from './schema.js'
+import { SQL_TYPES } from './cells.ts'
+import type { FileFormat } from './manifest.ts'
+import { type Column, TABLE_NAMES, TABLES, type TableName } from './schema.ts'
 
 /**
  * The SQL equivalent of `unmarked` in formats/spreadsheet.ts, for cells that `marked` produced. The patterns differ

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Random } from '../../../base/random.js'
-import { type InventedStation, normal, type PumpPicker, popularStation, positionOf, uniform } from './statements.js'
+import type { Random } from '../../../base/random.ts'
+import { type InventedStation, normal, type PumpPicker, popularStation, positionOf, uniform } from './statements.ts'
 
 /** Simulates private drivers and the files that they submit: a Fuelio export and a Torque log. */
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.js'
-import type { SurveyMethod } from '../../../contracts/index.js'
+import type { Random } from '../../../base/random.ts'
+import type { SurveyMethod } from '../../../contracts/index.ts'
 
 /**
  * Simulates fuel stations, and the statements of fleets that refuel there. Relative errors are fractions, such as 0.04.

@@ -1,9 +1,9 @@
-import { usage } from '../../../base/errors.js'
-import { unmarked } from '../../../metrology/formats/spreadsheet.js'
-import { isBlank, isSpreadsheetError } from '../../common/table/numbers.js'
-import { badTable, type Row } from '../../common/table/records.js'
-import { isRowNumberTitle } from '../../common/table/row-numbers.js'
-import { columnNamed, plainTitle, titleList } from '../../common/table/table.js'
+import { usage } from '../../../base/errors.ts'
+import { unmarked } from '../../../metrology/formats/spreadsheet.ts'
+import { isBlank, isSpreadsheetError } from '../../common/table/numbers.ts'
+import { badTable, type Row } from '../../common/table/records.ts'
+import { isRowNumberTitle } from '../../common/table/row-numbers.ts'
+import { columnNamed, plainTitle, titleList } from '../../common/table/table.ts'
 
 /** Finds the columns of a fuel statement or a station register by their titles. */
 

@@ -1,6 +1,6 @@
-import { badTable, quoted } from '../../common/table/records.js'
-import { plainText } from './columns.js'
-import { numbersOf } from './values.js'
+import { badTable, quoted } from '../../common/table/records.ts'
+import { plainText } from './columns.ts'
+import { numbersOf } from './values.ts'
 
 /** A fuel station as it is described in a statement. */
 export interface Place {

@@ -1,7 +1,7 @@
-import { usage } from '../../../base/errors.js'
-import type { FuelProduct } from '../../../contracts/fuel/v1-1/records.js'
-import { plainText } from './columns.js'
-import type { Reading } from './reading.js'
+import { usage } from '../../../base/errors.ts'
+import type { FuelProduct } from '../../../contracts/fuel/v1-1/records.ts'
+import { plainText } from './columns.ts'
+import type { Reading } from './reading.ts'
 
 /** `gas` is any vehicle fuel that is not sold by the litre. `other` is anything that is not a fuel. */
 export type Product = FuelProduct | 'gas' | 'other'

@@ -1,7 +1,7 @@
-import { quoted } from '../../common/table/records.js'
-import { plainText } from './columns.js'
-import { inOrder, isSameRefuel, type Refuel } from './refuel.js'
-import { cachedByText } from './values.js'
+import { quoted } from '../../common/table/records.ts'
+import { plainText } from './columns.ts'
+import { inOrder, isSameRefuel, type Refuel } from './refuel.ts'
+import { cachedByText } from './values.ts'
 
 /** Reads pump numbers. It never guesses, because a wrong number would accuse the wrong pump. */
 

@@ -1,7 +1,7 @@
-import { DAY_MS } from '../../../base/units.js'
-import type { LeftOut } from './left-out.js'
-import type { Place } from './places.js'
-import type { Product } from './products.js'
+import { DAY_MS } from '../../../base/units.ts'
+import type { LeftOut } from './left-out.ts'
+import type { Place } from './places.ts'
+import type { Product } from './products.ts'
 
 /** Types and helpers for the parsed rows of a statement. */
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { CsvError, parse } from 'csv-parse/sync'
-import { Id } from '../../../contracts/fuel/arguments.js'
-import { LISTING_LENGTHS_MAX } from '../../../contracts/fuel/v1-1/arguments.js'
+import { Id } from '../../../contracts/fuel/arguments.ts'
+import { LISTING_LENGTHS_MAX } from '../../../contracts/fuel/v1-1/arguments.ts'
 import {
   badTable,
   CSV_DIALECT,
@@ -14,12 +14,12 @@ import {
   rowOf,
   separatorOf,
   withPathInErrors,
-} from '../../common/table/records.js'
-import { countsRows, isBareIdTitle } from '../../common/table/row-numbers.js'
-import { whyNoData, widthOf } from '../../common/table/table.js'
-import { Columns, plainText, type Titles } from './columns.js'
-import { LeftOut, noRows } from './left-out.js'
-import { PLACE_FORMS, PLACE_TITLES, type Position, plainNumber, positionsOf, refuseRounded } from './places.js'
+} from '../../common/table/records.ts'
+import { countsRows, isBareIdTitle } from '../../common/table/row-numbers.ts'
+import { whyNoData, widthOf } from '../../common/table/table.ts'
+import { Columns, plainText, type Titles } from './columns.ts'
+import { LeftOut, noRows } from './left-out.ts'
+import { PLACE_FORMS, PLACE_TITLES, type Position, plainNumber, positionsOf, refuseRounded } from './places.ts'
 
 /** An authority's register of fuel stations: one row for each station. */
 

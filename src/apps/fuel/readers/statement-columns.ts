@@ -1,9 +1,9 @@
-import { badTable, quoted, type Row } from '../../common/table/records.js'
-import { plainTitle } from '../../common/table/table.js'
-import { Columns, type Forms, type Titles } from './columns.js'
-import { PLACE_FORMS, PLACE_TITLES } from './places.js'
-import { isBicoTitle, isNozzleTitle, isPumpTitle } from './pumps.js'
-import type { Reading } from './reading.js'
+import { badTable, quoted, type Row } from '../../common/table/records.ts'
+import { plainTitle } from '../../common/table/table.ts'
+import { Columns, type Forms, type Titles } from './columns.ts'
+import { PLACE_FORMS, PLACE_TITLES } from './places.ts'
+import { isBicoTitle, isNozzleTitle, isPumpTitle } from './pumps.ts'
+import type { Reading } from './reading.ts'
 
 /** The columns of a statement. */
 

@@ -1,7 +1,7 @@
-import { type DateOrder, readClock, readDate } from '../../common/table/dates.js'
-import type { MonthNames } from '../../common/table/month-names.js'
-import { decimalMarkOf, possibleNumbersWith } from '../../common/table/numbers.js'
-import { badTable, quoted } from '../../common/table/records.js'
+import { type DateOrder, readClock, readDate } from '../../common/table/dates.ts'
+import type { MonthNames } from '../../common/table/month-names.ts'
+import { decimalMarkOf, possibleNumbersWith } from '../../common/table/numbers.ts'
+import { badTable, quoted } from '../../common/table/records.ts'
 
 /**
  * Parses columns of numbers and times. A cell's meaning can depend on the other cells, so each column is parsed as a

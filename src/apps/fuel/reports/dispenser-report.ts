@@ -1,5 +1,5 @@
-import type { DispenserFinding } from '../../../contracts/fuel/records.js'
-import { counted, type FuelReport, oddsText, withCoverage } from './report.js'
+import type { DispenserFinding } from '../../../contracts/fuel/records.ts'
+import { counted, type FuelReport, oddsText, withCoverage } from './report.ts'
 
 /** Puts the findings of a dispenser analysis into words. */
 

@@ -1,10 +1,10 @@
-import type { CryptoSuite } from '../../../base/crypto/suite.js'
-import { blockTimeOf, type ProvenState } from '../../../client/reads/state-file.js'
-import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.js'
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
-import type { PumpResult, StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
-import { judged } from '../../../contracts/fuel/v1-3/judge.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
+import type { CryptoSuite } from '../../../base/crypto/suite.ts'
+import { blockTimeOf, type ProvenState } from '../../../client/reads/state-file.ts'
+import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.ts'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
+import type { PumpResult, StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.ts'
+import { judged } from '../../../contracts/fuel/v1-3/judge.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 
 /** Extracts the verdict from a state file written by `etalon fuel verdict --out`. */
 

@@ -1,10 +1,10 @@
-import { type Judged, standingOf, URGENCY } from '../../../contracts/fuel/v1-1/judge.js'
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
-import type { JudgedPump, PumpResult, StationFinding, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
-import { figuresOf, periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.js'
-import { isFlagged } from '../../../contracts/fuel/v1-3/judge.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { StationWithResults } from './evidence.js'
+import { type Judged, standingOf, URGENCY } from '../../../contracts/fuel/v1-1/judge.ts'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
+import type { JudgedPump, PumpResult, StationFinding, SurveyResult } from '../../../contracts/fuel/v1-1/records.ts'
+import { figuresOf, periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.ts'
+import { isFlagged } from '../../../contracts/fuel/v1-3/judge.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { StationWithResults } from './evidence.ts'
 
 /** Computes the figures shown to users, so that the CLI and the dashboard agree. */
 

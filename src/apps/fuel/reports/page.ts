@@ -1,7 +1,7 @@
-import { toHex } from '../../../base/bytes.js'
-import type { LightClient } from '../../../client/light-client.js'
-import { fields, html, list, section, table, webPage } from '../../common/page.js'
-import { type FuelReport, tablesOf } from './report.js'
+import { toHex } from '../../../base/bytes.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import { fields, html, list, section, table, webPage } from '../../common/page.ts'
+import { type FuelReport, tablesOf } from './report.ts'
 
 /** Renders the verdict on a station or a dispenser as a printable HTML page. */
 export function fuelPage(report: FuelReport, { genesis, networkId }: LightClient): string {

@@ -3,9 +3,9 @@ import type {
   StationFinding,
   StationInspection,
   SurveyResult,
-} from '../../../contracts/fuel/v1-1/records.js'
-import { deviationOf, type ResultStatus, worseLately } from './figures.js'
-import { counted, dayText, oddsText, withCoverage } from './report.js'
+} from '../../../contracts/fuel/v1-1/records.ts'
+import { deviationOf, type ResultStatus, worseLately } from './figures.ts'
+import { counted, dayText, oddsText, withCoverage } from './report.ts'
 
 /** Phrases for findings, inspections and results, which read the same for a station and for a pump. */
 

@@ -1,7 +1,7 @@
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
-import type { JudgedPump } from '../../../contracts/fuel/v1-1/records.js'
-import type { RegisterRow } from '../../../metrology/rules/pki/register-row.js'
-import { flaggedPumps } from './figures.js'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
+import type { JudgedPump } from '../../../contracts/fuel/v1-1/records.ts'
+import type { RegisterRow } from '../../../metrology/rules/pki/register-row.ts'
+import { flaggedPumps } from './figures.ts'
 
 /** An instrument at a station, with the verdict on its pump if that needs attention. */
 export type PumpInstrument = RegisterRow & { readonly flagged: JudgedPump | undefined }

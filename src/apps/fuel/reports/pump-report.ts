@@ -1,7 +1,7 @@
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
-import type { JudgedPump } from '../../../contracts/fuel/v1-1/records.js'
-import type { StationWithResults } from './evidence.js'
-import { flaggedResults } from './figures.js'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
+import type { JudgedPump } from '../../../contracts/fuel/v1-1/records.ts'
+import type { StationWithResults } from './evidence.ts'
+import { flaggedResults } from './figures.ts'
 import {
   accuserText,
   FINDING_TITLES,
@@ -11,8 +11,8 @@ import {
   pastText,
   RESULT_TITLES,
   resultCells,
-} from './phrases.js'
-import { counted, dayText, type ReportTable, type Row } from './report.js'
+} from './phrases.ts'
+import { counted, dayText, type ReportTable, type Row } from './report.ts'
 
 /** Puts the verdicts on a station's pumps into words. Before fuel 1.3.0, a station has no pumps. */
 

@@ -1,5 +1,5 @@
-import { timeText } from '../../../base/time-text.js'
-import { ODDS_MAX, roundedOdds } from './figures.js'
+import { timeText } from '../../../base/time-text.ts'
+import { ODDS_MAX, roundedOdds } from './figures.ts'
 
 /** Puts a verdict of the fuel contract into words. The terminal output and the HTML page show the same texts. */
 

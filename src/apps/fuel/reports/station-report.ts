@@ -1,13 +1,13 @@
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
 import type {
   EarlierFinding,
   FormerOwner,
   StationFinding,
   StationInspection,
   StationListing,
-} from '../../../contracts/fuel/v1-1/records.js'
-import type { StationWithResults } from './evidence.js'
-import { asOf, hasWorsePump, holdsUntilMs, isAlarming, statusOf } from './figures.js'
+} from '../../../contracts/fuel/v1-1/records.ts'
+import type { StationWithResults } from './evidence.ts'
+import { asOf, hasWorsePump, holdsUntilMs, isAlarming, statusOf } from './figures.ts'
 import {
   accuserText,
   coverageText,
@@ -17,9 +17,9 @@ import {
   pastText,
   RESULT_TITLES,
   resultCells,
-} from './phrases.js'
-import { PUMPS_NOT_PROVEN, pumpRows, pumpSentences, pumpTables } from './pump-report.js'
-import { dayText, type FuelReport, oddsText, type Row } from './report.js'
+} from './phrases.ts'
+import { PUMPS_NOT_PROVEN, pumpRows, pumpSentences, pumpTables } from './pump-report.ts'
+import { dayText, type FuelReport, oddsText, type Row } from './report.ts'
 
 /** Puts the verdict on a listed station into words. */
 

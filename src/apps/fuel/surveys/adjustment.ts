@@ -1,12 +1,12 @@
-import type { SurveyMethod } from '../../../contracts/fuel/v1-1/records.js'
-import type { Place } from '../readers/places.js'
-import type { Series } from './comparison.js'
-import { featuresOf } from './features.js'
-import { addTo, dot, times, type Vector, zeros } from './matrix.js'
-import { MEMBER_REFUELS_MAX } from './members.js'
-import type { Observation } from './observations.js'
-import { regress, type Sample, type VehicleFit } from './regression.js'
-import { type Estimate, sumOf } from './statistics.js'
+import type { SurveyMethod } from '../../../contracts/fuel/v1-1/records.ts'
+import type { Place } from '../readers/places.ts'
+import type { Series } from './comparison.ts'
+import { featuresOf } from './features.ts'
+import { addTo, dot, times, type Vector, zeros } from './matrix.ts'
+import { MEMBER_REFUELS_MAX } from './members.ts'
+import type { Observation } from './observations.ts'
+import { regress, type Sample, type VehicleFit } from './regression.ts'
+import { type Estimate, sumOf } from './statistics.ts'
 
 /**
  * Corrects for the effects of a refuel's size, starting level and date. These effects are fitted only from differences

@@ -1,9 +1,9 @@
-import { median } from '../../../base/median.js'
-import type { Place } from '../readers/places.js'
-import type { Comparison, Series, Valuation } from './comparison.js'
-import { trimmedByMember } from './members.js'
-import type { Observation } from './observations.js'
-import { type Estimate, sumOf } from './statistics.js'
+import { median } from '../../../base/median.ts'
+import type { Place } from '../readers/places.ts'
+import type { Comparison, Series, Valuation } from './comparison.ts'
+import { trimmedByMember } from './members.ts'
+import type { Observation } from './observations.ts'
+import { type Estimate, sumOf } from './statistics.ts'
 
 /**
  * Allowances for two innocent explanations of an apparent shortage: fuel above the level sensor's range, and vehicles

@@ -1,14 +1,14 @@
-import { median } from '../../../base/median.js'
-import type { Place } from '../readers/places.js'
+import { median } from '../../../base/median.ts'
+import type { Place } from '../readers/places.ts'
 import {
   type Difference,
   MEMBER_NOISE_MIN,
   MEMBER_REFUELS_MAX,
   RESULT_MEMBERS_MIN,
   trimmedByMember,
-} from './members.js'
-import type { Observation } from './observations.js'
-import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.js'
+} from './members.ts'
+import type { Observation } from './observations.ts'
+import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.ts'
 
 /**
  * Compares the refuels at each station with the same vehicles' refuels elsewhere, for one product and method. The model

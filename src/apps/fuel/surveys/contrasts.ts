@@ -1,13 +1,13 @@
-import { median } from '../../../base/median.js'
-import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.js'
-import { monthStartMs } from '../../../contracts/fuel/v1-1/months.js'
-import { RESULT_VEHICLES_MIN } from '../../../contracts/fuel/v1-1/report.js'
-import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.js'
-import type { Place } from '../readers/places.js'
-import type { Series } from './comparison.js'
-import { monthOf } from './period.js'
-import { isWeekend, monthNumberOf } from './seasons.js'
-import { type Estimate, huberWeight, MAD_SCALE, NOISE_MIN, sumOf, toPpm } from './statistics.js'
+import { median } from '../../../base/median.ts'
+import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.ts'
+import { monthStartMs } from '../../../contracts/fuel/v1-1/months.ts'
+import { RESULT_VEHICLES_MIN } from '../../../contracts/fuel/v1-1/report.ts'
+import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.ts'
+import type { Place } from '../readers/places.ts'
+import type { Series } from './comparison.ts'
+import { monthOf } from './period.ts'
+import { isWeekend, monthNumberOf } from './seasons.ts'
+import { type Estimate, huberWeight, MAD_SCALE, NOISE_MIN, sumOf, toPpm } from './statistics.ts'
 
 /**
  * Compares a station with itself at other times, which is called a "contrast". This detects intermittent fraud, and

@@ -1,11 +1,11 @@
-import type { CoreClient } from '../../../client/index.js'
-import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.js'
-import { type ReportedResult, type StationEvidence, stationEvidence } from '../../../contracts/fuel/v1-1/records.js'
-import type { SurveyRules } from '../../../contracts/fuel/v1-1/settings.js'
-import { evidenceWithRecent, figuresOf } from '../../../contracts/fuel/v1-2/judge.js'
-import { standingBeside } from '../../../contracts/fuel/v1-2/standing.js'
-import { isAccusing } from '../../../contracts/fuel/v1-3/judge.js'
-import type { ReportFile } from './report-file.js'
+import type { CoreClient } from '../../../client/index.ts'
+import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.ts'
+import { type ReportedResult, type StationEvidence, stationEvidence } from '../../../contracts/fuel/v1-1/records.ts'
+import type { SurveyRules } from '../../../contracts/fuel/v1-1/settings.ts'
+import { evidenceWithRecent, figuresOf } from '../../../contracts/fuel/v1-2/judge.ts'
+import { standingBeside } from '../../../contracts/fuel/v1-2/standing.ts'
+import { isAccusing } from '../../../contracts/fuel/v1-3/judge.ts'
+import type { ReportFile } from './report-file.ts'
 
 /** Tells a fleet what its report will do to the evidence on the ledger, before anything is sent. */
 

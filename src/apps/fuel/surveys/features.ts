@@ -1,7 +1,7 @@
-import { median } from '../../../base/median.js'
-import type { Vector } from './matrix.js'
-import type { Observation } from './observations.js'
-import { isWeekend, monthNumberOf } from './seasons.js'
+import { median } from '../../../base/median.ts'
+import type { Vector } from './matrix.ts'
+import type { Observation } from './observations.ts'
+import { isWeekend, monthNumberOf } from './seasons.ts'
 
 /**
  * Covariates that can bias a refuel at an honest station. Each is scaled so that its coefficient has a standard

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
-import type { StationListing } from '../../../contracts/fuel/v1-1/records.js'
-import { csvLine } from '../../../metrology/formats/spreadsheet.js'
-import { replaceFile } from '../../../platform/replace-file.js'
+import type { StationListing } from '../../../contracts/fuel/v1-1/records.ts'
+import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
+import { replaceFile } from '../../../platform/replace-file.ts'
 import {
   badTable,
   HEAD_LINES_MAX,
@@ -9,11 +9,11 @@ import {
   readTableText,
   rowsOf,
   withPathInErrors,
-} from '../../common/table/records.js'
-import { Columns } from '../readers/columns.js'
-import { type Place, placeKey } from '../readers/places.js'
-import type { Refuel } from '../readers/refuel.js'
-import { Matcher } from './matching.js'
+} from '../../common/table/records.ts'
+import { Columns } from '../readers/columns.ts'
+import { type Place, placeKey } from '../readers/places.ts'
+import type { Refuel } from '../readers/refuel.ts'
+import { Matcher } from './matching.ts'
 
 /** The CSV file in which a fleet reviews and corrects its station matches. Corrections carry over to later reports. */
 

@@ -1,6 +1,6 @@
-import type { StationListing } from '../../../contracts/fuel/v1-1/records.js'
-import { plainText } from '../readers/columns.js'
-import { type Place, plainNumber } from '../readers/places.js'
+import type { StationListing } from '../../../contracts/fuel/v1-1/records.ts'
+import { plainText } from '../readers/columns.ts'
+import { type Place, plainNumber } from '../readers/places.ts'
 
 /**
  * Matches the stations in a statement to those in an authority's list. It never guesses, because a wrong match would

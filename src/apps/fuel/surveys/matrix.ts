@@ -1,4 +1,4 @@
-import { assert } from '../../../base/assert.js'
+import { assert } from '../../../base/assert.ts'
 
 /** Minimal linear algebra for small regressions. All matrices are square. */
 

@@ -1,5 +1,5 @@
-import { assert } from '../../../base/assert.js'
-import { sumOf } from './statistics.js'
+import { assert } from '../../../base/assert.ts'
+import { sumOf } from './statistics.ts'
 
 /**
  * Limits how much one club member can influence a result. Unlike a card issuer's statement, a member's file could be

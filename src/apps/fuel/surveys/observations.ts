@@ -1,7 +1,7 @@
-import type { FuelProduct, SurveyMethod } from '../../../contracts/fuel/v1-1/records.js'
-import { REPEATED_ROW } from '../readers/left-out.js'
-import type { Place } from '../readers/places.js'
-import { inOrder, isSameRefuel, orZero, type Refuel } from '../readers/refuel.js'
+import type { FuelProduct, SurveyMethod } from '../../../contracts/fuel/v1-1/records.ts'
+import { REPEATED_ROW } from '../readers/left-out.ts'
+import type { Place } from '../readers/places.ts'
+import { inOrder, isSameRefuel, orZero, type Refuel } from '../readers/refuel.ts'
 
 /** Turns a vehicle's refuels into observations of measured against billed volume. */
 

@@ -1,7 +1,7 @@
-import { fields, html, list, section, table, webPage } from '../../common/page.js'
-import { fileName, type StatementFile } from '../readers/refuel.js'
-import { deviationText } from '../reports/phrases.js'
-import type { Period } from './period.js'
+import { fields, html, list, section, table, webPage } from '../../common/page.ts'
+import { fileName, type StatementFile } from '../readers/refuel.ts'
+import { deviationText } from '../reports/phrases.ts'
+import type { Period } from './period.ts'
 import {
   balanceTexts,
   contrastTexts,
@@ -13,8 +13,8 @@ import {
   resultRows,
   summaryRows,
   withLeadPumps,
-} from './summary.js'
-import type { Survey } from './survey.js'
+} from './summary.ts'
+import type { Survey } from './survey.ts'
 
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
 

@@ -1,6 +1,6 @@
-import { usage } from '../../../base/errors.js'
-import { MONTH_PATTERN, monthNumber, monthStartMs, PERIOD_MONTHS_MAX } from '../../../contracts/fuel/v1-1/months.js'
-import type { Refuel } from '../readers/refuel.js'
+import { usage } from '../../../base/errors.ts'
+import { MONTH_PATTERN, monthNumber, monthStartMs, PERIOD_MONTHS_MAX } from '../../../contracts/fuel/v1-1/months.ts'
+import type { Refuel } from '../readers/refuel.ts'
 
 /** First and last month, such as `2026-03`. */
 export interface Period {

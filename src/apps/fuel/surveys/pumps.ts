@@ -1,10 +1,10 @@
-import { lnMilli } from '../../../contracts/fuel/v1-1/judge.js'
-import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.js'
-import { PUMPS_MAX } from '../../../contracts/fuel/v1-3/limits.js'
-import type { Place } from '../readers/places.js'
-import type { Refuel } from '../readers/refuel.js'
-import { type JudgingOptions, judgePlaces } from './judge-places.js'
-import { detectable, isAccused, type PumpResult, type StationResult } from './station-result.js'
+import { lnMilli } from '../../../contracts/fuel/v1-1/judge.ts'
+import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.ts'
+import { PUMPS_MAX } from '../../../contracts/fuel/v1-3/limits.ts'
+import type { Place } from '../readers/places.ts'
+import type { Refuel } from '../readers/refuel.ts'
+import { type JudgingOptions, judgePlaces } from './judge-places.ts'
+import { detectable, isAccused, type PumpResult, type StationResult } from './station-result.ts'
 
 /**
  * Judges single pumps, by repeating the survey with each pump as a place. Comparing a pump only with its neighbours

@@ -1,7 +1,7 @@
-import { median } from '../../../base/median.js'
-import { addTo, diagonal, dot, inverse, type Matrix, times, type Vector, zeros } from './matrix.js'
-import { MEMBER_NOISE_MIN } from './members.js'
-import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.js'
+import { median } from '../../../base/median.ts'
+import { addTo, diagonal, dot, inverse, type Matrix, times, type Vector, zeros } from './matrix.ts'
+import { MEMBER_NOISE_MIN } from './members.ts'
+import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.ts'
 
 /** A robust regression with random slopes: each vehicle has its own coefficients, which scatter around the fleet's. */
 

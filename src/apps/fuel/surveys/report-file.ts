@@ -1,11 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { type Static, Type } from 'typebox'
-import { EtalonError } from '../../../base/errors.js'
-import { encodeCanonical } from '../../../contracts/engine/canonical.js'
-import { MONTH_PATTERN } from '../../../contracts/fuel/v1-1/months.js'
-import { readDocument } from '../../../node/files/json-document.js'
-import { jsonFileText, writeNewFile } from '../../../node/files/new-file.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
+import { MONTH_PATTERN } from '../../../contracts/fuel/v1-1/months.ts'
+import { readDocument } from '../../../node/files/json-document.ts'
+import { jsonFileText, writeNewFile } from '../../../node/files/new-file.ts'
 
 /**
  * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. The record

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { CoreClient } from '../../../client/index.js'
-import { periodProblem } from '../../../contracts/fuel/v1-1/months.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { CoreClient } from '../../../client/index.ts'
+import { periodProblem } from '../../../contracts/fuel/v1-1/months.ts'
 import {
   type ReportedResult,
   type StationEvidence,
@@ -11,33 +11,33 @@ import {
   type SurveyRecord,
   stationEvidence,
   surveys,
-} from '../../../contracts/fuel/v1-1/records.js'
-import { digestAfter } from '../../../contracts/fuel/v1-1/report.js'
-import { sinceMsOf } from '../../../contracts/fuel/v1-2/standing.js'
-import { unreadable } from '../../../node/files/bounded-file.js'
-import type { Say } from '../../common/progress.js'
-import { readEach } from '../../common/read-each.js'
-import { logNameOf } from '../readers/logs/level-log.js'
-import type { Place } from '../readers/places.js'
-import { READING } from '../readers/reading.js'
+} from '../../../contracts/fuel/v1-1/records.ts'
+import { digestAfter } from '../../../contracts/fuel/v1-1/report.ts'
+import { sinceMsOf } from '../../../contracts/fuel/v1-2/standing.ts'
+import { unreadable } from '../../../node/files/bounded-file.ts'
+import type { Say } from '../../common/progress.ts'
+import { readEach } from '../../common/read-each.ts'
+import { logNameOf } from '../readers/logs/level-log.ts'
+import type { Place } from '../readers/places.ts'
+import { READING } from '../readers/reading.ts'
 import {
   allPaths,
   type RepeatOptions,
   readStatement,
   type Statement,
   type StatementOptions,
-} from '../readers/statement.js'
-import { counted } from '../reports/report.js'
-import { callsOf } from './calls.js'
-import { readEvidence, warningsOf } from './effects.js'
-import { featuresOf, readListings, resultOf, surveyRules } from './listings.js'
-import { Matches } from './matches-file.js'
-import { Matcher } from './matching.js'
-import { monthOf, type PeriodOptions, periodOf } from './period.js'
-import { type ReportFile, surveyIdOf } from './report-file.js'
-import { resultsOf } from './results.js'
-import type { StationResult } from './station-result.js'
-import { CALCULATIONS, CURRENT_CALCULATION, calculationsFor } from './survey.js'
+} from '../readers/statement.ts'
+import { counted } from '../reports/report.ts'
+import { callsOf } from './calls.ts'
+import { readEvidence, warningsOf } from './effects.ts'
+import { featuresOf, readListings, resultOf, surveyRules } from './listings.ts'
+import { Matches } from './matches-file.ts'
+import { Matcher } from './matching.ts'
+import { monthOf, type PeriodOptions, periodOf } from './period.ts'
+import { type ReportFile, surveyIdOf } from './report-file.ts'
+import { resultsOf } from './results.ts'
+import type { StationResult } from './station-result.ts'
+import { CALCULATIONS, CURRENT_CALCULATION, calculationsFor } from './survey.ts'
 
 /** Prepares and submits a fleet's report, and lets an inspector repeat it. */
 

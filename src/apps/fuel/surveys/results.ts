@@ -1,11 +1,11 @@
-import { PERIOD_MONTHS_MIN } from '../../../contracts/fuel/v1-1/months.js'
-import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.js'
-import { type Place, placeKey } from '../readers/places.js'
-import type { Refuel } from '../readers/refuel.js'
-import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
-import type { PumpResult, StationResult } from './station-result.js'
-import { toPpm } from './statistics.js'
-import { type Survey, surveyRefuels } from './survey.js'
+import { PERIOD_MONTHS_MIN } from '../../../contracts/fuel/v1-1/months.ts'
+import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.ts'
+import { type Place, placeKey } from '../readers/places.ts'
+import type { Refuel } from '../readers/refuel.ts'
+import { monthAfter, monthOf, monthsOf, type Period } from './period.ts'
+import type { PumpResult, StationResult } from './station-result.ts'
+import { toPpm } from './statistics.ts'
+import { type Survey, surveyRefuels } from './survey.ts'
 
 /** Computes the results that a fleet publishes from its refuels. */
 

@@ -1,7 +1,7 @@
-import { median } from '../../../base/median.js'
-import { DAY_MS } from '../../../base/units.js'
-import { MEMBER_REFUELS_MAX } from './members.js'
-import type { Observation } from './observations.js'
+import { median } from '../../../base/median.ts'
+import { DAY_MS } from '../../../base/units.ts'
+import { MEMBER_REFUELS_MAX } from './members.ts'
+import type { Observation } from './observations.ts'
 
 /** Minimum number of a vehicle's refuels at one station for estimating seasonal effects. */
 const VISITS_MIN = 4

@@ -1,11 +1,11 @@
-import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.js'
-import type { FuelProduct, SurveyMethod } from '../../../contracts/fuel/v1-1/records.js'
-import { RESULT_PPM_MAX } from '../../../contracts/fuel/v1-1/report.js'
-import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.js'
-import { blindPpm } from '../../../contracts/fuel/v1-2/standing.js'
-import type { Place } from '../readers/places.js'
-import type { Contrast } from './contrasts.js'
-import { type Estimate, toPpm } from './statistics.js'
+import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.ts'
+import type { FuelProduct, SurveyMethod } from '../../../contracts/fuel/v1-1/records.ts'
+import { RESULT_PPM_MAX } from '../../../contracts/fuel/v1-1/report.ts'
+import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.ts'
+import { blindPpm } from '../../../contracts/fuel/v1-2/standing.ts'
+import type { Place } from '../readers/places.ts'
+import type { Contrast } from './contrasts.ts'
+import { type Estimate, toPpm } from './statistics.ts'
 
 /** Turns an estimate into a verdict on one station and product. */
 

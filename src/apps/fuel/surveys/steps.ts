@@ -1,6 +1,6 @@
-import type { Series } from './comparison.js'
-import type { Observation } from './observations.js'
-import { NOISE_MIN, sumOf } from './statistics.js'
+import type { Series } from './comparison.ts'
+import type { Observation } from './observations.ts'
+import { NOISE_MIN, sumOf } from './statistics.ts'
 
 /**
  * Number of standard errors by which a vehicle's ratio of measured to billed fuel must jump to count as a step. It is

@@ -1,13 +1,13 @@
-import { droppedFields } from '../../common/table/dropped.js'
-import { placeLabel } from '../readers/places.js'
-import type { StatementFile } from '../readers/refuel.js'
-import { deviationOf } from '../reports/figures.js'
-import { DEVIATION_TITLE, deviationCell, deviationText } from '../reports/phrases.js'
-import { counted, oddsText, type Row } from '../reports/report.js'
-import type { Period } from './period.js'
-import type { BalanceCheck, StationResult } from './station-result.js'
-import { sumOf } from './statistics.js'
-import type { Survey } from './survey.js'
+import { droppedFields } from '../../common/table/dropped.ts'
+import { placeLabel } from '../readers/places.ts'
+import type { StatementFile } from '../readers/refuel.ts'
+import { deviationOf } from '../reports/figures.ts'
+import { DEVIATION_TITLE, deviationCell, deviationText } from '../reports/phrases.ts'
+import { counted, oddsText, type Row } from '../reports/report.ts'
+import type { Period } from './period.ts'
+import type { BalanceCheck, StationResult } from './station-result.ts'
+import { sumOf } from './statistics.ts'
+import type { Survey } from './survey.ts'
 
 /** Formats a survey as JSON, and as text for both the terminal and the web page. */
 

@@ -1,13 +1,13 @@
-import { assert } from '../../../base/assert.js'
-import { monthNumber, monthStartMs } from '../../../contracts/fuel/v1-1/months.js'
-import type { Refuel } from '../readers/refuel.js'
-import { CALCULATIONS, CURRENT_CALCULATION } from './calculations.js'
-import { type Judged, judgePlaces } from './judge-places.js'
-import { distinct, type LeaveOut } from './observations.js'
-import type { Period } from './period.js'
-import { withJudgedPumps } from './pumps.js'
-import type { StationResult } from './station-result.js'
-import { sumOf } from './statistics.js'
+import { assert } from '../../../base/assert.ts'
+import { monthNumber, monthStartMs } from '../../../contracts/fuel/v1-1/months.ts'
+import type { Refuel } from '../readers/refuel.ts'
+import { CALCULATIONS, CURRENT_CALCULATION } from './calculations.ts'
+import { type Judged, judgePlaces } from './judge-places.ts'
+import { distinct, type LeaveOut } from './observations.ts'
+import type { Period } from './period.ts'
+import { withJudgedPumps } from './pumps.ts'
+import type { StationResult } from './station-result.ts'
+import { sumOf } from './statistics.ts'
 
 /** A fleet's survey of the stations in its own statement. */
 

@@ -1,10 +1,10 @@
-import { median } from '../../../base/median.js'
-import type { Place } from '../readers/places.js'
-import type { Refuel } from '../readers/refuel.js'
-import { type Difference, MEMBER_REFUELS_MAX, trimmedByMember } from './members.js'
-import { METHODS } from './methods.js'
-import { FULL_SHARE, isReading, sensorRange } from './observations.js'
-import { type Estimate, huberWeight, NOISE_MIN, sumOf } from './statistics.js'
+import { median } from '../../../base/median.ts'
+import type { Place } from '../readers/places.ts'
+import type { Refuel } from '../readers/refuel.ts'
+import { type Difference, MEMBER_REFUELS_MAX, trimmedByMember } from './members.ts'
+import { METHODS } from './methods.ts'
+import { FULL_SHARE, isReading, sensorRange } from './observations.ts'
+import { type Estimate, huberWeight, NOISE_MIN, sumOf } from './statistics.ts'
 
 /**
  * Measures the fuel that level sensors miss at a station. That fuel is still burnt, so the trips next to the refuel

@@ -1,8 +1,8 @@
-import { usage } from '../../../base/errors.js'
-import { readClock, readDateInAnyOrder } from '../../common/table/dates.js'
-import { isBlank } from '../../common/table/numbers.js'
-import { badTable, quoted, type Row } from '../../common/table/records.js'
-import { columnNamed, plainTitle, type Table, titleList } from '../../common/table/table.js'
+import { usage } from '../../../base/errors.ts'
+import { readClock, readDateInAnyOrder } from '../../common/table/dates.ts'
+import { isBlank } from '../../common/table/numbers.ts'
+import { badTable, quoted, type Row } from '../../common/table/records.ts'
+import { columnNamed, plainTitle, type Table, titleList } from '../../common/table/table.ts'
 
 /**
  * Finds the quantities (channels) in a log. In the wide layout, each has its own column. In the long layout, each row

@@ -1,13 +1,13 @@
-import { EtalonError, usage } from '../../../base/errors.js'
-import { badTable } from '../../common/table/records.js'
-import { otherVehicleIn } from './channels.js'
-import { withoutFalseLevels } from './false-levels.js'
-import { findRefuels } from './find-refuels.js'
-import { type Log, parseLog, type Sample, type TankLogOptions } from './log.js'
-import { contextOf, rowsOfRefuel, rowZeroLineOf } from './log-refuels.js'
-import { type MeasuredRefuel, measureRefuel, UNSEEN_SHARE_MAX } from './measure.js'
-import { stuckCheck } from './stuck-sensor.js'
-import { type Timeline, timelineOf } from './timeline.js'
+import { EtalonError, usage } from '../../../base/errors.ts'
+import { badTable } from '../../common/table/records.ts'
+import { otherVehicleIn } from './channels.ts'
+import { withoutFalseLevels } from './false-levels.ts'
+import { findRefuels } from './find-refuels.ts'
+import { type Log, parseLog, type Sample, type TankLogOptions } from './log.ts'
+import { contextOf, rowsOfRefuel, rowZeroLineOf } from './log-refuels.ts'
+import { type MeasuredRefuel, measureRefuel, UNSEEN_SHARE_MAX } from './measure.ts'
+import { stuckCheck } from './stuck-sensor.ts'
+import { type Timeline, timelineOf } from './timeline.ts'
 
 /** Measures the refuel between two row ranges that the user has chosen. */
 

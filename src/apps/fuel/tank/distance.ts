@@ -1,8 +1,8 @@
-import { decimalMarkOf, isBlank, possibleNumbersWith } from '../../common/table/numbers.js'
-import { badTable, quoted } from '../../common/table/records.js'
-import { plainTitle } from '../../common/table/table.js'
-import { type Channel, namedChannel } from './channels.js'
-import type { Log } from './log.js'
+import { decimalMarkOf, isBlank, possibleNumbersWith } from '../../common/table/numbers.ts'
+import { badTable, quoted } from '../../common/table/records.ts'
+import { plainTitle } from '../../common/table/table.ts'
+import { type Channel, namedChannel } from './channels.ts'
+import type { Log } from './log.ts'
 
 /** Reads the odometer or the trip distance from a log. */
 

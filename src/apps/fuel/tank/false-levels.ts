@@ -1,6 +1,6 @@
-import { median } from '../../../base/median.js'
-import type { Log, Sample } from './log.js'
-import { type LogContext, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
+import { median } from '../../../base/median.ts'
+import type { Log, Sample } from './log.ts'
+import { type LogContext, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.ts'
 
 /**
  * Drops samples that do not show the true level in the tank. Otherwise, the return from a false level to the true one

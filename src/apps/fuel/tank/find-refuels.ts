@@ -1,6 +1,6 @@
-import { median } from '../../../base/median.js'
-import type { Sample } from './log.js'
-import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
+import { median } from '../../../base/median.ts'
+import type { Sample } from './log.ts'
+import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.ts'
 import {
   beginsWithWave,
   crossingOf,
@@ -10,7 +10,7 @@ import {
   SLOSH_SHARE,
   sloshes,
   USUAL_SHARE,
-} from './waves.js'
+} from './waves.ts'
 
 /** Finds the refuels in a log of fuel levels. */
 

@@ -1,11 +1,11 @@
-import { usage } from '../../../base/errors.js'
-import { byReason, type DroppedLines } from '../../common/table/dropped.js'
-import { measuredVolume } from '../commitments.js'
-import { isVolume, type LevelUnit } from './channels.js'
-import { isJson, parseLists } from './json-levels.js'
-import { FULL_PPM, TANK_LITRES_MAX, type TankLogOptions } from './log.js'
-import { refuelsOfLog } from './log-refuels.js'
-import { type MeasuredRefuel, measureLevels } from './measure.js'
+import { usage } from '../../../base/errors.ts'
+import { byReason, type DroppedLines } from '../../common/table/dropped.ts'
+import { measuredVolume } from '../commitments.ts'
+import { isVolume, type LevelUnit } from './channels.ts'
+import { isJson, parseLists } from './json-levels.ts'
+import { FULL_PPM, TANK_LITRES_MAX, type TankLogOptions } from './log.ts'
+import { refuelsOfLog } from './log-refuels.ts'
+import { type MeasuredRefuel, measureLevels } from './measure.ts'
 
 export type { LevelUnit, TankLogOptions }
 

@@ -1,8 +1,8 @@
-import { EtalonError } from '../../../base/errors.js'
-import { FILE_JSON } from '../../../base/file-json.js'
-import { jsonExcess } from '../../../base/json-limits.js'
-import type { TankLevels } from '../commitments.js'
-import { FULL_PPM, LEVEL_PPM_MIN } from './log.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { FILE_JSON } from '../../../base/file-json.ts'
+import { jsonExcess } from '../../../base/json-limits.ts'
+import type { TankLevels } from '../commitments.ts'
+import { FULL_PPM, LEVEL_PPM_MIN } from './log.ts'
 
 /** Reads the levels before and after one refuel from two JSON arrays. */
 

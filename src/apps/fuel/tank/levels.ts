@@ -1,13 +1,13 @@
-import { EtalonError } from '../../../base/errors.js'
-import { readDate } from '../../common/table/dates.js'
-import { badTable, withPathInErrors } from '../../common/table/records.js'
-import type { TankLevels } from '../commitments.js'
-import { isVolume } from './channels.js'
-import { LEAVE_OUT, type RefuelLevels, refuelInRows } from './chosen-rows.js'
-import { isJson, parseLists } from './json-levels.js'
-import { FULL_PPM, type TankLogOptions } from './log.js'
-import { refuelsOfLog } from './log-refuels.js'
-import { measureLevels } from './measure.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { readDate } from '../../common/table/dates.ts'
+import { badTable, withPathInErrors } from '../../common/table/records.ts'
+import type { TankLevels } from '../commitments.ts'
+import { isVolume } from './channels.ts'
+import { LEAVE_OUT, type RefuelLevels, refuelInRows } from './chosen-rows.ts'
+import { isJson, parseLists } from './json-levels.ts'
+import { FULL_PPM, type TankLogOptions } from './log.ts'
+import { refuelsOfLog } from './log-refuels.ts'
+import { measureLevels } from './measure.ts'
 
 /** Reads the tank levels for one refuel from a file, which holds either JSON arrays or a table. */
 

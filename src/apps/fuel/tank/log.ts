@@ -1,6 +1,6 @@
-import { decimalMarkOf, isBlank, possibleNumbers, possibleNumbersWith } from '../../common/table/numbers.js'
-import { badTable, quoted, type Row } from '../../common/table/records.js'
-import { type Dropped, parseTable, type Table } from '../../common/table/table.js'
+import { decimalMarkOf, isBlank, possibleNumbers, possibleNumbersWith } from '../../common/table/numbers.ts'
+import { badTable, quoted, type Row } from '../../common/table/records.ts'
+import { type Dropped, parseTable, type Table } from '../../common/table/table.ts'
 import {
   type Channel,
   channelsOf,
@@ -14,7 +14,7 @@ import {
   namedChannel,
   noLevelChannel,
   refuseSeveralVehicles,
-} from './channels.js'
+} from './channels.ts'
 
 /** Reads the fuel levels from a table recorded by an on-board diagnostics (OBD) device. */
 

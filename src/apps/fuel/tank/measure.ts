@@ -1,8 +1,8 @@
-import { median } from '../../../base/median.js'
-import type { TankLevels } from '../commitments.js'
-import type { Sample } from './log.js'
-import { type LogContext, type Refuel, SIDE_SAMPLES_MIN } from './refuel.js'
-import { type SideMotion, sideLevel } from './side-level.js'
+import { median } from '../../../base/median.ts'
+import type { TankLevels } from '../commitments.ts'
+import type { Sample } from './log.ts'
+import { type LogContext, type Refuel, SIDE_SAMPLES_MIN } from './refuel.ts'
+import { type SideMotion, sideLevel } from './side-level.ts'
 
 /**
  * Measures a refuel. Fuel burnt just before or after it reduces the observed rise, which would be blamed on the

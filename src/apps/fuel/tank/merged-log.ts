@@ -1,13 +1,13 @@
-import { assert } from '../../../base/assert.js'
-import { median } from '../../../base/median.js'
-import type { Distances } from './distance.js'
-import { withoutFalseLevels } from './false-levels.js'
-import { findRefuels } from './find-refuels.js'
-import { FULL_PPM, type Sample } from './log.js'
-import { measureRefuel } from './measure.js'
-import { type Motion, STATIONARY_KMH } from './motion.js'
-import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
-import { stuckCheck } from './stuck-sensor.js'
+import { assert } from '../../../base/assert.ts'
+import { median } from '../../../base/median.ts'
+import type { Distances } from './distance.ts'
+import { withoutFalseLevels } from './false-levels.ts'
+import { findRefuels } from './find-refuels.ts'
+import { FULL_PPM, type Sample } from './log.ts'
+import { measureRefuel } from './measure.ts'
+import { type Motion, STATIONARY_KMH } from './motion.ts'
+import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.ts'
+import { stuckCheck } from './stuck-sensor.ts'
 
 /**
  * Finds the refuels in readings that were merged from several files. The quantities are matched by time instead of by

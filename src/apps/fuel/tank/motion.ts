@@ -1,8 +1,8 @@
-import { decimalMarkOf, possibleNumbersWith } from '../../common/table/numbers.js'
-import { plainTitle } from '../../common/table/table.js'
-import type { Channel, Quantity } from './channels.js'
-import { firstFrom, KM_PER_MILE } from './distance.js'
-import type { Log, Sample } from './log.js'
+import { decimalMarkOf, possibleNumbersWith } from '../../common/table/numbers.ts'
+import { plainTitle } from '../../common/table/table.ts'
+import type { Channel, Quantity } from './channels.ts'
+import { firstFrom, KM_PER_MILE } from './distance.ts'
+import type { Log, Sample } from './log.ts'
 
 /** Reads the speed and the ignition state at each sample, if the log records them. */
 

@@ -1,7 +1,7 @@
-import type { Distances } from './distance.js'
-import type { Sample } from './log.js'
-import type { Motion } from './motion.js'
-import type { Timeline } from './timeline.js'
+import type { Distances } from './distance.ts'
+import type { Sample } from './log.ts'
+import type { Motion } from './motion.ts'
+import type { Timeline } from './timeline.ts'
 
 /**
  * Types and limits for finding and measuring refuels. A refuel has two sides: the samples just before it, and those

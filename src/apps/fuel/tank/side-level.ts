@@ -1,4 +1,4 @@
-import { median } from '../../../base/median.js'
+import { median } from '../../../base/median.ts'
 
 /**
  * Estimates the level at the pump from the samples on one side of a refuel. Their median is accurate only while no fuel

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../../base/errors.js'
-import type { Distances } from './distance.js'
-import type { Log, Sample } from './log.js'
-import type { Refuel } from './refuel.js'
+import { EtalonError } from '../../../base/errors.ts'
+import type { Distances } from './distance.ts'
+import type { Log, Sample } from './log.ts'
+import type { Refuel } from './refuel.ts'
 
 /**
  * Distance that a vehicle may travel while its level sensor shows a constant value.

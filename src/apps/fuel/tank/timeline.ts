@@ -1,9 +1,9 @@
-import { DAY_MS } from '../../../base/units.js'
-import { type DateOrder, dateOrdersOf, readClock, readDate, readDateInAnyOrder } from '../../common/table/dates.js'
-import { decimalMarkOf, isBlank, possibleNumbersWith } from '../../common/table/numbers.js'
-import { badTable, quoted } from '../../common/table/records.js'
-import { plainTitle } from '../../common/table/table.js'
-import type { Log, Sample } from './log.js'
+import { DAY_MS } from '../../../base/units.ts'
+import { type DateOrder, dateOrdersOf, readClock, readDate, readDateInAnyOrder } from '../../common/table/dates.ts'
+import { decimalMarkOf, isBlank, possibleNumbersWith } from '../../common/table/numbers.ts'
+import { badTable, quoted } from '../../common/table/records.ts'
+import { plainTitle } from '../../common/table/table.ts'
+import type { Log, Sample } from './log.ts'
 
 /** Reads a log's timestamps, and determines the order of its samples. */
 

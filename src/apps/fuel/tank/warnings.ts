@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../../base/units.js'
-import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
+import { DAY_MS } from '../../../base/units.ts'
+import type { FuelReading } from '../../../metrology/rules/fuel/statements.ts'
 
 /** Warnings to show before a reading is committed. The contract accepts the reading regardless. */
 

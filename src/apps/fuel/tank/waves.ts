@@ -1,5 +1,5 @@
-import { median } from '../../../base/median.js'
-import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
+import { median } from '../../../base/median.ts'
+import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.ts'
 
 /**
  * Helpers for finding the level next to a refuel while the fuel sloshes. Braking at the station causes the highest

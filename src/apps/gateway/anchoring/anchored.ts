@@ -1,6 +1,6 @@
-import type { VerifiedReceipt } from '../../../client/index.js'
-import { anchorChecksumOf } from '../store/checksums.js'
-import type { Anchored, Reason } from '../store/rows.js'
+import type { VerifiedReceipt } from '../../../client/index.ts'
+import { anchorChecksumOf } from '../store/checksums.ts'
+import type { Anchored, Reason } from '../store/rows.ts'
 
 /** Extracts the parts of a receipt that the store keeps. */
 export function anchoredBy({ transaction, height, timeMs, file }: VerifiedReceipt): Anchored {

@@ -1,6 +1,6 @@
-import { EtalonError } from '../../../base/errors.js'
-import { OutcomeUnknownError } from '../../../client/index.js'
-import type { Health } from '../health.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { OutcomeUnknownError } from '../../../client/index.ts'
+import type { Health } from '../health.ts'
 
 const OVER_BUDGET = 'identity/over-budget'
 

@@ -1,9 +1,9 @@
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
-import type { Period } from '../../bills/index.js'
-import { isPlausible, statedTimeOf } from '../../bills/index.js'
-import { readCorrectedRecord } from '../../records/index.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
+import type { Period } from '../../bills/index.ts'
+import { isPlausible, statedTimeOf } from '../../bills/index.ts'
+import { readCorrectedRecord } from '../../records/index.ts'
 
 /** The storage interface of an archive. Every implementation must pass test/apps/gateway/slow/archive-store.test.ts. */
 

@@ -1,9 +1,9 @@
-import { toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
-import { EtalonError } from '../../../base/errors.js'
-import { entryHash, hashBytes, nextLink } from '../../bills/index.js'
-import { fleetLeaf } from '../../records/index.js'
+import { toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { entryHash, hashBytes, nextLink } from '../../bills/index.ts'
+import { fleetLeaf } from '../../records/index.ts'
 import {
   type ArchivedRecord,
   type ArchiveStore,
@@ -12,8 +12,8 @@ import {
   hasContent,
   type PendingClosing,
   type Run,
-} from './archive-store.js'
-import { buildBucket, buildTop, type Chain, chainsIn, keyHashOf, prefixOf } from './tree.js'
+} from './archive-store.ts'
+import { buildBucket, buildTop, type Chain, chainsIn, keyHashOf, prefixOf } from './tree.ts'
 
 /**
  * Builds a closing: appends its records to the instruments' chains, and builds the tree over all chains. Instruments

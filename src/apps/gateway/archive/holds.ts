@@ -1,4 +1,4 @@
-import { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.ts'
 import {
   type ArchivedRecord,
   type ArchiveStore,
@@ -6,9 +6,9 @@ import {
   hasContent,
   overlaps,
   type Selection,
-} from './archive-store.js'
-import { select } from './select.js'
-import { planSeries } from './series.js'
+} from './archive-store.ts'
+import { select } from './select.ts'
+import { planSeries } from './series.ts'
 
 /**
  * Determines which records a hold protects: those in its period, and the neighbouring records needed to write a series

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 import {
   type ArchivedRecord,
   type ArchiveStore,
@@ -7,7 +7,7 @@ import {
   overlaps,
   type Selection,
   timeOf,
-} from './archive-store.js'
+} from './archive-store.ts'
 
 /**
  * Number of records per page when listing an instrument's records. A page also includes any further records that have

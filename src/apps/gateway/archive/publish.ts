@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { EtalonError } from '../../../base/errors.js'
-import type { VerifiedReceipt } from '../../../client/index.js'
-import { type ArchiveRecord, type ClosingRecord, NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
-import { isSameJson } from '../../../protocol/codec/same-json.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { archiveStateKey, closingStateKey } from '../../bills/index.js'
-import type { Network } from '../network.js'
-import type { ArchiveState, ArchiveStore } from './archive-store.js'
+import { EtalonError } from '../../../base/errors.ts'
+import type { VerifiedReceipt } from '../../../client/index.ts'
+import { type ArchiveRecord, type ClosingRecord, NO_DIGEST } from '../../../metrology/rules/pki/archive.ts'
+import { isSameJson } from '../../../protocol/codec/same-json.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { archiveStateKey, closingStateKey } from '../../bills/index.ts'
+import type { Network } from '../network.ts'
+import type { ArchiveState, ArchiveStore } from './archive-store.ts'
 
 /**
  * Compares an archive with the ledger, and submits the closings that the ledger lacks. It never submits a closing that

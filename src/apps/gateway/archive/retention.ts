@@ -1,7 +1,7 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { CommonModules } from '../metrics.js'
-import type { ArchiveStore } from './archive-store.js'
-import { HoldCache } from './holds.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { CommonModules } from '../metrics.ts'
+import type { ArchiveStore } from './archive-store.ts'
+import { HoldCache } from './holds.ts'
 
 /**
  * Deletes the records of the oldest unexpired closing, if all of them were anchored by `untilMs`.

@@ -1,9 +1,9 @@
-import { type Reading, reportsError } from '../../../metrology/formats/frozen/reading.js'
-import { namesUser, sessionOf } from '../../../metrology/formats/user.js'
-import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Period } from '../../bills/index.js'
-import { byCounter, isNextCharge } from '../../bills/index.js'
+import { type Reading, reportsError } from '../../../metrology/formats/frozen/reading.ts'
+import { namesUser, sessionOf } from '../../../metrology/formats/user.ts'
+import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { Period } from '../../bills/index.ts'
+import { byCounter, isNextCharge } from '../../bills/index.ts'
 import {
   type ArchivedRecord,
   dateOf,
@@ -13,7 +13,7 @@ import {
   isWithin,
   signedOf,
   timeOf,
-} from './archive-store.js'
+} from './archive-store.ts'
 
 /**
  * Chooses the records that a series discloses: all those in the period, and only as many others as a verifier needs.

@@ -1,10 +1,10 @@
-import { equalBytes, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
-import { EtalonError } from '../../../base/errors.js'
-import { HOUR_MS } from '../../../base/units.js'
-import type { CoreClient } from '../../../client/index.js'
-import { NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
+import { equalBytes, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { HOUR_MS } from '../../../base/units.ts'
+import type { CoreClient } from '../../../client/index.ts'
+import { NO_DIGEST } from '../../../metrology/rules/pki/archive.ts'
 import {
   closingStateKey,
   entryHash,
@@ -15,8 +15,8 @@ import {
   type SeriesEntry,
   type SeriesFile,
   tooLarge,
-} from '../../bills/index.js'
-import { instrumentStateKey } from '../../records/index.js'
+} from '../../bills/index.ts'
+import { instrumentStateKey } from '../../records/index.ts'
 import {
   type ArchivedRecord,
   type ArchiveStore,
@@ -30,10 +30,10 @@ import {
   type RunSummary,
   type Selection,
   timeOf,
-} from './archive-store.js'
-import { extended, leafOf } from './close.js'
-import { filtered, type Selected, select } from './select.js'
-import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
+} from './archive-store.ts'
+import { extended, leafOf } from './close.ts'
+import { filtered, type Selected, select } from './select.ts'
+import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.ts'
 
 /** Writes series. It reads only the runs and buckets of one instrument and period, never the whole archive. */
 

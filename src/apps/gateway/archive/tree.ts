@@ -1,5 +1,5 @@
-import { compareBytes, equalBytes, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
+import { compareBytes, equalBytes, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
 import {
   bitAt,
   EMPTY_HASH,
@@ -7,10 +7,10 @@ import {
   stateLeafHash,
   stateNodeHash,
   stateValueHash,
-} from '../../../base/crypto/sparse-merkle.js'
-import type { SeriesClosing } from '../../bills/index.js'
-import { chainValue } from '../../bills/index.js'
-import type { Bucket } from './archive-store.js'
+} from '../../../base/crypto/sparse-merkle.ts'
+import type { SeriesClosing } from '../../bills/index.ts'
+import { chainValue } from '../../bills/index.ts'
+import type { Bucket } from './archive-store.ts'
 
 /**
  * The Merkle tree of a closing. It is hashed like the state tree, but is complete at all levels above its buckets. Each

@@ -1,6 +1,6 @@
-import type { ArchiveStore } from '../archive/archive-store.js'
-import { KEYS } from '../store/keys.js'
-import type { Store } from '../store/store.js'
+import type { ArchiveStore } from '../archive/archive-store.ts'
+import { KEYS } from '../store/keys.ts'
+import type { Store } from '../store/store.ts'
 
 /**
  * Returns whether an instrument is in the directory or the archive. After a network recovery, it may be in the archive

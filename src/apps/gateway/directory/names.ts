@@ -1,11 +1,11 @@
-import { parseJws } from '../../../metrology/formats/frozen/jws.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { statedKey } from '../../records/index.js'
-import { KEYS } from '../store/keys.js'
-import type { Delivery } from '../store/rows.js'
-import type { Change, Rows } from '../store/store.js'
-import type { ReadRecord } from '../unpack.js'
+import { parseJws } from '../../../metrology/formats/frozen/jws.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { statedKey } from '../../records/index.ts'
+import { KEYS } from '../store/keys.ts'
+import type { Delivery } from '../store/rows.ts'
+import type { Change, Rows } from '../store/store.ts'
+import type { ReadRecord } from '../unpack.ts'
 
 /**
  * The directory is the gateway's copy of the instruments on the ledger. It is indexed by names (ids, serial numbers and

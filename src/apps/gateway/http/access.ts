@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { FastifyRequest } from 'fastify'
-import { EtalonError } from '../../../base/errors.js'
-import { isLoopback } from '../../../platform/loopback.js'
-import { replaceFile } from '../../../platform/replace-file.js'
-import type { Logger } from '../../../protocol/ports.js'
-import { TokenFile } from './token-file.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { isLoopback } from '../../../platform/loopback.ts'
+import { replaceFile } from '../../../platform/replace-file.ts'
+import type { Logger } from '../../../protocol/ports.ts'
+import { TokenFile } from './token-file.ts'
 
 /** A gateway's bearer tokens. Only the gateway of a demo has none, and serves every program on its machine. */
 export interface Tokens {

@@ -1,12 +1,12 @@
 import type { FastifyInstance } from 'fastify'
-import { EtalonError } from '../../../base/errors.js'
-import { DAY_MS } from '../../../base/units.js'
-import type { CoreClient } from '../../../client/index.js'
-import { isOfUser } from '../../../metrology/formats/user.js'
-import type { ArchivedRecord, ArchiveStore, Closing, Selection } from '../archive/archive-store.js'
-import { writeSeries } from '../archive/series.js'
-import type { AskLeader } from '../leader.js'
-import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { DAY_MS } from '../../../base/units.ts'
+import type { CoreClient } from '../../../client/index.ts'
+import { isOfUser } from '../../../metrology/formats/user.ts'
+import type { ArchivedRecord, ArchiveStore, Closing, Selection } from '../archive/archive-store.ts'
+import { writeSeries } from '../archive/series.ts'
+import type { AskLeader } from '../leader.ts'
+import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.ts'
 
 /**
  * Number of instruments per page of the erasure list.

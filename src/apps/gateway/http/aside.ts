@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify'
-import { EtalonError } from '../../../base/errors.js'
-import { asidePages, discardAside, retryAside } from '../aside.js'
-import type { CommonModules } from '../metrics.js'
-import { KEYS } from '../store/keys.js'
-import type { Aside } from '../store/rows.js'
-import { demandOnly, isoTime, wholeNumber } from './values.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { asidePages, discardAside, retryAside } from '../aside.ts'
+import type { CommonModules } from '../metrics.ts'
+import { KEYS } from '../store/keys.ts'
+import type { Aside } from '../store/rows.ts'
+import { demandOnly, isoTime, wholeNumber } from './values.ts'
 
 /**
  * Number of entries per page of a gateway's set-aside list.

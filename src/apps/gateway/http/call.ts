@@ -1,8 +1,8 @@
-import { EtalonError, usage } from '../../../base/errors.js'
-import { dial } from '../../../client/transport/dial.js'
-import { dialError, isUntrusted } from '../../../client/transport/dial-errors.js'
-import { ResponseTooLong } from '../../../client/transport/response-text.js'
-import { parseJson } from '../../../metrology/formats/containers/json-span.js'
+import { EtalonError, usage } from '../../../base/errors.ts'
+import { dial } from '../../../client/transport/dial.ts'
+import { dialError, isUntrusted } from '../../../client/transport/dial-errors.ts'
+import { ResponseTooLong } from '../../../client/transport/response-text.ts'
+import { parseJson } from '../../../metrology/formats/containers/json-span.ts'
 
 /** Calls the HTTP routes of a running gateway. */
 

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-import { EtalonError } from '../../../base/errors.js'
-import { recordFileText } from '../../../metrology/formats/containers/file-text.js'
-import type { InputModules } from '../inputs/input.js'
-import type { Outcome } from '../sorting/placer.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { recordFileText } from '../../../metrology/formats/containers/file-text.ts'
+import type { InputModules } from '../inputs/input.ts'
+import type { Outcome } from '../sorting/placer.ts'
 
 /**
  * Time a gateway waits for the outcomes of the records in a request.

@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify'
-import { EtalonError } from '../../../base/errors.js'
-import { dismiss } from '../findings.js'
-import { type Key, RANGES, rangeAfter } from '../store/keys.js'
-import { FINDING_CODES, type Finding } from '../store/rows.js'
-import type { Store } from '../store/store.js'
-import { demandOnly, isoTime } from './values.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { dismiss } from '../findings.ts'
+import { type Key, RANGES, rangeAfter } from '../store/keys.ts'
+import { FINDING_CODES, type Finding } from '../store/rows.ts'
+import type { Store } from '../store/store.ts'
+import { demandOnly, isoTime } from './values.ts'
 
 /**
  * Number of findings per page of a gateway's findings list.

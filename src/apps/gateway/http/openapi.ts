@@ -12,8 +12,8 @@ import {
   object,
   type Schema,
   text,
-} from '../../../node/api/description.js'
-import { FINDING_CODES } from '../store/rows.js'
+} from '../../../node/api/description.ts'
+import { FINDING_CODES } from '../store/rows.ts'
 
 /**
  * The OpenAPI description of a gateway's routes. It is not used to validate requests or responses at run time, so only

@@ -1,10 +1,10 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
-import { EtalonError } from '../../../base/errors.js'
-import { SERIES_TIME_MS_MAX } from '../../bills/index.js'
-import type { ArchivedRecord, ArchiveStore } from '../archive/archive-store.js'
-import { listRecords } from '../archive/list.js'
-import type { Found, Proofs } from '../proofs.js'
-import { isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { SERIES_TIME_MS_MAX } from '../../bills/index.ts'
+import type { ArchivedRecord, ArchiveStore } from '../archive/archive-store.ts'
+import { listRecords } from '../archive/list.ts'
+import type { Found, Proofs } from '../proofs.ts'
+import { isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.ts'
 
 interface ByCounter {
   Params: { instrument: string; counter: string }

@@ -1,13 +1,13 @@
 import { hash } from 'node:crypto'
 import { stat } from 'node:fs/promises'
-import { EtalonError } from '../../../base/errors.js'
-import { fileText } from '../../../base/file-text.js'
-import { readBounded, SETUP_FILE_BYTES_MAX } from '../../../node/files/bounded-file.js'
-import { BEARER_TOKEN } from '../../../node/keys/bearer-token.js'
-import { readSecretText } from '../../../node/keys/keystore.js'
-import { sleep } from '../../../platform/timers.js'
-import type { Logger } from '../../../protocol/ports.js'
-import type { Health } from '../health.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { fileText } from '../../../base/file-text.ts'
+import { readBounded, SETUP_FILE_BYTES_MAX } from '../../../node/files/bounded-file.ts'
+import { BEARER_TOKEN } from '../../../node/keys/bearer-token.ts'
+import { readSecretText } from '../../../node/keys/keystore.ts'
+import { sleep } from '../../../platform/timers.ts'
+import type { Logger } from '../../../protocol/ports.ts'
+import type { Health } from '../health.ts'
 
 /** Interval at which a gateway checks its token files for changes, in ms. A change applies at the second check. */
 const CHECK_MS = 1_000

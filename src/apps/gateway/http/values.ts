@@ -1,8 +1,8 @@
-import { EtalonError } from '../../../base/errors.js'
-import { parseTime } from '../../../base/time-text.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { SERIES_TIME_MS_MAX } from '../../bills/index.js'
-import type { Selection } from '../archive/archive-store.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { parseTime } from '../../../base/time-text.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { SERIES_TIME_MS_MAX } from '../../bills/index.ts'
+import type { Selection } from '../archive/archive-store.ts'
 
 /** Parses a non-negative integer from a path or query. @throws EtalonError `gateway/invalid-request` */
 export function wholeNumber(what: string, text: string): number {

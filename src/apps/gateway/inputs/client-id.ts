@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
-import { KEYS, type Key } from '../store/keys.js'
-import type { DataFolder } from '../store/open-store.js'
-import type { SessionNote } from '../store/rows.js'
+import { KEYS, type Key } from '../store/keys.ts'
+import type { DataFolder } from '../store/open-store.ts'
+import type { SessionNote } from '../store/rows.ts'
 
 /**
  * Time for which a new gateway's default MQTT client id stays provisional after it first connects. If another gateway

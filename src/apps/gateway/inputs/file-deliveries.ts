@@ -1,12 +1,12 @@
 import { createReadStream } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
-import { recordFileText, textUnlessBinary, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
-import { isUnsignedOcpp } from '../../../metrology/formats/containers/text.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { DELIVERY_BYTES_MAX, tooLarge, unreadable } from '../inbox.js'
-import { split } from '../split.js'
-import type { Delivery } from '../store/rows.js'
+import { recordFileText, textUnlessBinary, wrapperOf } from '../../../metrology/formats/containers/file-text.ts'
+import { isUnsignedOcpp } from '../../../metrology/formats/containers/text.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { DELIVERY_BYTES_MAX, tooLarge, unreadable } from '../inbox.ts'
+import { split } from '../split.ts'
+import type { Delivery } from '../store/rows.ts'
 
 /**
  * Maximum size of an input file. A file within this limit that is too large for one delivery is stored record by

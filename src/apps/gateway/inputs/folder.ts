@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, type Stats } from 'node:fs'
 import { mkdir, opendir, rename, stat } from 'node:fs/promises'
-import { sleep } from '../../../platform/timers.js'
-import { ClockJumpDetector } from '../clock-jumps.js'
-import { DELIVERY_BYTES_MAX, GROUP_SIZE } from '../inbox.js'
-import type { Delivery } from '../store/rows.js'
-import { fileDeliveries } from './file-deliveries.js'
-import type { Input, InputModules } from './input.js'
-import { ReadingNotes, SEVERAL } from './reading-notes.js'
+import { sleep } from '../../../platform/timers.ts'
+import { ClockJumpDetector } from '../clock-jumps.ts'
+import { DELIVERY_BYTES_MAX, GROUP_SIZE } from '../inbox.ts'
+import type { Delivery } from '../store/rows.ts'
+import { fileDeliveries } from './file-deliveries.ts'
+import type { Input, InputModules } from './input.ts'
+import { ReadingNotes, SEVERAL } from './reading-notes.ts'
 
 /**
  * Time for which a gateway waits after an input file last changed, in case it is still being written.

@@ -1,4 +1,4 @@
-import type { CommonModules } from '../metrics.js'
+import type { CommonModules } from '../metrics.ts'
 
 export type InputModules = Omit<CommonModules, 'totals'>
 

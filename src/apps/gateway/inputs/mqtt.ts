@@ -1,13 +1,13 @@
 import { domainToASCII } from 'node:url'
 import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt'
-import { SerialQueue } from '../../../base/serial-queue.js'
-import { recordFileText } from '../../../metrology/formats/containers/file-text.js'
-import { DELIVERY_BYTES_MAX, tooLarge } from '../inbox.js'
-import type { Delivery } from '../store/rows.js'
-import type { ClientId } from './client-id.js'
-import type { Input, InputModules } from './input.js'
-import { SESSION_NEVER_EXPIRES, Session } from './session.js'
-import type { Topics } from './topics.js'
+import { SerialQueue } from '../../../base/serial-queue.ts'
+import { recordFileText } from '../../../metrology/formats/containers/file-text.ts'
+import { DELIVERY_BYTES_MAX, tooLarge } from '../inbox.ts'
+import type { Delivery } from '../store/rows.ts'
+import type { ClientId } from './client-id.ts'
+import type { Input, InputModules } from './input.ts'
+import { SESSION_NEVER_EXPIRES, Session } from './session.ts'
+import type { Topics } from './topics.ts'
 
 /**
  * Maximum number of MQTT messages that a gateway has received but not yet acknowledged.

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
-import { sleep } from '../../../platform/timers.js'
-import type { ClientId } from './client-id.js'
-import type { InputModules } from './input.js'
-import type { Topics } from './topics.js'
+import { sleep } from '../../../platform/timers.ts'
+import type { ClientId } from './client-id.ts'
+import type { InputModules } from './input.ts'
+import type { Topics } from './topics.ts'
 
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
 /** The MQTT 5 DISCONNECT reason code for "another client has connected with the same id". */

@@ -1,4 +1,4 @@
-import { EtalonError } from '../../../base/errors.js'
+import { EtalonError } from '../../../base/errors.ts'
 
 /** Placeholder for the topic level that contains the instrument's id. */
 const INSTRUMENT = '{instrument}'

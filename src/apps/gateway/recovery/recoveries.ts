@@ -1,12 +1,12 @@
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import { gather } from '../../../client/transport/gather.js'
-import { addressesAwaited } from '../../../client/views/view-discovery.js'
-import { fetchViewsPage } from '../../../client/views/views-page.js'
-import { isRecovery } from '../../../protocol/chain/index.js'
-import { parseProvenReceipt } from '../../../protocol/codec/proven-receipt.js'
-import { answersNeeded, type Network } from '../network.js'
-import type { Anchored, Recovery } from '../store/rows.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { gather } from '../../../client/transport/gather.ts'
+import { addressesAwaited } from '../../../client/views/view-discovery.ts'
+import { fetchViewsPage } from '../../../client/views/views-page.ts'
+import { isRecovery } from '../../../protocol/chain/index.ts'
+import { parseProvenReceipt } from '../../../protocol/codec/proven-receipt.ts'
+import { answersNeeded, type Network } from '../network.ts'
+import type { Anchored, Recovery } from '../store/rows.ts'
 
 /** Timeout for fetching a page of views from a replica. */
 const TIMEOUT_MS = 2_000

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { EtalonError } from '../../../base/errors.js'
-import { sleep } from '../../../platform/timers.js'
-import type { AskLeader, Leader } from '../leader.js'
-import type { CommonModules } from '../metrics.js'
-import type { ForwardedRequest, Sharing } from '../store/counts.js'
-import type { Term } from './term.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { sleep } from '../../../platform/timers.ts'
+import type { AskLeader, Leader } from '../leader.ts'
+import type { CommonModules } from '../metrics.ts'
+import type { ForwardedRequest, Sharing } from '../store/counts.ts'
+import type { Term } from './term.ts'
 
 /**
  * Maximum number of unanswered requests (closings, erasures and holds) that other gateways have forwarded to their

@@ -1,10 +1,10 @@
-import type { Height } from '../../../protocol/types/index.js'
-import { type Health, WARNING_MS } from '../health.js'
-import { isoTime } from '../http/values.js'
-import type { Sharing } from '../store/counts.js'
-import { KEYS } from '../store/keys.js'
-import { containsCounter } from '../store/rows.js'
-import type { Rows, Store } from '../store/store.js'
+import type { Height } from '../../../protocol/types/index.ts'
+import { type Health, WARNING_MS } from '../health.ts'
+import { isoTime } from '../http/values.ts'
+import type { Sharing } from '../store/counts.ts'
+import { KEYS } from '../store/keys.ts'
+import { containsCounter } from '../store/rows.ts'
+import type { Rows, Store } from '../store/store.ts'
 
 /** Detects and reports data that was lost in a database failover or restore. */
 

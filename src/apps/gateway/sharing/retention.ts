@@ -1,6 +1,6 @@
-import { DAY_MS } from '../../../base/units.js'
-import type { Health } from '../health.js'
-import type { Sharing } from '../store/counts.js'
+import { DAY_MS } from '../../../base/units.ts'
+import type { Health } from '../health.ts'
+import type { Sharing } from '../store/counts.ts'
 
 /** Retention applies to the whole archive. If its gateways have different `--keep` values, the longest one wins. */
 

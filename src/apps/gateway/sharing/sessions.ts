@@ -1,8 +1,8 @@
-import { sleep } from '../../../platform/timers.js'
-import { isSameJson } from '../../../protocol/codec/same-json.js'
-import { derivedId } from '../inputs/client-id.js'
-import type { Input, InputModules } from '../inputs/input.js'
-import type { Sharing } from '../store/counts.js'
+import { sleep } from '../../../platform/timers.ts'
+import { isSameJson } from '../../../protocol/codec/same-json.ts'
+import { derivedId } from '../inputs/client-id.ts'
+import type { Input, InputModules } from '../inputs/input.ts'
+import type { Sharing } from '../store/counts.ts'
 
 export interface SharedSessionOptions {
   /** The client id that the operator chose for this gateway. */

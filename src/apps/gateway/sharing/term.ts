@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import { EtalonError } from '../../../base/errors.js'
-import { AccessQueue } from '../../../ledger/level/access-queue.js'
-import type { Engine } from '../store/engine.js'
-import { type Change, type Rows, Store } from '../store/store.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { AccessQueue } from '../../../ledger/level/access-queue.ts'
+import type { Engine } from '../store/engine.ts'
+import { type Change, type Rows, Store } from '../store/store.ts'
 
 /**
  * The store as seen by a leader during one term, with fencing. Each write checks the token left by the previous write,

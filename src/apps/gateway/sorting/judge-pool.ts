@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { type Judged, type Judging, judgeAll } from './judge.js'
+import { type Judged, type Judging, judgeAll } from './judge.ts'
 
 /**
  * Size of the cache of imported public keys in each gateway thread that checks signatures. It holds about 36,000 keys.

@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads'
-import { resizeKeyCache } from '../../../base/crypto/native.js'
-import { judgeAll } from './judge.js'
-import { GATEWAY_KEY_BYTES_MAX, type JudgeAnswer, type JudgeRequest } from './judge-pool.js'
+import { resizeKeyCache } from '../../../base/crypto/native.ts'
+import { judgeAll } from './judge.ts'
+import { GATEWAY_KEY_BYTES_MAX, type JudgeAnswer, type JudgeRequest } from './judge-pool.ts'
 
 resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
 

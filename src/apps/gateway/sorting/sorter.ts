@@ -1,12 +1,12 @@
-import { sleep } from '../../../platform/timers.js'
-import { isSameJson } from '../../../protocol/codec/same-json.js'
-import type { CommonModules } from '../metrics.js'
-import type { Network } from '../network.js'
-import type { Counts } from '../store/counts.js'
-import { queuedOfKey, RANGES } from '../store/keys.js'
-import { type Mode, QUEUES, type Queue } from '../store/rows.js'
-import { JudgePool } from './judge-pool.js'
-import { type JudgedRow, keysFor, Placer, type Sorted } from './placer.js'
+import { sleep } from '../../../platform/timers.ts'
+import { isSameJson } from '../../../protocol/codec/same-json.ts'
+import type { CommonModules } from '../metrics.ts'
+import type { Network } from '../network.ts'
+import type { Counts } from '../store/counts.ts'
+import { queuedOfKey, RANGES } from '../store/keys.ts'
+import { type Mode, QUEUES, type Queue } from '../store/rows.ts'
+import { JudgePool } from './judge-pool.ts'
+import { type JudgedRow, keysFor, Placer, type Sorted } from './placer.ts'
 
 /**
  * Number of rows at the head of a queue that the gateways divide among themselves in one round. It limits how far one

@@ -1,8 +1,8 @@
-import { HOUR_MS } from '../../../base/units.js'
-import { type ArchivedRecord, hasPlausibleTime, plausibleTimeOf } from '../archive/archive-store.js'
-import { damagedAmong, refuseDamaged } from './damage.js'
-import { Inspector } from './inspect.js'
-import { KEYS, RANGES } from './keys.js'
+import { HOUR_MS } from '../../../base/units.ts'
+import { type ArchivedRecord, hasPlausibleTime, plausibleTimeOf } from '../archive/archive-store.ts'
+import { damagedAmong, refuseDamaged } from './damage.ts'
+import { Inspector } from './inspect.ts'
+import { KEYS, RANGES } from './keys.ts'
 import {
   type Accepted,
   type Anchored,
@@ -13,8 +13,8 @@ import {
   pagesOf,
   type RecordRow,
   type Single,
-} from './rows.js'
-import { type Change, need, type Rows, type Store } from './store.js'
+} from './rows.ts'
+import { type Change, need, type Rows, type Store } from './store.ts'
 
 /** Finds and deletes records that are stored in pages or in their own rows. Erased records are simply absent. */
 

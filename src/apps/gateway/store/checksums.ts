@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { fleetLeaf } from '../../records/index.js'
-import type { Accepted, Anchored, PageLeaves, Single } from './rows.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { fleetLeaf } from '../../records/index.ts'
+import type { Accepted, Anchored, PageLeaves, Single } from './rows.ts'
 
 /**
  * Compares a stored record with its hashes, because LevelDB verifies no checksum when it reads, and PostgreSQL need

@@ -1,6 +1,6 @@
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import type { ArchiveState, PendingClosing, Selection } from '../archive/archive-store.js'
-import type { FindingCode, Queue, Reason, Recovery, Span } from './rows.js'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
+import type { ArchiveState, PendingClosing, Selection } from '../archive/archive-store.ts'
+import type { FindingCode, Queue, Reason, Recovery, Span } from './rows.ts'
 
 /** The `counts` row of the store, which is written with every commit. */
 

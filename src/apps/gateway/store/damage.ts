@@ -1,9 +1,9 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { EtalonError } from '../../../base/errors.js'
-import type { Counts } from './counts.js'
-import { Inspector } from './inspect.js'
-import { RANGES, within } from './keys.js'
-import type { Change, Store } from './store.js'
+import { EtalonError } from '../../../base/errors.ts'
+import type { Counts } from './counts.ts'
+import { Inspector } from './inspect.ts'
+import { RANGES, within } from './keys.ts'
+import type { Change, Store } from './store.ts'
 
 /**
  * Keeps the list of damaged rows. It is part of the counts, so it survives a restart, is in every backup, and is the

@@ -1,6 +1,6 @@
-import type { EtalonError } from '../../../base/errors.js'
-import type { Counts } from './counts.js'
-import type { Range } from './keys.js'
+import type { EtalonError } from '../../../base/errors.ts'
+import type { Counts } from './counts.ts'
+import type { Range } from './keys.ts'
 
 /** The database interface behind a gateway's store: key-value rows in key order, with one writer at a time. */
 

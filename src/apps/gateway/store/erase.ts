@@ -1,8 +1,8 @@
-import { toHex } from '../../../base/bytes.js'
-import { EtalonError } from '../../../base/errors.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { Period } from '../../bills/index.js'
-import { chainTimeOf } from '../../bills/index.js'
+import { toHex } from '../../../base/bytes.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { Period } from '../../bills/index.ts'
+import { chainTimeOf } from '../../bills/index.ts'
 import {
   type ArchivedRecord,
   covers,
@@ -15,18 +15,18 @@ import {
   type Run,
   type Selection,
   signedOf,
-} from '../archive/archive-store.js'
-import { leafOf } from '../archive/close.js'
-import { asidePages, takeAside } from '../aside.js'
-import { idName, isNamedBy, namesIn } from '../directory/names.js'
-import { dismiss, FindingTracker } from '../findings.js'
-import { unpack } from '../unpack.js'
-import { unclosedOf } from './anchored.js'
-import { Inspector } from './inspect.js'
-import { isBinary, KEYS, RANGES, runOfKey, within } from './keys.js'
-import { type Accepted, type Delivery, type Finding, isPlace, isSingle, streamName } from './rows.js'
-import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
-import { type Change, need, type Rows, type Store } from './store.js'
+} from '../archive/archive-store.ts'
+import { leafOf } from '../archive/close.ts'
+import { asidePages, takeAside } from '../aside.ts'
+import { idName, isNamedBy, namesIn } from '../directory/names.ts'
+import { dismiss, FindingTracker } from '../findings.ts'
+import { unpack } from '../unpack.ts'
+import { unclosedOf } from './anchored.ts'
+import { Inspector } from './inspect.ts'
+import { isBinary, KEYS, RANGES, runOfKey, within } from './keys.ts'
+import { type Accepted, type Delivery, type Finding, isPlace, isSingle, streamName } from './rows.ts'
+import { encodeRun, isListed, readRun, summariesOf } from './runs.ts'
+import { type Change, need, type Rows, type Store } from './store.ts'
 
 /**
  * Erases records from the store. The first write records the erasure as in progress, so that an interrupted erasure is

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib'
-import { type ArchivedRecord, hasContent, isTrimmed, type Run } from '../archive/archive-store.js'
-import { isIntactAnchor, matchesSingle, PageHashes, unlessMalformed } from './checksums.js'
-import { KEYS, type Key, runOfKey } from './keys.js'
-import { type Accepted, type Anchored, isPlace, isSingle, type RecordRow } from './rows.js'
-import { indexEntryOf, readRun } from './runs.js'
-import type { Rows } from './store.js'
+import { type ArchivedRecord, hasContent, isTrimmed, type Run } from '../archive/archive-store.ts'
+import { isIntactAnchor, matchesSingle, PageHashes, unlessMalformed } from './checksums.ts'
+import { KEYS, type Key, runOfKey } from './keys.ts'
+import { type Accepted, type Anchored, isPlace, isSingle, type RecordRow } from './rows.ts'
+import { indexEntryOf, readRun } from './runs.ts'
+import type { Rows } from './store.ts'
 
 /** Number of records that the description of a damaged row names. */
 const NAMED_MAX = 8

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { damagedLogsOf, intactWritesIn } from '../../../ledger/level/damaged-logs.js'
-import { firstSequenceOf, readLog } from '../../../ledger/level/log-records.js'
-import { eraseTornBytes } from '../../../ledger/level/torn-bytes.js'
-import { syncFolderOf } from '../../../platform/files.js'
-import { replaceFile } from '../../../platform/replace-file.js'
+import { damagedLogsOf, intactWritesIn } from '../../../ledger/level/damaged-logs.ts'
+import { firstSequenceOf, readLog } from '../../../ledger/level/log-records.ts'
+import { eraseTornBytes } from '../../../ledger/level/torn-bytes.ts'
+import { syncFolderOf } from '../../../platform/files.ts'
+import { replaceFile } from '../../../platform/replace-file.ts'
 
 /** Exists from before a damaged log is cut until its later writes are salvaged. It lists the logs kept earlier. */
 const SALVAGE_NOTE = 'SALVAGING'

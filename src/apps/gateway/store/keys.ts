@@ -1,8 +1,8 @@
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Period } from '../../bills/index.js'
-import type { Bucket, Closing, Run, Selection } from '../archive/archive-store.js'
-import type { Counts } from './counts.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { Period } from '../../bills/index.ts'
+import type { Bucket, Closing, Run, Selection } from '../archive/archive-store.ts'
+import type { Counts } from './counts.ts'
 import {
   type Accepted,
   type Anchored,
@@ -21,7 +21,7 @@ import {
   type SessionNote,
   type Span,
   SUMMARY_CLOSINGS,
-} from './rows.js'
+} from './rows.ts'
 
 /** The key of every row in the store of a gateway, with the type of its value. */
 

@@ -1,9 +1,9 @@
 import type { Level } from 'level'
-import { EtalonError } from '../../../base/errors.js'
-import { AccessQueue } from '../../../ledger/level/access-queue.js'
-import { type Counts, initialCounts } from './counts.js'
-import type { Engine, Transaction, Written } from './engine.js'
-import { isBinary, KEYS, type Range } from './keys.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { AccessQueue } from '../../../ledger/level/access-queue.ts'
+import { type Counts, initialCounts } from './counts.ts'
+import type { Engine, Transaction, Written } from './engine.ts'
+import { isBinary, KEYS, type Range } from './keys.ts'
 
 const AS_BYTES = { valueEncoding: 'view' } as const
 const ROWS_AT_ONCE = 1_024

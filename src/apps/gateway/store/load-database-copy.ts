@@ -1,2 +1,2 @@
 /** Loads the code that copies archives to and from PostgreSQL. Gateways that use a folder never need its driver. */
-export const loadDatabaseCopy = (): Promise<typeof import('./postgres/copy.js')> => import('./postgres/copy.js')
+export const loadDatabaseCopy = (): Promise<typeof import('./postgres/copy.ts')> => import('./postgres/copy.ts')

@@ -1,11 +1,11 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import { chainTimeOf } from '../../bills/index.js'
-import { hasContent, hasPlausibleTime, type Run, signedOf } from '../archive/archive-store.js'
-import { FindingTracker, trackedFactsOf } from '../findings.js'
-import { type Key, RANGES, rangeAfter, runOfKey } from './keys.js'
-import { type Accepted, isSingle } from './rows.js'
-import { decodeRun, spanOf, type TimeSpan, widenIndex } from './runs.js'
-import type { Store } from './store.js'
+import { chainTimeOf } from '../../bills/index.ts'
+import { hasContent, hasPlausibleTime, type Run, signedOf } from '../archive/archive-store.ts'
+import { FindingTracker, trackedFactsOf } from '../findings.ts'
+import { type Key, RANGES, rangeAfter, runOfKey } from './keys.ts'
+import { type Accepted, isSingle } from './rows.ts'
+import { decodeRun, spanOf, type TimeSpan, widenIndex } from './runs.ts'
+import type { Store } from './store.ts'
 
 /** How many pages, record rows and runs are converted per write. */
 const AT_ONCE = { pages: 4, records: 1_024, runs: 64 }

@@ -1,5 +1,5 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
-import type { TimeMs } from '../../../protocol/types/index.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 import {
   type ArchivedRecord,
   type ArchiveState,
@@ -12,7 +12,7 @@ import {
   type Run,
   type RunSummary,
   type Selection,
-} from '../archive/archive-store.js'
+} from '../archive/archive-store.ts'
 import {
   anchorKeys,
   anchorsOf,
@@ -22,16 +22,16 @@ import {
   trimBatch,
   trimRecord,
   unclosedOf,
-} from './anchored.js'
-import { damagedAmong, refuseDamaged } from './damage.js'
-import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
-import { Inspector } from './inspect.js'
-import { KEYS, type Key, RANGES, runOfKey } from './keys.js'
-import { migrate, reindex } from './migrate.js'
-import { type AnchoredGroup, numbersIn, pagesOf, type Span, streamName } from './rows.js'
-import { decodeRun, encodeRun, isListed, joinSpans, putRun, spanOf, summariesOf, unlistRun } from './runs.js'
-import { Spill } from './spill.js'
-import { type Change, need, type Store } from './store.js'
+} from './anchored.ts'
+import { damagedAmong, refuseDamaged } from './damage.ts'
+import { erase, finishErasure, purgeErased, withoutContent } from './erase.ts'
+import { Inspector } from './inspect.ts'
+import { KEYS, type Key, RANGES, runOfKey } from './keys.ts'
+import { migrate, reindex } from './migrate.ts'
+import { type AnchoredGroup, numbersIn, pagesOf, type Span, streamName } from './rows.ts'
+import { decodeRun, encodeRun, isListed, joinSpans, putRun, spanOf, summariesOf, unlistRun } from './runs.ts'
+import { Spill } from './spill.ts'
+import { type Change, need, type Store } from './store.ts'
 
 /** Number of rows that are read or deleted at once. */
 const ROWS_AT_ONCE = 64

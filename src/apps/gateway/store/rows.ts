@@ -1,7 +1,7 @@
-import type { EncodedTransaction } from '../../../client/index.js'
-import type { ProvenRecovery } from '../../../client/light-client.js'
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import type { ArchivedRecord } from '../archive/archive-store.js'
+import type { EncodedTransaction } from '../../../client/index.ts'
+import type { ProvenRecovery } from '../../../client/light-client.ts'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
+import type { ArchivedRecord } from '../archive/archive-store.ts'
 
 /** The types of the values in a gateway's store (format `etalon-gateway-2`). They are stored as JSON or bytes. */
 

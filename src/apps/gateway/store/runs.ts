@@ -1,5 +1,5 @@
 import { crc32, deflateRawSync, inflateRawSync } from 'node:zlib'
-import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
 import {
   type ArchivedRecord,
   dateOf,
@@ -8,10 +8,10 @@ import {
   hasPlausibleTime,
   type Run,
   type RunSummary,
-} from '../archive/archive-store.js'
-import { idPrefix, KEYS, type Key } from './keys.js'
-import { type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
-import type { Change, Rows } from './store.js'
+} from '../archive/archive-store.ts'
+import { idPrefix, KEYS, type Key } from './keys.ts'
+import { type RunIndex, SUMMARY_CLOSINGS } from './rows.ts'
+import type { Change, Rows } from './store.ts'
 
 /** The closed records of an instrument: one compressed row per run, and an index of the runs. */
 

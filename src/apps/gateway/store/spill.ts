@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { appendFileSync, closeSync, openSync, readSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ArchivedRecord } from '../archive/archive-store.js'
-import { keyHashOf, prefixOf } from '../archive/tree.js'
-import { entryOf, rowOf } from './runs.js'
+import type { ArchivedRecord } from '../archive/archive-store.ts'
+import { keyHashOf, prefixOf } from '../archive/tree.ts'
+import { entryOf, rowOf } from './runs.ts'
 
 /** Number of characters buffered in memory before they are appended to the files. */
 const BUFFER_LENGTH = 8 * 1024 * 1024

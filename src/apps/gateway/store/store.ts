@@ -1,7 +1,7 @@
-import { EtalonError } from '../../../base/errors.js'
-import type { Counts } from './counts.js'
-import type { Engine, Transaction, Value, Written } from './engine.js'
-import type { Key, Range } from './keys.js'
+import { EtalonError } from '../../../base/errors.ts'
+import type { Counts } from './counts.ts'
+import type { Engine, Transaction, Value, Written } from './engine.ts'
+import type { Key, Range } from './keys.ts'
 
 const parsed = <T>(value: Value | undefined): T | undefined =>
   typeof value === 'string' ? JSON.parse(value) : (value as T | undefined)

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../../base/errors.js'
-import { type Table, tablesOf } from '../../../ledger/tables/table-list.js'
-import { findDamage } from '../../../ledger/tables/table-loss.js'
-import type { Store } from './store.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { type Table, tablesOf } from '../../../ledger/tables/table-list.ts'
+import { findDamage } from '../../../ledger/tables/table-loss.ts'
+import type { Store } from './store.ts'
 
 /** Verifies the checksums of a LevelDB's tables, newest first, as a replica does (ADR 23). It needs no lock. */
 export class TableCheck {

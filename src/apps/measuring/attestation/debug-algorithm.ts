@@ -1,8 +1,8 @@
-import { fromUtf8 } from '../../../base/bytes.js'
-import { debugRun, loadLogsOf } from '../../../contracts/debug/debug-run.js'
-import { parseSourceMap, stackText } from '../../../contracts/debug/stack-trace.js'
-import { type Code, LOAD_FUEL_MAX } from '../../../contracts/sandbox/sandbox.js'
-import { algorithmRequest, PROGRAM_FUEL, type ProgramInput, type ProgramOutcome } from './program.js'
+import { fromUtf8 } from '../../../base/bytes.ts'
+import { debugRun, loadLogsOf } from '../../../contracts/debug/debug-run.ts'
+import { parseSourceMap, stackText } from '../../../contracts/debug/stack-trace.ts'
+import { type Code, LOAD_FUEL_MAX } from '../../../contracts/sandbox/sandbox.ts'
+import { algorithmRequest, PROGRAM_FUEL, type ProgramInput, type ProgramOutcome } from './program.ts'
 
 /**
  * Reruns a JavaScript program with a console, and returns its logs and its stack trace. Skips the rerun unless the

@@ -1,4 +1,4 @@
-import { eachSection, type Reader, SECTION } from './wasm-reader.js'
+import { eachSection, type Reader, SECTION } from './wasm-reader.ts'
 
 /**
  * Checks that a module uses only profile 1: WebAssembly 2.0 without `table.grow`. Engines accept more features with

@@ -1,5 +1,5 @@
-import { isBetween, readInstruction, readLocals, readSignature, SIMD } from './features.js'
-import { eachSection, HEADER_BYTES, type Reader, SECTION } from './wasm-reader.js'
+import { isBetween, readInstruction, readLocals, readSignature, SIMD } from './features.ts'
+import { eachSection, HEADER_BYTES, type Reader, SECTION } from './wasm-reader.ts'
 
 /**
  * Makes NaNs deterministic. WebAssembly does not specify the sign or payload of a computed NaN, and V8 changes them

@@ -1,7 +1,7 @@
-import { MIB } from '../../../base/units.js'
-import type { ProgramLimits } from '../../../node/api/attester.js'
-import { ProblemError } from '../../../node/api/problems.js'
-import { ProgramProcess } from './program-process.js'
+import { MIB } from '../../../base/units.ts'
+import type { ProgramLimits } from '../../../node/api/attester.ts'
+import { ProblemError } from '../../../node/api/problems.ts'
+import { ProgramProcess } from './program-process.ts'
 
 /**
  * Maximum number of attestation requests in progress per organization.

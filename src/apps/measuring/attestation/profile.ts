@@ -1,5 +1,5 @@
-import { checkFeatures, type FeatureOptions } from './features.js'
-import { eachSection, type Reader, SECTION } from './wasm-reader.js'
+import { checkFeatures, type FeatureOptions } from './features.ts'
+import { eachSection, type Reader, SECTION } from './wasm-reader.ts'
 
 /** Static checks on a WASI module that do not require compiling it. */
 

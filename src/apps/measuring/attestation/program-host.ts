@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { assert } from '../../../base/assert.js'
-import { debugAlgorithm } from './debug-algorithm.js'
-import { findNaN, type LoadedProgram, loadProgram, type ProgramOutcome } from './program.js'
-import type { HostAnswer, HostOptions, HostRequest, Source } from './program-process.js'
+import { assert } from '../../../base/assert.ts'
+import { debugAlgorithm } from './debug-algorithm.ts'
+import { findNaN, type LoadedProgram, loadProgram, type ProgramOutcome } from './program.ts'
+import type { HostAnswer, HostOptions, HostRequest, Source } from './program-process.ts'
 
 /** Entry point of the child process that program-process.ts starts. */
 

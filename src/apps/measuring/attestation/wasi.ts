@@ -1,5 +1,5 @@
-import { concatBytes, utf8 } from '../../../base/bytes.js'
-import { KIB } from '../../../base/units.js'
+import { concatBytes, utf8 } from '../../../base/bytes.ts'
+import { KIB } from '../../../base/units.ts'
 
 /**
  * A WASI preview 1 host that provides only arguments, the three standard streams, and a simulated clock and random

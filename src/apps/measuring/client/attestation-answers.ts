@@ -1,5 +1,5 @@
-import type { FailedAttempt } from '../../../client/transport/attempts.js'
-import type { Digest, ReplicaId, ViewId } from '../../../protocol/types/index.js'
+import type { FailedAttempt } from '../../../client/transport/attempts.ts'
+import type { Digest, ReplicaId, ViewId } from '../../../protocol/types/index.ts'
 
 /** A result with one voter's verified signature. */
 export interface ReplicaAttestation {

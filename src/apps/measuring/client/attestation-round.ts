@@ -1,10 +1,10 @@
-import { EtalonError } from '../../../base/errors.js'
-import type { FailedAttempt } from '../../../client/transport/attempts.js'
-import { busyMs, isBusy, waitToRetry } from '../../../client/transport/busy-retry.js'
-import type { ClientClock } from '../../../client/transport/environment.js'
-import type { Answer } from '../../../client/transport/requests.js'
-import type { ReplicaId } from '../../../protocol/types/index.js'
-import { Answers, type ReplicaAttestation } from './attestation-answers.js'
+import { EtalonError } from '../../../base/errors.ts'
+import type { FailedAttempt } from '../../../client/transport/attempts.ts'
+import { busyMs, isBusy, waitToRetry } from '../../../client/transport/busy-retry.ts'
+import type { ClientClock } from '../../../client/transport/environment.ts'
+import type { Answer } from '../../../client/transport/requests.ts'
+import type { ReplicaId } from '../../../protocol/types/index.ts'
+import { Answers, type ReplicaAttestation } from './attestation-answers.ts'
 
 /** Decides which voters see the raw data of one measurement, and how long to wait for them. */
 

@@ -1,19 +1,19 @@
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { MethodArgs, MethodResult } from '../../../client/calls/typed.js'
-import type { VerifiedReceipt } from '../../../client/calls/verified-receipt.js'
-import { CoreClient } from '../../../client/client.js'
-import type { VerifiedState } from '../../../client/reads/state-answer.js'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { MethodArgs, MethodResult } from '../../../client/calls/typed.ts'
+import type { VerifiedReceipt } from '../../../client/calls/verified-receipt.ts'
+import { CoreClient } from '../../../client/client.ts'
+import type { VerifiedState } from '../../../client/reads/state-answer.ts'
 import {
   attestersNeeded,
   RAW_DATA_BYTES_MAX,
   SALT_BYTES,
   saltedInputHash,
-} from '../../../metrology/rules/attestation.js'
-import type { Height } from '../../../protocol/types/index.js'
-import type { Attesters, AttestersSetting } from './attestation.js'
-import type { Answers, ReplicaAttestation } from './attestation-answers.js'
-import type { Needs } from './attestation-round.js'
+} from '../../../metrology/rules/attestation.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import type { Attesters, AttestersSetting } from './attestation.ts'
+import type { Answers, ReplicaAttestation } from './attestation-answers.ts'
+import type { Needs } from './attestation-round.ts'
 
 /**
  * The maximum number of attempts to collect signatures. A new attempt is needed if the view, the software version or

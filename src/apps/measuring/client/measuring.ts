@@ -1,4 +1,4 @@
-import type { EventChain } from '../../../client/reads/event-chain.js'
+import type { EventChain } from '../../../client/reads/event-chain.ts'
 
 /**
  * Returns a measuring system's event log (docs/explanation/contracts/measuring.md), which covers its registration,

@@ -1,9 +1,9 @@
-import type { ProvenState } from '../../../client/reads/state-file.js'
-import { resultFindings } from '../../../metrology/rules/pki/findings/results.js'
-import { type InstrumentKey, type InstrumentRecord, keyOf } from '../../../metrology/rules/pki/key-status.js'
-import type { LegalVerdict } from '../../../metrology/rules/pki/record-verdict.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { type AnchoringReceipt, judgeAnchored, resultSigner } from '../../records/index.js'
+import type { ProvenState } from '../../../client/reads/state-file.ts'
+import { resultFindings } from '../../../metrology/rules/pki/findings/results.ts'
+import { type InstrumentKey, type InstrumentRecord, keyOf } from '../../../metrology/rules/pki/key-status.ts'
+import type { LegalVerdict } from '../../../metrology/rules/pki/record-verdict.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { type AnchoringReceipt, judgeAnchored, resultSigner } from '../../records/index.ts'
 
 /** The verdicts on the instrument that signed a result's raw data. They mean the same as those on a signed record. */
 export interface ResultVerdicts {

@@ -1,7 +1,7 @@
-import { EtalonError } from '../../../base/errors.js'
-import { DAY_MS } from '../../../base/units.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { SeriesCharge, SeriesSum, SeriesVerdict } from '../../bills/index.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { DAY_MS } from '../../../base/units.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { SeriesCharge, SeriesSum, SeriesVerdict } from '../../bills/index.ts'
 import {
   exactText,
   findingText,
@@ -11,13 +11,13 @@ import {
   type SeriesFinding,
   seriesReport,
   sumReport,
-} from '../../bills/index.js'
-import { paddedNote } from '../readers/lists/amounts.js'
-import type { Bill, BillRow } from '../readers/lists/bills.js'
-import { fitByDays } from './days.js'
-import { judge, rivalOf } from './judge.js'
-import { type Cause, type Checker, hasLosses, type Others, verdictAround, whyNoCharge } from './nearby.js'
-import { withoutOtherUsers } from './own-file.js'
+} from '../../bills/index.ts'
+import { paddedNote } from '../readers/lists/amounts.ts'
+import type { Bill, BillRow } from '../readers/lists/bills.ts'
+import { fitByDays } from './days.ts'
+import { judge, rivalOf } from './judge.ts'
+import { type Cause, type Checker, hasLosses, type Others, verdictAround, whyNoCharge } from './nearby.ts'
+import { withoutOtherUsers } from './own-file.ts'
 
 /** Checks one row of a billing run, and explains the result. */
 

@@ -1,7 +1,7 @@
-import { DAY_MS } from '../../../base/units.js'
-import type { SeriesCharge, SeriesVerdict } from '../../bills/index.js'
-import type { Bill } from '../readers/lists/bills.js'
-import { type Checker, type Others, otherParty, verdictAround } from './nearby.js'
+import { DAY_MS } from '../../../base/units.ts'
+import type { SeriesCharge, SeriesVerdict } from '../../bills/index.ts'
+import type { Bill } from '../readers/lists/bills.ts'
+import { type Checker, type Others, otherParty, verdictAround } from './nearby.ts'
 
 /**
  * Finds the charges that a row with dates but no times may refer to. A table may date each charge by the day on which

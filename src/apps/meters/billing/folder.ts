@@ -11,11 +11,11 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { usage } from '../../../base/errors.js'
-import { csvLine } from '../../../metrology/formats/spreadsheet.js'
-import { replaceFile } from '../../../platform/replace-file.js'
-import type { BillRow, BillTable } from '../readers/lists/bills.js'
-import type { BillResult, CheckedBill } from './check.js'
+import { usage } from '../../../base/errors.ts'
+import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
+import { replaceFile } from '../../../platform/replace-file.ts'
+import type { BillRow, BillTable } from '../readers/lists/bills.ts'
+import type { BillResult, CheckedBill } from './check.ts'
 
 /** The output folder of a billing run: the series files, the two result tables, and the run's progress. */
 

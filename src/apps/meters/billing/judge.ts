@@ -1,7 +1,7 @@
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import { isSameUser } from '../../../metrology/formats/user.js'
-import type { Period } from '../../bills/index.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { isSameUser } from '../../../metrology/formats/user.ts'
+import type { Period } from '../../bills/index.ts'
 import {
   chargeKey,
   parseBilled,
@@ -12,9 +12,9 @@ import {
   type SeriesSum,
   type SeriesVerdict,
   sumSeries,
-} from '../../bills/index.js'
-import type { Bill } from '../readers/lists/bills.js'
-import type { Checker, Others } from './nearby.js'
+} from '../../bills/index.ts'
+import type { Bill } from '../readers/lists/bills.ts'
+import type { Checker, Others } from './nearby.ts'
 
 /** Fetches the series for one bill, and verifies it in the same way as the customer will. */
 

@@ -1,10 +1,10 @@
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { HOUR_MS } from '../../../base/units.js'
-import type { LightClient } from '../../../client/light-client.js'
-import { isSameUser } from '../../../metrology/formats/user.js'
-import type { Period, SeriesCharge, Wording } from '../../bills/index.js'
-import { fitsName, fitsOutlet, readSeries, SESSION_APART_MS, type SeriesVerdict } from '../../bills/index.js'
-import type { Bill, BillTable } from '../readers/lists/bills.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { HOUR_MS } from '../../../base/units.ts'
+import type { LightClient } from '../../../client/light-client.ts'
+import { isSameUser } from '../../../metrology/formats/user.ts'
+import type { Period, SeriesCharge, Wording } from '../../bills/index.ts'
+import { fitsName, fitsOutlet, readSeries, SESSION_APART_MS, type SeriesVerdict } from '../../bills/index.ts'
+import type { Bill, BillTable } from '../readers/lists/bills.ts'
 
 /**
  * Examines all charges near a row's period, including those hidden from the customer's series, to find the row's charge

@@ -1,6 +1,6 @@
-import { fromHex, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { isSameUser, userOf } from '../../../metrology/formats/user.js'
+import { fromHex, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { isSameUser, userOf } from '../../../metrology/formats/user.ts'
 import {
   bareRecordOf,
   entryHash,
@@ -8,9 +8,9 @@ import {
   type SeriesEntry,
   type SeriesFile,
   type SeriesVerdict,
-} from '../../bills/index.js'
-import { fleetLeaf } from '../../records/index.js'
-import type { Bill } from '../readers/lists/bills.js'
+} from '../../bills/index.ts'
+import { fleetLeaf } from '../../records/index.ts'
+import type { Bill } from '../readers/lists/bills.ts'
 
 /**
  * Hides other people's records in the series that is handed out with a bill. The gateway can do that only if the row

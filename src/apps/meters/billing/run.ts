@@ -1,7 +1,7 @@
-import type { BillRow, BillTable } from '../readers/lists/bills.js'
-import { type CheckedBill, checkBill } from './check.js'
-import type { BillFolder } from './folder.js'
-import type { Checker } from './nearby.js'
+import type { BillRow, BillTable } from '../readers/lists/bills.ts'
+import { type CheckedBill, checkBill } from './check.ts'
+import type { BillFolder } from './folder.ts'
+import type { Checker } from './nearby.ts'
 
 /**
  * Maximum number of bills that are checked at a time, which hides the distance to the gateway.

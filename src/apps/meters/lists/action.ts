@@ -1,10 +1,10 @@
-import type { Schema } from '../../../contracts/engine/type.js'
-import type { CurveKey } from '../../../metrology/formats/frozen/public-key.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import type { Role } from '../../../protocol/types/index.js'
-import type { Cells } from '../readers/lists/cells.js'
-import type { Field } from '../readers/lists/fields.js'
-import type { Fields } from '../readers/lists/list-file.js'
+import type { Schema } from '../../../contracts/engine/type.ts'
+import type { CurveKey } from '../../../metrology/formats/frozen/public-key.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { Role } from '../../../protocol/types/index.ts'
+import type { Cells } from '../readers/lists/cells.ts'
+import type { Field } from '../readers/lists/fields.ts'
+import type { Fields } from '../readers/lists/list-file.ts'
 
 /** Types for the action that a command applies to each row of a list. */
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { LIST_ROWS_MAX } from '../readers/lists/list-file.js'
-import { type AnyRequest, type Refusal, subjectOf } from './action.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { LIST_ROWS_MAX } from '../readers/lists/list-file.ts'
+import { type AnyRequest, type Refusal, subjectOf } from './action.ts'
 
 /**
  * Finds the rows of a list that name the same instrument and key number, or the same public key. There is no way to

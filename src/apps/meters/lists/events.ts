@@ -1,4 +1,4 @@
-import { defined } from '../../../base/defined.js'
+import { defined } from '../../../base/defined.ts'
 import {
   defaultKey,
   type InstrumentRecord,
@@ -6,11 +6,11 @@ import {
   isOver,
   keyOf,
   standingOf,
-} from '../../../metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import type { Cells } from '../readers/lists/cells.js'
-import { conversionOf } from '../readers/lists/damage.js'
-import { type Action, conflict, type Plan, type Refusal, type Request, type Submitter } from './action.js'
+} from '../../../metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import type { Cells } from '../readers/lists/cells.ts'
+import { conversionOf } from '../readers/lists/damage.ts'
+import { type Action, conflict, type Plan, type Refusal, type Request, type Submitter } from './action.ts'
 
 /**
  * List actions for an instrument's keys. A plan that targets one key identifies it by its number, so that a transaction

@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib'
-import type { Row } from '../../common/table/records.js'
-import type { ListFile } from '../readers/lists/list-file.js'
-import { type AnyRequest, type HistoryRules, type Refusal, subjectOf } from './action.js'
-import type { Duplicates } from './duplicates.js'
-import type { ReadRow } from './list-run.js'
-import type { Reader } from './rows.js'
+import type { Row } from '../../common/table/records.ts'
+import type { ListFile } from '../readers/lists/list-file.ts'
+import { type AnyRequest, type HistoryRules, type Refusal, subjectOf } from './action.ts'
+import type { Duplicates } from './duplicates.ts'
+import type { ReadRow } from './list-run.ts'
+import type { Reader } from './rows.ts'
 
 /** Sorts a list with several rows per instrument or repairer, so that each one's rows are sent together and by date. */
 

@@ -1,11 +1,11 @@
-import { hasPeriodSet } from '../../../metrology/rules/pki/condition.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.js'
-import { quoted } from '../../common/table/records.js'
-import { BadRow, type Cells } from '../readers/lists/cells.js'
-import { resultOf } from '../readers/lists/register-cells.js'
-import type { Refusal } from './action.js'
-import { event, KEY_FIELDS, refusal } from './events.js'
+import { hasPeriodSet } from '../../../metrology/rules/pki/condition.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.ts'
+import { quoted } from '../../common/table/records.ts'
+import { BadRow, type Cells } from '../readers/lists/cells.ts'
+import { resultOf } from '../readers/lists/register-cells.ts'
+import type { Refusal } from './action.ts'
+import { event, KEY_FIELDS, refusal } from './events.ts'
 
 /**
  * List actions for an instrument's legal life cycle. A public key in a row confirms the instrument's identity. For

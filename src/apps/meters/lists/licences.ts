@@ -1,12 +1,12 @@
-import { defined } from '../../../base/defined.js'
-import { DAY_MS } from '../../../base/units.js'
-import { isSameTerm, type LicenceTerm } from '../../../metrology/rules/pki/licences.js'
-import { BadRow, bad, type Cells } from '../readers/lists/cells.js'
-import { dayIn, periodOf, referenceIn, validityIn } from '../readers/lists/register-cells.js'
-import { LICENCE_FIELDS, NO_FILE, type RegisterFile } from '../readers/lists/register-columns.js'
-import type { Action, OfRepairer } from './action.js'
-import { withPrefix } from './register-ids.js'
-import type { Registry } from './registry.js'
+import { defined } from '../../../base/defined.ts'
+import { DAY_MS } from '../../../base/units.ts'
+import { isSameTerm, type LicenceTerm } from '../../../metrology/rules/pki/licences.ts'
+import { BadRow, bad, type Cells } from '../readers/lists/cells.ts'
+import { dayIn, periodOf, referenceIn, validityIn } from '../readers/lists/register-cells.ts'
+import { LICENCE_FIELDS, NO_FILE, type RegisterFile } from '../readers/lists/register-columns.ts'
+import type { Action, OfRepairer } from './action.ts'
+import { withPrefix } from './register-ids.ts'
+import type { Registry } from './registry.ts'
 
 /** The list action for repairers' licences. Each row is one term. */
 

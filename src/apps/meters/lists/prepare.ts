@@ -1,7 +1,7 @@
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import type { Request } from './action.js'
-import type { ReadRow } from './list-run.js'
-import type { Registry } from './registry.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { Request } from './action.ts'
+import type { ReadRow } from './list-run.ts'
+import type { Registry } from './registry.ts'
 
 /** Number of rows whose records are held at once. */
 const WINDOW_ROWS = 512

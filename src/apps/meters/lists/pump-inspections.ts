@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../../base/units.js'
+import { DAY_MS } from '../../../base/units.ts'
 import {
   listings,
   regionOf,
@@ -6,11 +6,11 @@ import {
   type StationInspection,
   type StationListing,
   stationEvidence,
-} from '../../../contracts/fuel/v1-1/records.js'
-import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import type { Registry } from './registry.js'
+} from '../../../contracts/fuel/v1-1/records.ts'
+import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import type { Registry } from './registry.ts'
 
 /**
  * Works out what `fuel` must record about a pump after its instruments were inspected. It compares the two contracts'

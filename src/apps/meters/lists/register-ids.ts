@@ -1,8 +1,8 @@
-import { Instrument } from '../../../contracts/pki/arguments.js'
-import { authorityOf, registerId } from '../../../metrology/rules/pki/register.js'
-import { conversionOf } from '../readers/lists/damage.js'
-import { conflict, type Located, type Refusal, type Request } from './action.js'
-import type { Registry } from './registry.js'
+import { Instrument } from '../../../contracts/pki/arguments.ts'
+import { authorityOf, registerId } from '../../../metrology/rules/pki/register.ts'
+import { conversionOf } from '../readers/lists/damage.ts'
+import { conflict, type Located, type Refusal, type Request } from './action.ts'
+import type { Registry } from './registry.ts'
 
 /** Resolves the ids in an authority's lists, which usually lack its prefix. */
 

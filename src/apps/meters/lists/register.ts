@@ -1,13 +1,13 @@
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import { timeText } from '../../../base/time-text.js'
-import { mayNameUser } from '../../../metrology/formats/user.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
-import { fieldRecords } from '../field-records.js'
-import { BadRow, type Cells } from '../readers/lists/cells.js'
-import { type ListedMeter, METER_FIELDS, meterOf } from '../readers/lists/meter.js'
-import { type Action, conflict, type Refusal, type Request } from './action.js'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { mayNameUser } from '../../../metrology/formats/user.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import { fieldRecords } from '../field-records.ts'
+import { BadRow, type Cells } from '../readers/lists/cells.ts'
+import { type ListedMeter, METER_FIELDS, meterOf } from '../readers/lists/meter.ts'
+import { type Action, conflict, type Refusal, type Request } from './action.ts'
 
 export interface Registration extends ListedMeter {
   readonly record?: BareRecord

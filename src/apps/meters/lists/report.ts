@@ -1,9 +1,9 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
-import { csvLine } from '../../../metrology/formats/spreadsheet.js'
-import { OWNER_ONLY } from '../../../platform/private-files.js'
-import type { Row } from '../../common/table/records.js'
-import type { ListFile } from '../readers/lists/list-file.js'
-import type { Refusal } from './action.js'
+import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
+import { OWNER_ONLY } from '../../../platform/private-files.ts'
+import type { Row } from '../../common/table/records.ts'
+import type { ListFile } from '../readers/lists/list-file.ts'
+import type { Refusal } from './action.ts'
 
 /** The titles of the columns that a report adds in front of the list's own columns. */
 export const REPORT_TITLES = ['refused line', 'refused code', 'refused because']

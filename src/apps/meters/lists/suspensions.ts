@@ -1,12 +1,12 @@
-import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
-import { isGoneSince } from '../../../contracts/pki/v2-4/cases.js'
-import { type CaseSelector, casesOf, mayClose, openCases } from '../../../metrology/rules/pki/cases.js'
-import { isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.js'
-import { openSuspensions } from '../../../metrology/rules/pki/suspensions.js'
-import { CaseChoice, type CaseId, casesText, closedCases, isCase, whyNotClosedAlone } from '../case-choice.js'
-import { type Action, conflict, type Plan, type Refusal } from './action.js'
-import { type EventArgs, event, KEY_FIELDS, refusal, type Target } from './events.js'
+import { defined } from '../../../base/defined.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { isGoneSince } from '../../../contracts/pki/v2-4/cases.ts'
+import { type CaseSelector, casesOf, mayClose, openCases } from '../../../metrology/rules/pki/cases.ts'
+import { isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { openSuspensions } from '../../../metrology/rules/pki/suspensions.ts'
+import { CaseChoice, type CaseId, casesText, closedCases, isCase, whyNotClosedAlone } from '../case-choice.ts'
+import { type Action, conflict, type Plan, type Refusal } from './action.ts'
+import { type EventArgs, event, KEY_FIELDS, refusal, type Target } from './events.ts'
 
 /**
  * List actions that suspend or resume a key, or the whole instrument if the row has no key number. A public key in the

@@ -1,6 +1,6 @@
-import type { DroppedLines } from '../../common/table/dropped.js'
-import type { Dropped } from '../../common/table/table.js'
-import type { Refusal } from './action.js'
+import type { DroppedLines } from '../../common/table/dropped.ts'
+import type { Dropped } from '../../common/table/table.ts'
+import type { Refusal } from './action.ts'
 
 /** Counts the outcomes of a list run. */
 

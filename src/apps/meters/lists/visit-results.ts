@@ -1,9 +1,9 @@
-import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { type LegalStatus, legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import type { Located } from './action.js'
-import { keyOf, nowFor, type Pump, recentPumpOf } from './pump-inspections.js'
-import { entryFor, type Visit } from './visits.js'
+import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { type LegalStatus, legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import type { Located } from './action.ts'
+import { keyOf, nowFor, type Pump, recentPumpOf } from './pump-inspections.ts'
+import { entryFor, type Visit } from './visits.ts'
 
 /** Collects what a list's inspections or repairs have led to. */
 

@@ -1,10 +1,10 @@
-import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
-import { factsOf, isSameEvent } from '../../../metrology/rules/pki/condition.js'
-import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { kindsAt, type LicenceRecord, termAt } from '../../../metrology/rules/pki/licences.js'
-import { isBareIdTitle } from '../../common/table/row-numbers.js'
-import { bad, type Cells } from '../readers/lists/cells.js'
+import { defined } from '../../../base/defined.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { factsOf, isSameEvent } from '../../../metrology/rules/pki/condition.ts'
+import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { kindsAt, type LicenceRecord, termAt } from '../../../metrology/rules/pki/licences.ts'
+import { isBareIdTitle } from '../../common/table/row-numbers.ts'
+import { bad, type Cells } from '../readers/lists/cells.ts'
 import {
   dayAfter,
   dayIn,
@@ -17,11 +17,11 @@ import {
   passedIn,
   referenceIn,
   validityIn,
-} from '../readers/lists/register-cells.js'
-import { INSPECTION_FIELDS, NO_FILE, REPAIR_FIELDS, type RegisterFile } from '../readers/lists/register-columns.js'
-import { type Action, conflict, type HistoryRules, type Plan, type Refusal, type Request } from './action.js'
-import { type IdScope, locateInstruments, withPrefix } from './register-ids.js'
-import type { Registry } from './registry.js'
+} from '../readers/lists/register-cells.ts'
+import { INSPECTION_FIELDS, NO_FILE, REPAIR_FIELDS, type RegisterFile } from '../readers/lists/register-columns.ts'
+import { type Action, conflict, type HistoryRules, type Plan, type Refusal, type Request } from './action.ts'
+import { type IdScope, locateInstruments, withPrefix } from './register-ids.ts'
+import type { Registry } from './registry.ts'
 
 /** List actions for inspections and repairs, which this folder calls visits. */
 

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { EtalonError } from '../../../base/errors.js'
-import { readBinaryFile } from '../../../node/files/whole-file.js'
-import { portablePath } from '../../../platform/files.js'
-import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.js'
-import type { ContractVersion } from '../../../protocol/types/index.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { readBinaryFile } from '../../../node/files/whole-file.ts'
+import { portablePath } from '../../../platform/files.ts'
+import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.ts'
+import type { ContractVersion } from '../../../protocol/types/index.ts'
 
 /**
  * The files in a backup. The write-ahead log is never included, so a restored replica has forgotten its votes and must

@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../../base/errors.js'
-import { syncFolderIfPossible } from '../../../node/files/create-file.js'
-import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.js'
-import { BACKUP, describeFiles } from './files.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { syncFolderIfPossible } from '../../../node/files/create-file.ts'
+import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.ts'
+import { BACKUP, describeFiles } from './files.ts'
 
 /** Each attempt works in a subfolder with this prefix. It also proves that the folder around it is a backup's. */
 const ATTEMPT_PREFIX = 'unfinished-backup-'

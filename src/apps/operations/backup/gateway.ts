@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../../base/errors.js'
-import { parseJson } from '../../../metrology/formats/containers/json-span.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { createPrivateFolder } from '../../../platform/private-files.js'
-import type { Address } from '../../gateway/index.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { parseJson } from '../../../metrology/formats/containers/json-span.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { createPrivateFolder } from '../../../platform/private-files.ts'
+import type { Address } from '../../gateway/index.ts'
 import {
   checkRecords,
   copyDataFolder,
@@ -15,8 +15,8 @@ import {
   MARKER_FILE,
   openStore,
   STORE_FOLDER,
-} from '../../gateway/index.js'
-import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
+} from '../../gateway/index.ts'
+import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.ts'
 
 const FORMAT = 'etalon-gateway-backup-1'
 

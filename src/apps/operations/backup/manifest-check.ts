@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtalonError } from '../../../base/errors.js'
-import { parseJson } from '../../../metrology/formats/containers/json-span.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { BACKUP, type Manifest, wrongFiles } from './files.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { parseJson } from '../../../metrology/formats/containers/json-span.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { BACKUP, type Manifest, wrongFiles } from './files.ts'
 
 /** Maximum size of a backup's manifest, which lists every file. */
 const MANIFEST_BYTES_MAX = 2 ** 28

@@ -1,13 +1,13 @@
-import { fromHex, toHex } from '../../../base/bytes.js'
-import { usage } from '../../../base/errors.js'
-import { withLowS } from '../../../client/sign-with.js'
-import type { Static } from '../../../contracts/engine/type.js'
-import type { DeployingChangeArgument } from '../../../contracts/governance/change-arguments.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import type { KeyType } from '../../../protocol/types/index.js'
-import { ADDRESS_EXAMPLE, addressProblem, type Founder, givenAddresses, readFounder } from './founder.js'
-import { readAdminPart } from './member-part.js'
-import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
+import { fromHex, toHex } from '../../../base/bytes.ts'
+import { usage } from '../../../base/errors.ts'
+import { withLowS } from '../../../client/sign-with.ts'
+import type { Static } from '../../../contracts/engine/type.ts'
+import type { DeployingChangeArgument } from '../../../contracts/governance/change-arguments.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import type { KeyType } from '../../../protocol/types/index.ts'
+import { ADDRESS_EXAMPLE, addressProblem, type Founder, givenAddresses, readFounder } from './founder.ts'
+import { readAdminPart } from './member-part.ts'
+import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.ts'
 
 export type ProposedChange = Static<typeof DeployingChangeArgument>
 

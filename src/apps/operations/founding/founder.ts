@@ -1,11 +1,11 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import Type, { type Static } from 'typebox'
-import { EtalonError } from '../../../base/errors.js'
-import { keyProblem } from '../../../contracts/identity/keys.js'
-import { httpPathProblem, parsePeerAddress } from '../../../net/peer-address.js'
-import { readDocument } from '../../../node/files/json-document.js'
-import { isTransportPeerId } from '../../../p2p/keys.js'
-import { ROLES, type Role } from '../../../protocol/types/index.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { keyProblem } from '../../../contracts/identity/keys.ts'
+import { httpPathProblem, parsePeerAddress } from '../../../net/peer-address.ts'
+import { readDocument } from '../../../node/files/json-document.ts'
+import { isTransportPeerId } from '../../../p2p/keys.ts'
+import { ROLES, type Role } from '../../../protocol/types/index.ts'
 
 const Closed = { additionalProperties: false } as const
 

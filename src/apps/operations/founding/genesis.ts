@@ -1,12 +1,12 @@
-import { nobleSuite } from '../../../base/crypto/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { type Contract, createRuntime, type Warning } from '../../../contracts/index.js'
-import { warningText } from '../../../contracts/taken-names.js'
-import { refuseReplicaIds } from '../../../node/checkup/replica-ids.js'
-import { parseGenesis } from '../../../protocol/codec/genesis.js'
-import type { Genesis } from '../../../protocol/types/index.js'
-import type { Say } from '../../common/progress.js'
-import type { Founder } from './founder.js'
+import { nobleSuite } from '../../../base/crypto/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { type Contract, createRuntime, type Warning } from '../../../contracts/index.ts'
+import { warningText } from '../../../contracts/taken-names.ts'
+import { refuseReplicaIds } from '../../../node/checkup/replica-ids.ts'
+import { parseGenesis } from '../../../protocol/codec/genesis.ts'
+import type { Genesis } from '../../../protocol/types/index.ts'
+import type { Say } from '../../common/progress.ts'
+import type { Founder } from './founder.ts'
 
 /** Builds the genesis for these founders. The result does not depend on their order. */
 export function assemble(

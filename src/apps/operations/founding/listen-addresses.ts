@@ -1,5 +1,5 @@
 import { isIPv6, SocketAddress } from 'node:net'
-import { parsePeerAddress, webSocketAddress } from '../../../net/peer-address.js'
+import { parsePeerAddress, webSocketAddress } from '../../../net/peer-address.ts'
 
 const WILDCARD = { ip4: '0.0.0.0', ip6: '::' } as const
 const LOOPBACK = { ip4: '127.0.0.1', ip6: '::1' } as const

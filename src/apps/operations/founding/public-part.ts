@@ -1,12 +1,12 @@
 import Type, { type Static } from 'typebox'
-import { EtalonError } from '../../../base/errors.js'
-import { readMemberKey } from '../../../client/index.js'
-import { keyProblem } from '../../../contracts/identity/keys.js'
-import { readDocument } from '../../../node/files/json-document.js'
-import { readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.js'
-import { publicPartOfReplica } from '../../../node/keys/replica-part.js'
-import { isTransportPeerId } from '../../../p2p/keys.js'
-import { badPublic, readAnyMemberPart } from './member-part.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { readMemberKey } from '../../../client/index.ts'
+import { keyProblem } from '../../../contracts/identity/keys.ts'
+import { readDocument } from '../../../node/files/json-document.ts'
+import { readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.ts'
+import { publicPartOfReplica } from '../../../node/keys/replica-part.ts'
+import { isTransportPeerId } from '../../../p2p/keys.ts'
+import { badPublic, readAnyMemberPart } from './member-part.ts'
 
 export { badPublic }
 

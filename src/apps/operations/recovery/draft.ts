@@ -1,16 +1,16 @@
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { LightClient } from '../../../client/index.js'
-import { administratorProblem } from '../../../protocol/chain/index.js'
-import { readProvenRecord, readViewLink } from '../../../protocol/codec/view-links.js'
-import type { Genesis, SealedHeader, View } from '../../../protocol/types/index.js'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { LightClient } from '../../../client/index.ts'
+import { administratorProblem } from '../../../protocol/chain/index.ts'
+import { readProvenRecord, readViewLink } from '../../../protocol/codec/view-links.ts'
+import type { Genesis, SealedHeader, View } from '../../../protocol/types/index.ts'
 import {
   type AdministratorDocument,
   type CandidateDocument,
   readCandidate,
   type StatementDocument,
-} from './documents.js'
-import { followLinks, lightFor, notProven } from './statement.js'
+} from './documents.ts'
+import { followLinks, lightFor, notProven } from './statement.ts'
 
 interface Candidate {
   readonly path: string

@@ -1,13 +1,13 @@
-import { fromBase64, toBase64, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import { type ClientSigner, LightClient, signWith } from '../../../client/index.js'
-import { quorumOf } from '../../../consensus/index.js'
-import type { RecoveryLink } from '../../../protocol/chain/index.js'
-import { recoveryBytes, recoveryDigest } from '../../../protocol/codec/recovery.js'
-import { readRecoverySignature, readViewLink, type ViewLinkDocument } from '../../../protocol/codec/view-links.js'
-import type { Genesis, RecoverySignature, View, ViewLink } from '../../../protocol/types/index.js'
-import { type AdministratorDocument, badFile, readStatement, type StatementDocument } from './documents.js'
+import { fromBase64, toBase64, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { type ClientSigner, LightClient, signWith } from '../../../client/index.ts'
+import { quorumOf } from '../../../consensus/index.ts'
+import type { RecoveryLink } from '../../../protocol/chain/index.ts'
+import { recoveryBytes, recoveryDigest } from '../../../protocol/codec/recovery.ts'
+import { readRecoverySignature, readViewLink, type ViewLinkDocument } from '../../../protocol/codec/view-links.ts'
+import type { Genesis, RecoverySignature, View, ViewLink } from '../../../protocol/types/index.ts'
+import { type AdministratorDocument, badFile, readStatement, type StatementDocument } from './documents.ts'
 
 const { sha256 } = nativeSuite
 

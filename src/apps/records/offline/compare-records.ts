@@ -1,12 +1,12 @@
-import { toHex } from '../../../base/bytes.js'
+import { toHex } from '../../../base/bytes.ts'
 import {
   assess,
   findingsIn,
   type RecordFinding,
   type SeriesState,
-} from '../../../metrology/rules/pki/findings/findings.js'
-import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
-import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
+} from '../../../metrology/rules/pki/findings/findings.ts'
+import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.ts'
+import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
 
 /** Compares the records of one file with each other. */
 

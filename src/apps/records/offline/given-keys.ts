@@ -1,7 +1,7 @@
-import { parseKeyText } from '../../../metrology/formats/containers/key-text.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { KEY_CURVES, type KeyCurve, type PublicKey } from '../../../metrology/formats/frozen/public-key.js'
-import { parseKey } from './loose-keys.js'
+import { parseKeyText } from '../../../metrology/formats/containers/key-text.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { KEY_CURVES, type KeyCurve, type PublicKey } from '../../../metrology/formats/frozen/public-key.ts'
+import { parseKey } from './loose-keys.ts'
 
 /** The public keys that a user got from outside the file. It also runs in browsers. */
 

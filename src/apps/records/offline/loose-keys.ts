@@ -1,6 +1,6 @@
-import { parseKeyText } from '../../../metrology/formats/containers/key-text.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { KeyCurve, PublicKey } from '../../../metrology/formats/frozen/public-key.js'
+import { parseKeyText } from '../../../metrology/formats/containers/key-text.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { KeyCurve, PublicKey } from '../../../metrology/formats/frozen/public-key.ts'
 
 /**
  * Maximum number of trial signature checks per file, to find the signer of records for which the file names no key.

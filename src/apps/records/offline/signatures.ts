@@ -1,20 +1,20 @@
-import type { CryptoSuite } from '../../../base/crypto/index.js'
-import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
-import { type ContainedRecord, readContainer } from '../../../metrology/formats/containers/container.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { KeyCurve, PublicKey } from '../../../metrology/formats/frozen/public-key.js'
-import { meterFormatOf } from '../../../metrology/formats/frozen/records/formats.js'
-import type { RecordFinding } from '../../../metrology/rules/pki/findings/findings.js'
+import type { CryptoSuite } from '../../../base/crypto/index.ts'
+import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.ts'
+import { type ContainedRecord, readContainer } from '../../../metrology/formats/containers/container.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { KeyCurve, PublicKey } from '../../../metrology/formats/frozen/public-key.ts'
+import { meterFormatOf } from '../../../metrology/formats/frozen/records/formats.ts'
+import type { RecordFinding } from '../../../metrology/rules/pki/findings/findings.ts'
 import {
   type BareRecord,
   type CryptographicVerdict,
   checkRecord,
   type SignedRecord,
-} from '../../../metrology/rules/pki/signed-record.js'
-import { readCorrectedRecord } from '../corrected-record.js'
-import type { CheckedRecord } from './compare-records.js'
-import type { GivenKeys } from './given-keys.js'
-import { LooseKeys, parseKey } from './loose-keys.js'
+} from '../../../metrology/rules/pki/signed-record.ts'
+import { readCorrectedRecord } from '../corrected-record.ts'
+import type { CheckedRecord } from './compare-records.ts'
+import type { GivenKeys } from './given-keys.ts'
+import { LooseKeys, parseKey } from './loose-keys.ts'
 
 /** Checks the signatures of records without a network. It also runs in browsers. */
 

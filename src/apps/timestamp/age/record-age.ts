@@ -1,9 +1,9 @@
-import { timeText } from '../../../base/time-text.js'
-import type { TrustFinding } from '../../common/x509/report.js'
-import { judgeTrust, type TrustStore } from '../../common/x509/trust.js'
-import { digest } from './hash-tree.js'
-import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.js'
-import { damageOf, readToken, type Token } from './token.js'
+import { timeText } from '../../../base/time-text.ts'
+import type { TrustFinding } from '../../common/x509/report.ts'
+import { judgeTrust, type TrustStore } from '../../common/x509/trust.ts'
+import { digest } from './hash-tree.ts'
+import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.ts'
+import { damageOf, readToken, type Token } from './token.ts'
 
 /** Determines the age that an evidence record proves for its file (RFC 4998, section 5.3). */
 

@@ -1,10 +1,10 @@
-import { fromBase64, toBase64, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { newerFormat, refuseNewer } from '../../../base/file-formats.js'
-import { PROOF_JSON, refuseCostly } from '../../../base/file-json.js'
-import { timeText } from '../../../base/time-text.js'
-import { isEachView, LightClient } from '../../../client/light-client.js'
-import { decodeHeader } from '../../../protocol/codec/block.js'
+import { fromBase64, toBase64, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { newerFormat, refuseNewer } from '../../../base/file-formats.ts'
+import { PROOF_JSON, refuseCostly } from '../../../base/file-json.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { isEachView, LightClient } from '../../../client/light-client.ts'
+import { decodeHeader } from '../../../protocol/codec/block.ts'
 import {
   type FinalityDocument,
   finalityDocument,
@@ -12,8 +12,8 @@ import {
   readViewLinks,
   type ViewLinkDocument,
   viewLinkDocument,
-} from '../../../protocol/codec/view-links.js'
-import type { Finality, Genesis, SealedHeader } from '../../../protocol/types/index.js'
+} from '../../../protocol/codec/view-links.ts'
+import type { Finality, Genesis, SealedHeader } from '../../../protocol/types/index.ts'
 
 /**
  * The file that is time-stamped for a block. It includes the finality certificate and the view links as well as the

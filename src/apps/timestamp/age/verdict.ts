@@ -1,12 +1,12 @@
-import { EtalonError } from '../../../base/errors.js'
-import { timeText } from '../../../base/time-text.js'
-import type { Digest, Genesis, Height } from '../../../protocol/types/index.js'
-import { UNSTAMPED, unconfirmedKeys } from '../../common/undecided.js'
-import { fingerprintOf } from '../../common/x509/signer.js'
-import type { TrustStore } from '../../common/x509/trust.js'
-import { type RecordAge, RecordVerifier, type UnsupportedRecord } from './record-age.js'
-import type { Age } from './report.js'
-import { readStampedFile } from './stamped-file.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { Digest, Genesis, Height } from '../../../protocol/types/index.ts'
+import { UNSTAMPED, unconfirmedKeys } from '../../common/undecided.ts'
+import { fingerprintOf } from '../../common/x509/signer.ts'
+import type { TrustStore } from '../../common/x509/trust.ts'
+import { type RecordAge, RecordVerifier, type UnsupportedRecord } from './record-age.ts'
+import type { Age } from './report.ts'
+import { readStampedFile } from './stamped-file.ts'
 
 /** Determines the age of an evidence file from the time stamps on the block headers that it depends on. */
 

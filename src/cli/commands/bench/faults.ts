@@ -1,6 +1,6 @@
-import type { Settings } from '../../../apps/benchmark/index.js'
-import { BEHAVIOURS, CONTROL, faultyOf, parseFault, scheduleOf, scheduleText } from '../../../apps/benchmark/index.js'
-import { readDuration, usage } from '../../output.js'
+import type { Settings } from '../../../apps/benchmark/index.ts'
+import { BEHAVIOURS, CONTROL, faultyOf, parseFault, scheduleOf, scheduleText } from '../../../apps/benchmark/index.ts'
+import { readDuration, usage } from '../../output.ts'
 
 /** Parses the `--byzantine` and `--fault` options of `etalon bench run`. */
 

@@ -6,7 +6,7 @@ import {
   type Run,
   round,
   servedPercentOf,
-} from '../../../apps/benchmark/index.js'
+} from '../../../apps/benchmark/index.ts'
 
 /** Builds the summary and remarks that `etalon bench run` prints for a run. */
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { basename, resolve } from 'node:path'
 import { Option } from '@commander-js/extra-typings'
-import type { Place, Placement } from '../../../apps/benchmark/index.js'
+import type { Place, Placement } from '../../../apps/benchmark/index.ts'
 import {
   canFinish,
   combinationsOf,
@@ -19,20 +19,20 @@ import {
   USUAL_CLIENTS,
   varyingIn,
   WORKLOADS,
-} from '../../../apps/benchmark/index.js'
-import { DAY_MS } from '../../../base/units.js'
-import { OBSERVERS_MAX } from '../../../contracts/governance/v2-5/observers.js'
-import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'
-import { loadContracts } from '../../../node/config/contract-modules.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { LIMITS } from '../../../protocol/types/index.js'
-import { command, type OptionsOf } from '../../command.js'
-import { mayContinue } from '../../confirm.js'
-import { CheckFailed, failUnless, printResult, readDuration, readInteger, say, usage } from '../../output.js'
-import { onceStopped } from '../../signals.js'
-import { columns } from '../../table.js'
-import { BYZANTINE_CHOICES, checkFaults, readBehaviours, readFaults } from './faults.js'
-import { hasPassed, remarksOn, summaryOf } from './remarks.js'
+} from '../../../apps/benchmark/index.ts'
+import { DAY_MS } from '../../../base/units.ts'
+import { OBSERVERS_MAX } from '../../../contracts/governance/v2-5/observers.ts'
+import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.ts'
+import { loadContracts } from '../../../node/config/contract-modules.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { LIMITS } from '../../../protocol/types/index.ts'
+import { command, type OptionsOf } from '../../command.ts'
+import { mayContinue } from '../../confirm.ts'
+import { CheckFailed, failUnless, printResult, readDuration, readInteger, say, usage } from '../../output.ts'
+import { onceStopped } from '../../signals.ts'
+import { columns } from '../../table.ts'
+import { BYZANTINE_CHOICES, checkFaults, readBehaviours, readFaults } from './faults.ts'
+import { hasPassed, remarksOn, summaryOf } from './remarks.ts'
 
 /**
  * Maximum number of runs in one `etalon bench run` sweep.

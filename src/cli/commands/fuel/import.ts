@@ -1,4 +1,4 @@
-import { atMostEvery } from '../../../apps/common/progress.js'
+import { atMostEvery } from '../../../apps/common/progress.ts'
 import {
   featuresOf,
   fileRows,
@@ -8,15 +8,15 @@ import {
   readListings,
   readRegister,
   surveyRules,
-} from '../../../apps/fuel/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { StationListing } from '../../../contracts/index.js'
-import type { EtalonClient } from '../../../entries/client.js'
-import { collect, submittingAs } from '../../command.js'
-import { confirm, YES } from '../../confirm.js'
-import { printResult, say } from '../../output.js'
-import { readerOf, submittingClient } from '../../submit/submit-call.js'
-import { card } from '../../table.js'
+} from '../../../apps/fuel/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { StationListing } from '../../../contracts/index.ts'
+import type { EtalonClient } from '../../../entries/client.ts'
+import { collect, submittingAs } from '../../command.ts'
+import { confirm, YES } from '../../confirm.ts'
+import { printResult, say } from '../../output.ts'
+import { readerOf, submittingClient } from '../../submit/submit-call.ts'
+import { card } from '../../table.ts'
 
 export const importRegister = submittingAs('import')
   .description("add or update stations from an authority's register")

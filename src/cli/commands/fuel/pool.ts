@@ -7,11 +7,11 @@ import {
   readPool,
   sumOf,
   unmatchedNames,
-} from '../../../apps/fuel/index.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { collect, command } from '../../command.js'
-import { printResult, say } from '../../output.js'
-import { card, columns, escaped } from '../../table.js'
+} from '../../../apps/fuel/index.ts'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { collect, command } from '../../command.ts'
+import { printResult, say } from '../../output.ts'
+import { card, columns, escaped } from '../../table.ts'
 
 /** Maximum number of unmatched names to print. `--json` includes them all. */
 const NAMES_MAX = 20

@@ -15,16 +15,16 @@ import {
   readingsText,
   uncreditedText,
   withCoverage,
-} from '../../../apps/fuel/index.js'
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { QueryResult } from '../../../client/calls/typed.js'
-import type { JudgedStation } from '../../../contracts/index.js'
-import { type OptionsOf, reading } from '../../command.js'
-import { queriesOf } from '../../connect/queries.js'
-import { printResult, readInteger, say, usage } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { columns, escaped } from '../../table.js'
+} from '../../../apps/fuel/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { QueryResult } from '../../../client/calls/typed.ts'
+import type { JudgedStation } from '../../../contracts/index.ts'
+import { type OptionsOf, reading } from '../../command.ts'
+import { queriesOf } from '../../connect/queries.ts'
+import { printResult, readInteger, say, usage } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { columns, escaped } from '../../table.ts'
 
 /** Maximum number of entries in a ranking. */
 const LIMIT_MAX = 100

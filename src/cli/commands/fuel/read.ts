@@ -1,10 +1,10 @@
-import { droppedFields } from '../../../apps/common/table/dropped.js'
-import { possibleNumbers } from '../../../apps/common/table/numbers.js'
-import { quoted, readTableText, withPathInErrors } from '../../../apps/common/table/records.js'
-import { readTankLog, TANK_LITRES_MAX, type TankLog } from '../../../apps/fuel/index.js'
-import { command } from '../../command.js'
-import { printResult, usage } from '../../output.js'
-import { card } from '../../table.js'
+import { droppedFields } from '../../../apps/common/table/dropped.ts'
+import { possibleNumbers } from '../../../apps/common/table/numbers.ts'
+import { quoted, readTableText, withPathInErrors } from '../../../apps/common/table/records.ts'
+import { readTankLog, TANK_LITRES_MAX, type TankLog } from '../../../apps/fuel/index.ts'
+import { command } from '../../command.ts'
+import { printResult, usage } from '../../output.ts'
+import { card } from '../../table.ts'
 
 export const read = command('read')
   .description('show the refuels in a tank level log, offline')

@@ -1,8 +1,8 @@
-import { readTableText } from '../../../apps/common/table/records.js'
-import { ageWarnings, badLevels, countingWarnings, readLevels, toPpmOfTank } from '../../../apps/fuel/index.js'
-import { signDer } from '../../../apps/meters/index.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
+import { readTableText } from '../../../apps/common/table/records.ts'
+import { ageWarnings, badLevels, countingWarnings, readLevels, toPpmOfTank } from '../../../apps/fuel/index.ts'
+import { signDer } from '../../../apps/meters/index.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
 import {
   commitArguments,
   commitReading,
@@ -10,14 +10,14 @@ import {
   measuredVolume,
   type RefuelOpening,
   revealArguments,
-} from '../../../entries/client.js'
-import { refuseExisting } from '../../../node/files/new-file.js'
-import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.js'
-import { submitting } from '../../command.js'
-import { confirm, YES } from '../../confirm.js'
-import { readInteger, say } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
-import { memberIdentity } from '../../submit/submitter.js'
+} from '../../../entries/client.ts'
+import { refuseExisting } from '../../../node/files/new-file.ts'
+import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.ts'
+import { submitting } from '../../command.ts'
+import { confirm, YES } from '../../confirm.ts'
+import { readInteger, say } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
+import { memberIdentity } from '../../submit/submitter.ts'
 
 const OPENING_FORMAT = 'etalon-fuel-opening-1'
 

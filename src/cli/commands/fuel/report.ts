@@ -1,4 +1,4 @@
-import { atMostEvery } from '../../../apps/common/progress.js'
+import { atMostEvery } from '../../../apps/common/progress.ts'
 import {
   type Computed,
   counted,
@@ -20,13 +20,13 @@ import {
   submitReport,
   surveyIdOf,
   withCoverage,
-} from '../../../apps/fuel/index.js'
-import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.js'
-import { reading, submittingAs } from '../../command.js'
-import { CheckFailed, failUnless, printResult, say } from '../../output.js'
-import { readerOf, submittingClient } from '../../submit/submit-call.js'
-import { columns, escaped, indent, wrap } from '../../table.js'
-import { STATEMENTS, withStatementOptions } from './survey.js'
+} from '../../../apps/fuel/index.ts'
+import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.ts'
+import { reading, submittingAs } from '../../command.ts'
+import { CheckFailed, failUnless, printResult, say } from '../../output.ts'
+import { readerOf, submittingClient } from '../../submit/submit-call.ts'
+import { columns, escaped, indent, wrap } from '../../table.ts'
+import { STATEMENTS, withStatementOptions } from './survey.ts'
 
 export const report = withStatementOptions(
   submittingAs('report')

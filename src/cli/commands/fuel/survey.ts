@@ -21,12 +21,12 @@ import {
   surveyPage,
   surveyRefuels,
   withLeadPumps,
-} from '../../../apps/fuel/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { addingOptions, collect, command } from '../../command.js'
-import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
-import { card, columns, wrap } from '../../table.js'
+} from '../../../apps/fuel/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { addingOptions, collect, command } from '../../command.ts'
+import { LISTED_MAX, printResult, readInteger, say } from '../../output.ts'
+import { card, columns, wrap } from '../../table.ts'
 
 export const STATEMENTS = [
   '<files...>',

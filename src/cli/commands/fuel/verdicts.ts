@@ -7,19 +7,19 @@ import {
   stationReport,
   verdictText,
   withMark,
-} from '../../../apps/fuel/index.js'
-import { listRegister } from '../../../apps/meters/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { type DispenserRecord, FINDINGS_SIZE, findingGroups } from '../../../contracts/fuel/records.js'
-import { stationEvidence } from '../../../contracts/fuel/v1-1/records.js'
-import type { EtalonClient } from '../../../entries/client.js'
-import { writeNewFile } from '../../../node/files/new-file.js'
-import { reading } from '../../command.js'
-import { printResult, say } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { card, columns, indent } from '../../table.js'
-import { fuelText } from '../../text/fuel-text.js'
-import { standingText } from '../meter/instrument-text.js'
+} from '../../../apps/fuel/index.ts'
+import { listRegister } from '../../../apps/meters/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { type DispenserRecord, FINDINGS_SIZE, findingGroups } from '../../../contracts/fuel/records.ts'
+import { stationEvidence } from '../../../contracts/fuel/v1-1/records.ts'
+import type { EtalonClient } from '../../../entries/client.ts'
+import { writeNewFile } from '../../../node/files/new-file.ts'
+import { reading } from '../../command.ts'
+import { printResult, say } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { card, columns, indent } from '../../table.ts'
+import { fuelText } from '../../text/fuel-text.ts'
+import { standingText } from '../meter/instrument-text.ts'
 
 export const verdict = reading('verdict')
   .description('show the verdict on a listed station or a dispenser, and its evidence')

@@ -1,9 +1,9 @@
-import { isDatabase } from '../../../apps/gateway/index.js'
-import { copyGateway, GATEWAY_FILES, restoreGateway, writeBackup } from '../../../apps/operations/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { command } from '../../command.js'
-import { printResult, say, usage } from '../../output.js'
-import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
+import { isDatabase } from '../../../apps/gateway/index.ts'
+import { copyGateway, GATEWAY_FILES, restoreGateway, writeBackup } from '../../../apps/operations/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { command } from '../../command.ts'
+import { printResult, say, usage } from '../../output.ts'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.ts'
 
 /** Backs up a gateway's archive. */
 export const backup = command('backup')

@@ -1,8 +1,8 @@
-import type { Address } from '../../../apps/gateway/index.js'
-import { isDatabase } from '../../../apps/gateway/index.js'
-import { backupDamage } from '../../../apps/operations/index.js'
-import { checkDatabase } from '../../options/database-options.js'
-import { say, usage } from '../../output.js'
+import type { Address } from '../../../apps/gateway/index.ts'
+import { isDatabase } from '../../../apps/gateway/index.ts'
+import { backupDamage } from '../../../apps/operations/index.ts'
+import { checkDatabase } from '../../options/database-options.ts'
+import { say, usage } from '../../output.ts'
 
 /** The options that locate a gateway's archive. */
 

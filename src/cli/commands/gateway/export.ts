@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SERIES_TIME_MS_MAX } from '../../../apps/bills/index.js'
-import { writeReadings } from '../../../apps/export/index.js'
-import { command } from '../../command.js'
-import { readPeriod } from '../../options/times.js'
-import { printResult, say } from '../../output.js'
-import { onceStopped } from '../../signals.js'
-import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
+import { SERIES_TIME_MS_MAX } from '../../../apps/bills/index.ts'
+import { writeReadings } from '../../../apps/export/index.ts'
+import { command } from '../../command.ts'
+import { readPeriod } from '../../options/times.ts'
+import { printResult, say } from '../../output.ts'
+import { onceStopped } from '../../signals.ts'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.ts'
 
 /** Exports the records in a gateway's batches to the `readings` table. */
 export const exportReadings = command('export')

@@ -1,7 +1,7 @@
-import { backup, restore } from './backup.js'
-import { exportReadings } from './export.js'
-import { move } from './move.js'
-import { run } from './run.js'
+import { backup, restore } from './backup.ts'
+import { exportReadings } from './export.ts'
+import { move } from './move.ts'
+import { run } from './run.ts'
 
 export const gateway = run
   .enablePositionalOptions()

@@ -1,8 +1,8 @@
-import { atMostEvery } from '../../../apps/common/progress.js'
-import { isDatabase, loadDatabaseCopy } from '../../../apps/gateway/index.js'
-import { command } from '../../command.js'
-import { printResult, say, usage } from '../../output.js'
-import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
+import { atMostEvery } from '../../../apps/common/progress.ts'
+import { isDatabase, loadDatabaseCopy } from '../../../apps/gateway/index.ts'
+import { command } from '../../command.ts'
+import { printResult, say, usage } from '../../output.ts'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.ts'
 
 /** Interval between progress lines, in milliseconds. */
 const REPORT_MS = 10_000

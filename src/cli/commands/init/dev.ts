@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { createDevelopmentNetwork } from '../../../node/config/network-files.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { parseGenesis } from '../../../protocol/codec/genesis.js'
-import { command } from '../../command.js'
-import { printResult, readInteger, usage } from '../../output.js'
-import { columns, indent } from '../../table.js'
-import { genesisSummary } from '../../text/genesis-text.js'
+import { createDevelopmentNetwork } from '../../../node/config/network-files.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { parseGenesis } from '../../../protocol/codec/genesis.ts'
+import { command } from '../../command.ts'
+import { printResult, readInteger, usage } from '../../output.ts'
+import { columns, indent } from '../../table.ts'
+import { genesisSummary } from '../../text/genesis-text.ts'
 
 /** Maximum number of replicas in a development network. */
 const REPLICAS_MAX = 31

@@ -1,6 +1,6 @@
-import { dev } from './dev.js'
-import { genesis } from './genesis.js'
-import { observer } from './observer.js'
-import { organization } from './organization.js'
+import { dev } from './dev.ts'
+import { genesis } from './genesis.ts'
+import { observer } from './observer.ts'
+import { organization } from './organization.ts'
 
 export const init = dev.enablePositionalOptions().addCommand(organization).addCommand(genesis).addCommand(observer)

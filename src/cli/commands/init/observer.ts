@@ -1,10 +1,10 @@
-import { API_ADDRESS, FORWARD_URLS_MAX } from '../../../node/config/config.js'
-import { createObserver } from '../../../node/config/observer-files.js'
-import { command } from '../../command.js'
-import { checkName } from '../../options/names.js'
-import { printResult, say, usage } from '../../output.js'
-import { columns, indent } from '../../table.js'
-import { readApi } from './organization.js'
+import { API_ADDRESS, FORWARD_URLS_MAX } from '../../../node/config/config.ts'
+import { createObserver } from '../../../node/config/observer-files.ts'
+import { command } from '../../command.ts'
+import { checkName } from '../../options/names.ts'
+import { printResult, say, usage } from '../../output.ts'
+import { columns, indent } from '../../table.ts'
+import { readApi } from './organization.ts'
 
 export const observer = command('observer')
   .description('create the keys and files of an observer, a replica that verifies the ledger and never votes')

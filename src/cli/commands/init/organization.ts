@@ -5,14 +5,14 @@ import {
   type FounderFiles,
   givenAddresses,
   type Settings,
-} from '../../../apps/operations/index.js'
-import { webSocketAddress } from '../../../net/peer-address.js'
-import { refuseReplicaIds } from '../../../node/checkup/replica-ids.js'
-import { ROLES, type Role } from '../../../protocol/types/index.js'
-import { collect, command, type OptionsOf } from '../../command.js'
-import { checkName, readRoles } from '../../options/names.js'
-import { printResult, readInteger, say, usage } from '../../output.js'
-import { columns, indent } from '../../table.js'
+} from '../../../apps/operations/index.ts'
+import { webSocketAddress } from '../../../net/peer-address.ts'
+import { refuseReplicaIds } from '../../../node/checkup/replica-ids.ts'
+import { ROLES, type Role } from '../../../protocol/types/index.ts'
+import { collect, command, type OptionsOf } from '../../command.ts'
+import { checkName, readRoles } from '../../options/names.ts'
+import { printResult, readInteger, say, usage } from '../../output.ts'
+import { columns, indent } from '../../table.ts'
 
 const declared = command('organization')
   .description("found a network, step 1: create one organization's keys and files")

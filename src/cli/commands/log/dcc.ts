@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import type { Certificate } from '../../../apps/certificates/index.js'
+import type { Certificate } from '../../../apps/certificates/index.ts'
 import {
   findRecord,
   fitting,
@@ -7,19 +7,19 @@ import {
   readCertificateFile,
   reportSignature,
   schemaProblem,
-} from '../../../apps/certificates/index.js'
-import type { SignatureReport } from '../../../apps/common/x509/report.js'
-import { trustStoreOf } from '../../../apps/common/x509/trust.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { DccRecord, DccSignatureState } from '../../../contracts/index.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
-import { collect, group, reading, submitting } from '../../command.js'
-import { readCertificateBytes, readTrustFiles } from '../../files/certificate-files.js'
-import { PART } from '../../files/wrapped-file.js'
-import { failUnless, printResult, say } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
-import { card } from '../../table.js'
-import { certificateRows, signatureRows } from '../../text/signature-text.js'
+} from '../../../apps/certificates/index.ts'
+import type { SignatureReport } from '../../../apps/common/x509/report.ts'
+import { trustStoreOf } from '../../../apps/common/x509/trust.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { DccRecord, DccSignatureState } from '../../../contracts/index.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.ts'
+import { collect, group, reading, submitting } from '../../command.ts'
+import { readCertificateBytes, readTrustFiles } from '../../files/certificate-files.ts'
+import { PART } from '../../files/wrapped-file.ts'
+import { failUnless, printResult, say } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
+import { card } from '../../table.ts'
+import { certificateRows, signatureRows } from '../../text/signature-text.ts'
 
 /** Maps each result of the signature check to the state that is stored on the ledger. */
 const SIGNATURE_STATES = {

@@ -1,6 +1,6 @@
-import { verifyLogExport } from '../../../apps/evidence/index.js'
-import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
+import { verifyLogExport } from '../../../apps/evidence/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { timeText } from '../../../base/time-text.ts'
 import {
   type ChainedEvent,
   exportLog,
@@ -8,19 +8,19 @@ import {
   type LogExport,
   type LogFilter,
   listLog,
-} from '../../../entries/client.js'
-import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'
-import { quantityText } from '../../../metrology/formats/quantity-text.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
-import { lightOf } from '../../check.js'
-import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'
-import { readArguments } from '../../options/arguments.js'
-import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
-import { readPeriod } from '../../options/times.js'
-import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
-import { columns } from '../../table.js'
+} from '../../../entries/client.ts'
+import type { QuantityText } from '../../../metrology/formats/frozen/quantity.ts'
+import { quantityText } from '../../../metrology/formats/quantity-text.ts'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { hashOfFile, readTextFile } from '../../../node/files/whole-file.ts'
+import { lightOf } from '../../check.ts'
+import { checking, collect, type OptionsOf, reading, submitting } from '../../command.ts'
+import { readArguments } from '../../options/arguments.ts'
+import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.ts'
+import { readPeriod } from '../../options/times.ts'
+import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
+import { columns } from '../../table.ts'
 
 export const append = submitting('append')
   .description('append an entry to the log')

@@ -1,6 +1,6 @@
-import { group } from '../../command.js'
-import { dcc } from './dcc.js'
-import { append, exportEntries, list, verifyExport } from './entries.js'
+import { group } from '../../command.ts'
+import { dcc } from './dcc.ts'
+import { append, exportEntries, list, verifyExport } from './entries.ts'
 
 export const log = group('log')
   .addCommand(append)

@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url'
-import { hashOf } from '../../../apps/measuring/index.js'
-import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
-import { SEALS } from '../../../sealed/seals.js'
-import { command } from '../../command.js'
-import { failUnless, printResult } from '../../output.js'
-import { packageFile } from '../../package-file.js'
-import { columns } from '../../table.js'
+import { hashOf } from '../../../apps/measuring/index.ts'
+import { ALGORITHMS } from '../../../contracts/measuring/algorithms.ts'
+import { SEALS } from '../../../sealed/seals.ts'
+import { command } from '../../command.ts'
+import { failUnless, printResult } from '../../output.ts'
+import { packageFile } from '../../package-file.ts'
+import { columns } from '../../table.ts'
 
 /** Lists the algorithms of this installation. */
 export const algorithms = command('algorithms')

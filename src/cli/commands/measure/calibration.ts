@@ -1,25 +1,25 @@
-import { earlierVersions, type NewVersion, parametersToRetire } from '../../../apps/measuring/index.js'
-import { runsVersion } from '../../../apps/operations/index.js'
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import { explain } from '../../../contracts/engine/schema.js'
-import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
-import { completeValuesProblem } from '../../../contracts/measuring/v1-3/device-values.js'
+import { earlierVersions, type NewVersion, parametersToRetire } from '../../../apps/measuring/index.ts'
+import { runsVersion } from '../../../apps/operations/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { explain } from '../../../contracts/engine/schema.ts'
+import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
+import { completeValuesProblem } from '../../../contracts/measuring/v1-3/device-values.ts'
 import {
   type CalibrationRecord,
   type DeviceParameter,
   type DeviceValues,
   deviceParametersOf,
   deviceValuesKey,
-} from '../../../contracts/measuring/v1-3/records.js'
-import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.js'
-import { retiredParametersOf } from '../../../contracts/measuring/v1-5/records.js'
-import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.js'
-import { submitting } from '../../command.js'
-import { readJsonOrFile } from '../../options/arguments.js'
-import { say, usage, wholeNumber } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
-import { warnOfUnusualCounter } from './device-notices.js'
+} from '../../../contracts/measuring/v1-3/records.ts'
+import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.ts'
+import { retiredParametersOf } from '../../../contracts/measuring/v1-5/records.ts'
+import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.ts'
+import { submitting } from '../../command.ts'
+import { readJsonOrFile } from '../../options/arguments.ts'
+import { say, usage, wholeNumber } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
+import { warnOfUnusualCounter } from './device-notices.ts'
 
 /** Commands and options for device parameters, whose values differ between instruments of the same type. */
 

@@ -1,4 +1,4 @@
-import type { MeasuredReceipt } from '../../../apps/measuring/index.js'
+import type { MeasuredReceipt } from '../../../apps/measuring/index.ts'
 import {
   type CalibratedValue,
   calibrationsOf,
@@ -6,16 +6,16 @@ import {
   highestCounter,
   ignoredValues,
   SEARCHED_MAX,
-} from '../../../apps/measuring/index.js'
-import { assert } from '../../../base/assert.js'
-import { EtalonError } from '../../../base/errors.js'
-import { versionProblem } from '../../../contracts/measuring/evaluation.js'
-import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
-import type { DeviceValues } from '../../../contracts/measuring/v1-3/records.js'
-import type { EtalonClient } from '../../../entries/client.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { say } from '../../output.js'
-import { columns, indent } from '../../table.js'
+} from '../../../apps/measuring/index.ts'
+import { assert } from '../../../base/assert.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { versionProblem } from '../../../contracts/measuring/evaluation.ts'
+import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
+import type { DeviceValues } from '../../../contracts/measuring/v1-3/records.ts'
+import type { EtalonClient } from '../../../entries/client.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { say } from '../../output.ts'
+import { columns, indent } from '../../table.ts'
 
 /** Checks and notices about device values. Only `refuseIgnoredValues` affects an exit status. */
 

@@ -1,11 +1,11 @@
-import { group } from '../../command.js'
-import { algorithms } from './algorithms.js'
-import { calibrate } from './calibration.js'
-import { identify, showLog } from './inspection.js'
-import { read } from './raw-data.js'
-import { reevaluate } from './reevaluate.js'
-import { approve, propose, show, withdraw } from './software.js'
-import { register, run } from './systems.js'
+import { group } from '../../command.ts'
+import { algorithms } from './algorithms.ts'
+import { calibrate } from './calibration.ts'
+import { identify, showLog } from './inspection.ts'
+import { read } from './raw-data.ts'
+import { reevaluate } from './reevaluate.ts'
+import { approve, propose, show, withdraw } from './software.ts'
+import { register, run } from './systems.ts'
 
 export const measure = group('measure')
   .addCommand(algorithms)

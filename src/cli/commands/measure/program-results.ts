@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
-import type { Measured } from '../../../apps/measuring/index.js'
+import type { Measured } from '../../../apps/measuring/index.ts'
 import {
   type DisputeFiles,
   DisputeFolder,
@@ -8,23 +8,23 @@ import {
   parseSalt,
   provenFile,
   sha256Of,
-} from '../../../apps/measuring/index.js'
-import { equalBytes, toHex } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import { shownAddress } from '../../../client/transport/connections.js'
-import { versionProblem } from '../../../contracts/measuring/evaluation.js'
-import { measuringKeys, type SoftwareRecord } from '../../../contracts/measuring/records.js'
-import { programKind } from '../../../contracts/measuring/v1-2/records.js'
-import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.js'
-import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.js'
-import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.js'
-import { refuseExisting } from '../../../node/files/new-file.js'
-import type { Digest, Height } from '../../../protocol/types/index.js'
-import type { SubmitOptions } from '../../command.js'
-import { say, usage } from '../../output.js'
-import { journallingSubmitter, printReceipt } from '../../submit/submit-call.js'
+} from '../../../apps/measuring/index.ts'
+import { equalBytes, toHex } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { shownAddress } from '../../../client/transport/connections.ts'
+import { versionProblem } from '../../../contracts/measuring/evaluation.ts'
+import { measuringKeys, type SoftwareRecord } from '../../../contracts/measuring/records.ts'
+import { programKind } from '../../../contracts/measuring/v1-2/records.ts'
+import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.ts'
+import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.ts'
+import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.ts'
+import { refuseExisting } from '../../../node/files/new-file.ts'
+import type { Digest, Height } from '../../../protocol/types/index.ts'
+import type { SubmitOptions } from '../../command.ts'
+import { say, usage } from '../../output.ts'
+import { journallingSubmitter, printReceipt } from '../../submit/submit-call.ts'
 
 /** Implements `measure run` for programs. */
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import type { ProgramRun } from '../../../apps/measuring/index.js'
+import type { ProgramRun } from '../../../apps/measuring/index.ts'
 import {
   DisputeFolder,
   demandHash,
@@ -14,23 +14,23 @@ import {
   resultOf,
   runProgram,
   sayDiagnostics,
-} from '../../../apps/measuring/index.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import { encodeCanonical } from '../../../contracts/engine/canonical.js'
-import type { Json } from '../../../contracts/engine/contract.js'
-import { parametersHash } from '../../../contracts/engine/settings.js'
-import { type Evaluated, findingHash, findingWith } from '../../../contracts/measuring/evaluation.js'
-import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
-import type { ProgramKind } from '../../../contracts/measuring/v1-2/records.js'
-import { NEWEST_PROFILE, type Profile, profileOf } from '../../../contracts/measuring/v1-3/records.js'
-import { saltedInputHash } from '../../../metrology/rules/attestation.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import type { NetworkOptions } from '../../command.js'
-import { parseArguments } from '../../options/arguments.js'
-import { say, usage } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { readRawBytes } from './raw-data.js'
+} from '../../../apps/measuring/index.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
+import type { Json } from '../../../contracts/engine/contract.ts'
+import { parametersHash } from '../../../contracts/engine/settings.ts'
+import { type Evaluated, findingHash, findingWith } from '../../../contracts/measuring/evaluation.ts'
+import type { SoftwareRecord } from '../../../contracts/measuring/records.ts'
+import type { ProgramKind } from '../../../contracts/measuring/v1-2/records.ts'
+import { NEWEST_PROFILE, type Profile, profileOf } from '../../../contracts/measuring/v1-3/records.ts'
+import { saltedInputHash } from '../../../metrology/rules/attestation.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import type { NetworkOptions } from '../../command.ts'
+import { parseArguments } from '../../options/arguments.ts'
+import { say, usage } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { readRawBytes } from './raw-data.ts'
 
 /** Implements `measure reevaluate` for programs. */
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { readSavedCode } from '../../../apps/code/index.js'
+import { readSavedCode } from '../../../apps/code/index.ts'
 import {
   DisputeFolder,
   evaluateAgain,
@@ -10,27 +10,27 @@ import {
   readAlgorithm,
   readApproval,
   readVersion,
-} from '../../../apps/measuring/index.js'
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import { timeText } from '../../../base/time-text.js'
-import type { Evaluated, Finding } from '../../../contracts/measuring/evaluation.js'
-import { programKind } from '../../../contracts/measuring/v1-2/records.js'
-import { profileOf } from '../../../contracts/measuring/v1-3/records.js'
-import type { EtalonClient } from '../../../entries/client.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { lightOf } from '../../check.js'
-import { type NetworkOptions, reading } from '../../command.js'
-import { namesReplica } from '../../connect/named-replica.js'
-import { parseArguments } from '../../options/arguments.js'
-import { failUnless, printResult, say, usage } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { optionalReader } from '../../submit/submitter.js'
-import { noteValuesNow } from './device-notices.js'
-import { disputedVerdicts } from './instrument-verdicts.js'
-import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
-import { type Recomputed, recomputeProgram } from './recompute-program.js'
-import { measuredText } from './systems.js'
+} from '../../../apps/measuring/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { Evaluated, Finding } from '../../../contracts/measuring/evaluation.ts'
+import { programKind } from '../../../contracts/measuring/v1-2/records.ts'
+import { profileOf } from '../../../contracts/measuring/v1-3/records.ts'
+import type { EtalonClient } from '../../../entries/client.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { lightOf } from '../../check.ts'
+import { type NetworkOptions, reading } from '../../command.ts'
+import { namesReplica } from '../../connect/named-replica.ts'
+import { parseArguments } from '../../options/arguments.ts'
+import { failUnless, printResult, say, usage } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { optionalReader } from '../../submit/submitter.ts'
+import { noteValuesNow } from './device-notices.ts'
+import { disputedVerdicts } from './instrument-verdicts.ts'
+import { RAW_DATA, readRawData, withTableOptions } from './raw-data.ts'
+import { type Recomputed, recomputeProgram } from './recompute-program.ts'
+import { measuredText } from './systems.ts'
 
 /**
  * How long each replica gets to report a withdrawn version or a revoked key, in ms. The command works without a

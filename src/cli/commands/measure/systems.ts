@@ -1,31 +1,31 @@
-import type { Measured, ResultVerdicts } from '../../../apps/measuring/index.js'
-import { readInstrumentSigner } from '../../../apps/meters/index.js'
-import { runsVersion } from '../../../apps/operations/index.js'
-import { toHex } from '../../../base/bytes.js'
-import { defined } from '../../../base/defined.js'
-import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
-import { explain } from '../../../contracts/engine/schema.js'
-import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
-import { Inputs } from '../../../contracts/measuring/schemas.js'
-import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.js'
+import type { Measured, ResultVerdicts } from '../../../apps/measuring/index.ts'
+import { readInstrumentSigner } from '../../../apps/meters/index.ts'
+import { runsVersion } from '../../../apps/operations/index.ts'
+import { toHex } from '../../../base/bytes.ts'
+import { defined } from '../../../base/defined.ts'
+import { PAGE_MAX } from '../../../contracts/engine/argument-types.ts'
+import { explain } from '../../../contracts/engine/schema.ts'
+import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
+import { Inputs } from '../../../contracts/measuring/schemas.ts'
+import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.ts'
 import {
   type EtalonClient,
   inputHashStatement,
   rawDataStatement,
   type VerifiedReceipt,
   type VerifiedState,
-} from '../../../entries/client.js'
-import { submitting } from '../../command.js'
-import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
-import { usage, wholeNumber } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
-import { card } from '../../table.js'
-import { resultRows } from '../../text/code-text.js'
-import { provenanceRows } from '../../text/receipt-text.js'
-import { findingRows, verdictRows } from '../../text/verdict-text.js'
-import { refuseIgnoredValues } from './device-notices.js'
-import { measureWithProgram } from './program-results.js'
-import { RAW_DATA, readRawBytes, readRawData, withTableOptions } from './raw-data.js'
+} from '../../../entries/client.ts'
+import { submitting } from '../../command.ts'
+import { checkPersonalData, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.ts'
+import { usage, wholeNumber } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
+import { card } from '../../table.ts'
+import { resultRows } from '../../text/code-text.ts'
+import { provenanceRows } from '../../text/receipt-text.ts'
+import { findingRows, verdictRows } from '../../text/verdict-text.ts'
+import { refuseIgnoredValues } from './device-notices.ts'
+import { measureWithProgram } from './program-results.ts'
+import { RAW_DATA, readRawBytes, readRawData, withTableOptions } from './raw-data.ts'
 
 export const register = submitting('register')
   .description('register a measuring system')

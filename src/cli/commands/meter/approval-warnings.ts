@@ -1,11 +1,11 @@
-import { type ApprovalQuestion, type ApprovalStatus, approvalText, readApproval } from '../../../apps/meters/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { type EtalonClient, instrumentStateKey } from '../../../entries/client.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import type { Height } from '../../../protocol/types/index.js'
-import type { SubmitOptions } from '../../command.js'
-import { say } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
+import { type ApprovalQuestion, type ApprovalStatus, approvalText, readApproval } from '../../../apps/meters/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { type EtalonClient, instrumentStateKey } from '../../../entries/client.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import type { SubmitOptions } from '../../command.ts'
+import { say } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
 
 /** Warns an authority that vouches for something whose type approval was withdrawn. */
 

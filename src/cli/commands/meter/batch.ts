@@ -1,17 +1,17 @@
-import { type ReceiptSummary, summarize } from '../../../apps/common/receipt-summary.js'
-import { readInstrumentState } from '../../../apps/evidence/index.js'
+import { type ReceiptSummary, summarize } from '../../../apps/common/receipt-summary.ts'
+import { readInstrumentState } from '../../../apps/evidence/index.ts'
 import {
   demandAnchored,
   demandSigned,
   provenReceipt,
   readInstrumentSigner,
   readRecords,
-} from '../../../apps/meters/index.js'
-import { outcomeOf, parseRecordFile } from '../../../apps/records/index.js'
-import { toBase64 } from '../../../base/bytes.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
+} from '../../../apps/meters/index.ts'
+import { outcomeOf, parseRecordFile } from '../../../apps/records/index.ts'
+import { toBase64 } from '../../../base/bytes.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { defined } from '../../../base/defined.ts'
+import { timeText } from '../../../base/time-text.ts'
 import {
   type BatchRecordFile,
   type BatchRecordVerdict,
@@ -21,20 +21,20 @@ import {
   readBatchRecord,
   readFleetRecord,
   signedTimeOfRecord,
-} from '../../../entries/client.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
-import { batchStatement } from '../../../metrology/rules/pki/statements.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { lightOf, plainCheck } from '../../check.js'
-import { checking, type OptionsOf, reading, submitting } from '../../command.js'
-import { verificationPage } from '../../files/verification-page.js'
-import { failUnless, printResult, readInteger, say } from '../../output.js'
-import { readerOf, submitCall } from '../../submit/submit-call.js'
-import { card, escaped } from '../../table.js'
-import { signedTimeText, verdictRows } from '../../text/verdict-text.js'
-import { keyNumber, NUMBER } from './options.js'
+} from '../../../entries/client.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import { batchStatement } from '../../../metrology/rules/pki/statements.ts'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { lightOf, plainCheck } from '../../check.ts'
+import { checking, type OptionsOf, reading, submitting } from '../../command.ts'
+import { verificationPage } from '../../files/verification-page.ts'
+import { failUnless, printResult, readInteger, say } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
+import { card, escaped } from '../../table.ts'
+import { signedTimeText, verdictRows } from '../../text/verdict-text.ts'
+import { keyNumber, NUMBER } from './options.ts'
 
 /** Commands that anchor many records in one transaction, and prove individual records from such a batch. */
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
-import { atMostEvery, timeLeft } from '../../../apps/common/progress.js'
-import { dateOrderOption } from '../../../apps/common/table/dates.js'
-import { callGateway } from '../../../apps/gateway/index.js'
-import type { Checker } from '../../../apps/meters/index.js'
+import { atMostEvery, timeLeft } from '../../../apps/common/progress.ts'
+import { dateOrderOption } from '../../../apps/common/table/dates.ts'
+import { callGateway } from '../../../apps/gateway/index.ts'
+import type { Checker } from '../../../apps/meters/index.ts'
 import {
   BILL_RESULTS,
   BillFolder,
@@ -12,16 +12,16 @@ import {
   openBills,
   RESULTS_FILE,
   runBills,
-} from '../../../apps/meters/index.js'
-import { toHex } from '../../../base/bytes.js'
-import { timeText } from '../../../base/time-text.js'
-import { lightOf } from '../../check.js'
-import { checking } from '../../command.js'
-import { wordingOf } from '../../options/bill-period.js'
-import { failUnless, printResult, say } from '../../output.js'
-import { readToken } from '../../submit/submitter.js'
-import { card } from '../../table.js'
-import { LIST_OPTIONS } from './list-options.js'
+} from '../../../apps/meters/index.ts'
+import { toHex } from '../../../base/bytes.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { lightOf } from '../../check.ts'
+import { checking } from '../../command.ts'
+import { wordingOf } from '../../options/bill-period.ts'
+import { failUnless, printResult, say } from '../../output.ts'
+import { readToken } from '../../submit/submitter.ts'
+import { card } from '../../table.ts'
+import { LIST_OPTIONS } from './list-options.ts'
 
 const PROGRESS_MS = 5_000
 

@@ -1,6 +1,6 @@
-import type { AnchoredFirmware } from '../../../apps/meters/index.js'
-import { firmwareText } from '../../../metrology/formats/firmware.js'
-import { say } from '../../output.js'
+import type { AnchoredFirmware } from '../../../apps/meters/index.ts'
+import { firmwareText } from '../../../metrology/formats/firmware.ts'
+import { say } from '../../output.ts'
 
 /** Notices of firmware changes between anchored records. */
 

@@ -3,11 +3,11 @@ import { stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { isOcppLog, keysInLog, type LogKeys } from '../../../apps/meters/index.js'
-import { fileText } from '../../../base/file-text.js'
-import { writeNewFile } from '../../../node/files/new-file.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { printResult, say, usage } from '../../output.js'
+import { isOcppLog, keysInLog, type LogKeys } from '../../../apps/meters/index.ts'
+import { fileText } from '../../../base/file-text.ts'
+import { writeNewFile } from '../../../node/files/new-file.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { printResult, say, usage } from '../../output.ts'
 
 /** Lets `etalon meter import` accept an OCPP backend's log instead of a list. */
 

@@ -1,10 +1,10 @@
-import { CHANGES, Edition, ENTRY_FIELDS, type RunModules } from '../../../apps/meters/index.js'
-import { registers } from '../../../contracts/fuel/v1-1/records.js'
-import { say, usage } from '../../output.js'
-import type { ListOptions } from './list-options.js'
-import { openRegisterFile, registerSession } from './register-run.js'
-import { type Findings, grouped, idsRow } from './shown-tally.js'
-import { checkedReader, submitRows } from './submit-list.js'
+import { CHANGES, Edition, ENTRY_FIELDS, type RunModules } from '../../../apps/meters/index.ts'
+import { registers } from '../../../contracts/fuel/v1-1/records.ts'
+import { say, usage } from '../../output.ts'
+import type { ListOptions } from './list-options.ts'
+import { openRegisterFile, registerSession } from './register-run.ts'
+import { type Findings, grouped, idsRow } from './shown-tally.ts'
+import { checkedReader, submitRows } from './submit-list.ts'
 
 /** `etalon meter import --without-keys`. */
 

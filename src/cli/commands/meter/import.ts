@@ -1,15 +1,15 @@
-import type { Action, EventMethod, LifeMethod } from '../../../apps/meters/index.js'
-import { expandedDate } from '../../../apps/meters/index.js'
-import { timeText } from '../../../base/time-text.js'
-import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
-import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
-import { collect, submitting, submittingAs } from '../../command.js'
-import { PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
-import { readTime } from '../../options/times.js'
-import { say, usage } from '../../output.js'
-import { LIST_OPTIONS, type ListOptions, withListOptions } from './list-options.js'
-import { keyNumber } from './options.js'
-import { explainingSurveillance } from './surveillance.js'
+import type { Action, EventMethod, LifeMethod } from '../../../apps/meters/index.ts'
+import { expandedDate } from '../../../apps/meters/index.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.ts'
+import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.ts'
+import { collect, submitting, submittingAs } from '../../command.ts'
+import { PUBLISH_PERSONAL_DATA } from '../../options/personal-data.ts'
+import { readTime } from '../../options/times.ts'
+import { say, usage } from '../../output.ts'
+import { LIST_OPTIONS, type ListOptions, withListOptions } from './list-options.ts'
+import { keyNumber } from './options.ts'
+import { explainingSurveillance } from './surveillance.ts'
 
 /** Commands that take a list of instruments. An option supplies the default for rows whose cell is empty or missing. */
 
@@ -88,9 +88,9 @@ export const importList = withListOptions(
   if (misplaced !== undefined && isKeyless)
     throw usage(`${flagOf(misplaced)} does not apply to instruments without keys`, 'Omit it.')
   if (misplaced !== undefined) throw usage(`${flagOf(misplaced)} needs --without-keys`, 'Add it, or omit the option.')
-  if (isKeyless) return await (await import('./import-register.js')).importRegister(path, options)
+  if (isKeyless) return await (await import('./import-register.ts')).importRegister(path, options)
   const { type, operator, approval, curve, format, attest } = options
-  const { asList, prepareList } = await import('./import-log.js')
+  const { asList, prepareList } = await import('./import-log.ts')
   if (options.prepare !== undefined) return prepareList(path, options.prepare, options.json)
   const isEndorsing = options.endorse === true || attest !== undefined
   const other = (isEndorsing ? REGISTERING : ENDORSING).find((name) => options[name] !== undefined)
@@ -104,7 +104,7 @@ export const importList = withListOptions(
   }
   if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
   if (isEndorsing) return await asList(path, (list) => submitEvents('endorse', list, options))
-  const { submitList, register, registerWithoutUsers } = await import('./list-actions.js')
+  const { submitList, register, registerWithoutUsers } = await import('./list-actions.ts')
   const validUntil = isoTime('--valid-until', options.validUntil)
   const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
   const action = options.publishPersonalData === true ? register : registerWithoutUsers
@@ -114,7 +114,7 @@ export const importList = withListOptions(
 type EventOptions = ListOptions &
   Partial<Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve' | 'until' | 'to' | 'at', string>>>
 
-type ListActions = typeof import('./list-actions.js')
+type ListActions = typeof import('./list-actions.ts')
 /** Builds a list's action from the module that only lists load. */
 type ActionOf = (actions: ListActions) => Promise<Action>
 
@@ -125,7 +125,7 @@ async function submitEvents(
   actionOf?: ActionOf,
 ): Promise<void> {
   const { reason, attest, curve, to } = options
-  const actions = await import('./list-actions.js')
+  const actions = await import('./list-actions.ts')
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]
   const defaults = { reason, attest, curve, since, until, to, at, 'key-number': number }

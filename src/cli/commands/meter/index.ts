@@ -1,9 +1,9 @@
-import { group } from '../../command.js'
-import { anchorBatch, checkRecord, extract } from './batch.js'
-import { bills } from './bills.js'
-import { importList } from './import.js'
-import { inspect, license, repair } from './inspections.js'
-import { correctEndorsement, correctSerial, exchange, setVerification, transfer } from './legal-life.js'
+import { group } from '../../command.ts'
+import { anchorBatch, checkRecord, extract } from './batch.ts'
+import { bills } from './bills.ts'
+import { importList } from './import.ts'
+import { inspect, license, repair } from './inspections.ts'
+import { correctEndorsement, correctSerial, exchange, setVerification, transfer } from './legal-life.ts'
 import {
   addKey,
   approveType,
@@ -17,14 +17,14 @@ import {
   rotate,
   statement,
   withdrawType,
-} from './life.js'
-import { list } from './list.js'
-import { readings } from './readings.js'
-import { anchor, signRecord, verifyRecord } from './records.js'
-import { series } from './series.js'
-import { check, proof, show, status } from './status.js'
-import { resume, suspend } from './suspensions.js'
-import { verifyFile } from './verify-offline.js'
+} from './life.ts'
+import { list } from './list.ts'
+import { readings } from './readings.ts'
+import { anchor, signRecord, verifyRecord } from './records.ts'
+import { series } from './series.ts'
+import { check, proof, show, status } from './status.ts'
+import { resume, suspend } from './suspensions.ts'
+import { verifyFile } from './verify-offline.ts'
 
 export const meter = group('meter')
   .addCommand(propose)

@@ -1,6 +1,6 @@
-import { collect, type OptionsOf, submitting } from '../../command.js'
-import { forOneOrList, NEEDED } from './import.js'
-import { withListOptions } from './list-options.js'
+import { collect, type OptionsOf, submitting } from '../../command.ts'
+import { forOneOrList, NEEDED } from './import.ts'
+import { withListOptions } from './list-options.ts'
 
 /** The options of the commands with which an authority keeps its register. */
 

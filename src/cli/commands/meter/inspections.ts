@@ -1,6 +1,6 @@
-import { usage } from '../../output.js'
-import { demanded, flagOf, NEEDED, targetOf } from './import.js'
-import { forVisits, LAST_DAY, licenceOptions, type VisitFlags } from './inspection-options.js'
+import { usage } from '../../output.ts'
+import { demanded, flagOf, NEEDED, targetOf } from './import.ts'
+import { forVisits, LAST_DAY, licenceOptions, type VisitFlags } from './inspection-options.ts'
 
 /** The commands with which an authority keeps its register. They require pki 2.4.0. */
 
@@ -45,7 +45,7 @@ export const inspect = forVisits('inspect')
       throw usage('an inspection needs one result', 'Pass either --passed or --failed.')
     const { error, certificate, lastValidDay, validFor } = options
     const values = { result, error, certificate, 'last-valid-day': lastValidDay, 'valid-for': validFor }
-    await (await import('./visits.js')).recordVisits('inspect', target, values, options)
+    await (await import('./visits.ts')).recordVisits('inspect', target, values, options)
   })
 
 export const repair = forVisits('repair')
@@ -56,7 +56,7 @@ export const repair = forVisits('repair')
     const target = visitTarget(instrument, options)
     refuseBeside(options, 'withdraw', ['repairer', 'issuer'])
     if ('id' in target && options.withdraw === undefined) demanded('--repairer', options.repairer)
-    await (await import('./visits.js')).recordVisits('repair', target, { repairer: options.repairer }, options)
+    await (await import('./visits.ts')).recordVisits('repair', target, { repairer: options.repairer }, options)
   })
 
 export const license = licenceOptions
@@ -67,5 +67,5 @@ export const license = licenceOptions
     refuseBeside(options, 'lastValidDay', ['validFor'])
     if (options.revoke) demanded('--reason', options.reason)
     else if ('id' in target) demanded('--kind', options.kind?.[0])
-    await (await import('./licences.js')).recordLicences(target, options)
+    await (await import('./licences.ts')).recordLicences(target, options)
   })

@@ -1,10 +1,10 @@
-import { type ApprovalStatus, approvalText } from '../../../apps/meters/index.js'
-import { timeText } from '../../../base/time-text.js'
-import { casesOf, type SuspensionCase } from '../../../metrology/rules/pki/cases.js'
-import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
-import { lastMove } from '../../../metrology/rules/pki/legal-life.js'
-import type { LegalStanding } from '../../../metrology/rules/pki/legal-status.js'
-import { card, columns, indent } from '../../table.js'
+import { type ApprovalStatus, approvalText } from '../../../apps/meters/index.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { casesOf, type SuspensionCase } from '../../../metrology/rules/pki/cases.ts'
+import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { lastMove } from '../../../metrology/rules/pki/legal-life.ts'
+import type { LegalStanding } from '../../../metrology/rules/pki/legal-status.ts'
+import { card, columns, indent } from '../../table.ts'
 
 /** Formats an instrument's record and its legal status. */
 

@@ -1,10 +1,10 @@
-import { defined } from '../../../base/defined.js'
-import { optionalTime, readTime } from '../../options/times.js'
-import { usage } from '../../output.js'
-import { submitCall } from '../../submit/submit-call.js'
-import { submitForInstrument } from './approval-warnings.js'
-import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
-import { keyNumber, REASON } from './options.js'
+import { defined } from '../../../base/defined.ts'
+import { optionalTime, readTime } from '../../options/times.ts'
+import { usage } from '../../output.ts'
+import { submitCall } from '../../submit/submit-call.ts'
+import { submitForInstrument } from './approval-warnings.ts'
+import { demanded, forOneOrList, NEEDED, oneOrList } from './import.ts'
+import { keyNumber, REASON } from './options.ts'
 
 /** Commands for an instrument's legal lifecycle. They require pki 2.2.0. */
 

@@ -1,11 +1,11 @@
-import { LICENCE_FIELDS, licensing, NO_FILE, withPrefix } from '../../../apps/meters/index.js'
-import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
-import type { MethodResult } from '../../../client/calls/typed.js'
-import { submitCall } from '../../submit/submit-call.js'
-import type { LicenceFlags } from './inspection-options.js'
-import { checkTimes, openRegisterFile, optionTime, registerSession, requestFrom, type Target } from './register-run.js'
-import { checkedReader, submitRows } from './submit-list.js'
+import { LICENCE_FIELDS, licensing, NO_FILE, withPrefix } from '../../../apps/meters/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { MethodResult } from '../../../client/calls/typed.ts'
+import { submitCall } from '../../submit/submit-call.ts'
+import type { LicenceFlags } from './inspection-options.ts'
+import { checkTimes, openRegisterFile, optionTime, registerSession, requestFrom, type Target } from './register-run.ts'
+import { checkedReader, submitRows } from './submit-list.ts'
 
 /** Carries out `etalon meter license`. */
 

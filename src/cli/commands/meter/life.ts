@@ -1,28 +1,28 @@
-import { fieldRecords, readInstrumentPublicKey, readInstrumentSigner } from '../../../apps/meters/index.js'
-import { defined } from '../../../base/defined.js'
+import { fieldRecords, readInstrumentPublicKey, readInstrumentSigner } from '../../../apps/meters/index.ts'
+import { defined } from '../../../base/defined.ts'
 import {
   type CurveKey,
   KEY_CURVES,
   type KeyCurve,
   type PublicKey,
-} from '../../../metrology/formats/frozen/public-key.js'
-import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
-import { possessionStatement, rotationStatement } from '../../../metrology/rules/pki/statements.js'
-import { hashOfFile } from '../../../node/files/whole-file.js'
-import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
-import { recordText } from '../../files/record-file.js'
-import { PART } from '../../files/wrapped-file.js'
-import { checkPersonalData, type PersonalDataOptions, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.js'
-import { optionalTime, readTime } from '../../options/times.js'
-import { printResult, say, usage } from '../../output.js'
-import { submitCall } from '../../submit/submit-call.js'
-import { submitterOf } from '../../submit/submitter.js'
-import { submitForInstrument } from './approval-warnings.js'
-import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
-import { INSTRUMENT, keyNumber, NUMBER, REASON, SINCE } from './options.js'
-import { demandPki } from './pki-version.js'
-import { explainingFormat } from './records.js'
-import { explainingSurveillance } from './surveillance.js'
+} from '../../../metrology/formats/frozen/public-key.ts'
+import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.ts'
+import { possessionStatement, rotationStatement } from '../../../metrology/rules/pki/statements.ts'
+import { hashOfFile } from '../../../node/files/whole-file.ts'
+import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.ts'
+import { recordText } from '../../files/record-file.ts'
+import { PART } from '../../files/wrapped-file.ts'
+import { checkPersonalData, type PersonalDataOptions, PUBLISH_PERSONAL_DATA } from '../../options/personal-data.ts'
+import { optionalTime, readTime } from '../../options/times.ts'
+import { printResult, say, usage } from '../../output.ts'
+import { submitCall } from '../../submit/submit-call.ts'
+import { submitterOf } from '../../submit/submitter.ts'
+import { submitForInstrument } from './approval-warnings.ts'
+import { demanded, forOneOrList, NEEDED, oneOrList } from './import.ts'
+import { INSTRUMENT, keyNumber, NUMBER, REASON, SINCE } from './options.ts'
+import { demandPki } from './pki-version.ts'
+import { explainingFormat } from './records.ts'
+import { explainingSurveillance } from './surveillance.ts'
 
 /** Commands for the life cycle of instruments and their keys. */
 

@@ -1,12 +1,12 @@
-import { approvalStatus, approvalText, instrumentsOfApproval, listRegister } from '../../../apps/meters/index.js'
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import { timeText } from '../../../base/time-text.js'
-import type { EtalonClient } from '../../../entries/client.js'
-import { cellContent } from '../../../metrology/formats/spreadsheet.js'
-import { printResult, say } from '../../output.js'
-import { listByStatus } from './list-register.js'
-import { grouped } from './shown-tally.js'
+import { approvalStatus, approvalText, instrumentsOfApproval, listRegister } from '../../../apps/meters/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { EtalonClient } from '../../../entries/client.ts'
+import { cellContent } from '../../../metrology/formats/spreadsheet.ts'
+import { printResult, say } from '../../output.ts'
+import { listByStatus } from './list-register.ts'
+import { grouped } from './shown-tally.ts'
 
 const NOT_ON_LEDGER: readonly string[] = ['pki/unknown-approval', 'runtime/invalid-arguments']
 

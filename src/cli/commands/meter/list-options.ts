@@ -1,4 +1,4 @@
-import { addingOptions, collect, type SubmitOptions } from '../../command.js'
+import { addingOptions, collect, type SubmitOptions } from '../../command.ts'
 
 /** The options of all commands that take a list. */
 export interface ListOptions extends SubmitOptions {

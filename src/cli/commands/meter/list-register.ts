@@ -1,13 +1,13 @@
-import { listRegister, parseDue, type RegisterList } from '../../../apps/meters/index.js'
-import { defined } from '../../../base/defined.js'
-import { timeText } from '../../../base/time-text.js'
-import type { EtalonClient } from '../../../entries/client.js'
-import { csvLine } from '../../../metrology/formats/spreadsheet.js'
-import { LEGAL_STATUSES, type LegalStatus } from '../../../metrology/rules/pki/legal-status.js'
-import type { RegisterRow } from '../../../metrology/rules/pki/register-row.js'
-import { printResult, say, usage } from '../../output.js'
-import { columns } from '../../table.js'
-import { grouped } from './shown-tally.js'
+import { listRegister, parseDue, type RegisterList } from '../../../apps/meters/index.ts'
+import { defined } from '../../../base/defined.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { EtalonClient } from '../../../entries/client.ts'
+import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
+import { LEGAL_STATUSES, type LegalStatus } from '../../../metrology/rules/pki/legal-status.ts'
+import type { RegisterRow } from '../../../metrology/rules/pki/register-row.ts'
+import { printResult, say, usage } from '../../output.ts'
+import { columns } from '../../table.ts'
+import { grouped } from './shown-tally.ts'
 
 /** Lists instruments by their legal status. */
 

@@ -1,11 +1,11 @@
-import { Registry } from '../../../apps/meters/index.js'
-import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import { collect, reading } from '../../command.js'
-import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { columns } from '../../table.js'
-import { listApproval } from './list-approval.js'
-import { FILTERS, listByStatus } from './list-register.js'
+import { Registry } from '../../../apps/meters/index.ts'
+import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import { collect, reading } from '../../command.ts'
+import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { columns } from '../../table.ts'
+import { listApproval } from './list-approval.ts'
+import { FILTERS, listByStatus } from './list-register.ts'
 
 /** Largest value of `--limit`: one page of the query. */
 const LIMIT_MAX = 100

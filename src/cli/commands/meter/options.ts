@@ -1,4 +1,4 @@
-import { wholeNumber } from '../../output.js'
+import { wholeNumber } from '../../output.ts'
 
 /** Arguments and options that several commands of `etalon meter` share. */
 

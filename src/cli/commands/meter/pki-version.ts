@@ -1,8 +1,8 @@
-import { runsVersion } from '../../../apps/operations/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { SubmitOptions } from '../../command.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { submitterOf } from '../../submit/submitter.js'
+import { runsVersion } from '../../../apps/operations/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { SubmitOptions } from '../../command.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { submitterOf } from '../../submit/submitter.ts'
 
 /** Checks which version of `pki` the network runs. */
 

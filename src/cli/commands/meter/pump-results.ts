@@ -1,10 +1,10 @@
-import { evidenceOn, lastOfPump, type Pump, type PumpPlan, planPumps } from '../../../apps/meters/index.js'
-import { runsVersion } from '../../../apps/operations/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { refusalText } from '../../../base/time-text.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { type Findings, idsRow } from './shown-tally.js'
-import type { Session } from './submit-list.js'
+import { evidenceOn, lastOfPump, type Pump, type PumpPlan, planPumps } from '../../../apps/meters/index.ts'
+import { runsVersion } from '../../../apps/operations/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { refusalText } from '../../../base/time-text.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { type Findings, idsRow } from './shown-tally.ts'
+import type { Session } from './submit-list.ts'
 
 /** Records the inspections of dispensers in `fuel` too, for their pumps. */
 

@@ -1,6 +1,6 @@
-import { anchoredFirmware, approvalText } from '../../../apps/meters/index.js'
-import { canBeWithin, isDated } from '../../../apps/records/index.js'
-import { timeText } from '../../../base/time-text.js'
+import { anchoredFirmware, approvalText } from '../../../apps/meters/index.ts'
+import { canBeWithin, isDated } from '../../../apps/records/index.ts'
+import { timeText } from '../../../base/time-text.ts'
 import {
   type BatchLegalVerdict,
   type JudgedRecord,
@@ -8,20 +8,20 @@ import {
   keyReasonText,
   type SignedTime,
   signedTimeOfReceipt,
-} from '../../../entries/client.js'
-import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'
-import { quantityText } from '../../../metrology/formats/quantity-text.js'
-import { reading } from '../../command.js'
-import { readPeriod } from '../../options/times.js'
-import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { columns } from '../../table.js'
-import { localTimeText, signedTimeText } from '../../text/verdict-text.js'
-import { approvalOfInstrument } from './approval-warnings.js'
-import { sayFirmware } from './firmware-notices.js'
-import { INSTRUMENT } from './options.js'
+} from '../../../entries/client.ts'
+import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { QuantityText } from '../../../metrology/formats/frozen/quantity.ts'
+import { quantityText } from '../../../metrology/formats/quantity-text.ts'
+import { reading } from '../../command.ts'
+import { readPeriod } from '../../options/times.ts'
+import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { columns } from '../../table.ts'
+import { localTimeText, signedTimeText } from '../../text/verdict-text.ts'
+import { approvalOfInstrument } from './approval-warnings.ts'
+import { sayFirmware } from './firmware-notices.ts'
+import { INSTRUMENT } from './options.ts'
 
 const HELP = `
 A batch of the instrument is one row, because the ledger has only the root of its records. Records in fleet batches, as a

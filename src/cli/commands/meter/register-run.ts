@@ -1,4 +1,4 @@
-import { inFile } from '../../../apps/common/table/records.js'
+import { inFile } from '../../../apps/common/table/records.ts'
 import {
   type AnyAction,
   BadRow,
@@ -15,14 +15,14 @@ import {
   type RegisterFile,
   readerFor,
   type TimeField,
-} from '../../../apps/meters/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { remedyOf } from '../../../contracts/remedies.js'
-import { refuseExisting } from '../../../node/files/new-file.js'
-import { say, usage } from '../../output.js'
-import type { ListOptions } from './list-options.js'
-import { demandPki } from './pki-version.js'
-import { openSession, type Session } from './submit-list.js'
+} from '../../../apps/meters/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { remedyOf } from '../../../contracts/remedies.ts'
+import { refuseExisting } from '../../../node/files/new-file.ts'
+import { say, usage } from '../../output.ts'
+import type { ListOptions } from './list-options.ts'
+import { demandPki } from './pki-version.ts'
+import { openSession, type Session } from './submit-list.ts'
 
 /** What the commands of an authority's register share. One item is read like a row whose cells are the options. */
 

@@ -1,7 +1,7 @@
-import { droppedFields } from '../../../apps/common/table/dropped.js'
-import { Tally } from '../../../apps/meters/index.js'
-import { errorDocument } from '../../output.js'
-import { card } from '../../table.js'
+import { droppedFields } from '../../../apps/common/table/dropped.ts'
+import { Tally } from '../../../apps/meters/index.ts'
+import { errorDocument } from '../../output.ts'
+import { card } from '../../table.ts'
 
 const BAR_WIDTH = 20
 /** Number of ids that a row of the result names. The JSON result has all. */

@@ -1,30 +1,30 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
-import { type ApprovalStatus, approvalRows, readApproval } from '../../../apps/meters/index.js'
-import { approvalNotice, type DatedState, isAfterProof, recentProof } from '../../../apps/records/index.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { timeText } from '../../../base/time-text.js'
+import { type ApprovalStatus, approvalRows, readApproval } from '../../../apps/meters/index.ts'
+import { approvalNotice, type DatedState, isAfterProof, recentProof } from '../../../apps/records/index.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { timeText } from '../../../base/time-text.ts'
 import {
   type Entitlement,
   entitlementOf,
   instrumentStateKey,
   LightClient,
   readStateFile,
-} from '../../../entries/client.js'
-import { casesOf } from '../../../metrology/rules/pki/cases.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { genesisHashOption } from '../../../node/storage/genesis-block.js'
-import { checking, type OptionsOf, reading } from '../../command.js'
-import { genesisOf } from '../../network.js'
-import { optionalTime } from '../../options/times.js'
-import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { card } from '../../table.js'
-import { listCalibrations } from '../measure/device-notices.js'
-import { recordText, standingText } from './instrument-text.js'
-import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
+} from '../../../entries/client.ts'
+import { casesOf } from '../../../metrology/rules/pki/cases.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { genesisHashOption } from '../../../node/storage/genesis-block.ts'
+import { checking, type OptionsOf, reading } from '../../command.ts'
+import { genesisOf } from '../../network.ts'
+import { optionalTime } from '../../options/times.ts'
+import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { card } from '../../table.ts'
+import { listCalibrations } from '../measure/device-notices.ts'
+import { recordText, standingText } from './instrument-text.ts'
+import { INSTRUMENT, keyNumber, NUMBER } from './options.ts'
 
 /** Commands that read an instrument's record with its proof, and evaluate it locally. */
 

@@ -1,6 +1,6 @@
-import { inFile, quoted } from '../../../apps/common/table/records.js'
-import { titleList } from '../../../apps/common/table/table.js'
-import type { Action, AnyAction, ListMethod, Reader, RunModules } from '../../../apps/meters/index.js'
+import { inFile, quoted } from '../../../apps/common/table/records.ts'
+import { titleList } from '../../../apps/common/table/table.ts'
+import type { Action, AnyAction, ListMethod, Reader, RunModules } from '../../../apps/meters/index.ts'
 import {
   cellsReader,
   type Defaults,
@@ -18,19 +18,19 @@ import {
   rowsWithRecords,
   runList,
   survey,
-} from '../../../apps/meters/index.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { EtalonError } from '../../../base/errors.js'
-import { TIMER_MS_MAX } from '../../../base/units.js'
-import { Sender } from '../../../client/calls/sender.js'
-import { bulkDialersOf } from '../../../client/transport/failover.js'
-import { refuseExisting } from '../../../node/files/new-file.js'
-import type { SubmitOptions } from '../../command.js'
-import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.js'
-import { readerOf, submittingClient } from '../../submit/submit-call.js'
-import { listWarner } from './approval-warnings.js'
-import type { ListOptions } from './list-options.js'
-import { type Findings, grouped, ShownTally } from './shown-tally.js'
+} from '../../../apps/meters/index.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { TIMER_MS_MAX } from '../../../base/units.ts'
+import { Sender } from '../../../client/calls/sender.ts'
+import { bulkDialersOf } from '../../../client/transport/failover.ts'
+import { refuseExisting } from '../../../node/files/new-file.ts'
+import type { SubmitOptions } from '../../command.ts'
+import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.ts'
+import { readerOf, submittingClient } from '../../submit/submit-call.ts'
+import { listWarner } from './approval-warnings.ts'
+import type { ListOptions } from './list-options.ts'
+import { type Findings, grouped, ShownTally } from './shown-tally.ts'
 
 /** Interval between progress lines in milliseconds, on a terminal and elsewhere. */
 const PROGRESS_MS = { terminal: 200, plain: 10_000 } as const

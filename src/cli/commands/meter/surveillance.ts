@@ -1,9 +1,9 @@
-import { runsVersion } from '../../../apps/operations/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { SubmitOptions } from '../../command.js'
-import { CheckFailed, say } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { submitterOf } from '../../submit/submitter.js'
+import { runsVersion } from '../../../apps/operations/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { SubmitOptions } from '../../command.ts'
+import { CheckFailed, say } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { submitterOf } from '../../submit/submitter.ts'
 
 /** The methods that pki 2.3.0 opens to market surveillance. */
 const OPENED = ['resume', 'setVerification', 'renewSeal']

@@ -18,17 +18,17 @@ import {
   type Visit,
   type VisitOptions,
   VisitResults,
-} from '../../../apps/meters/index.js'
-import { timeText } from '../../../base/time-text.js'
-import type { MethodResult } from '../../../client/calls/typed.js'
-import { factsOf } from '../../../metrology/rules/pki/condition.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import { failUnless, printResult, readInteger } from '../../output.js'
-import { journallingSubmitter, printReceipt } from '../../submit/submit-call.js'
-import { listWarner } from './approval-warnings.js'
-import type { VisitFlags } from './inspection-options.js'
-import { keptForPump, pumpFindings, pumpText, recordPumps } from './pump-results.js'
+} from '../../../apps/meters/index.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { MethodResult } from '../../../client/calls/typed.ts'
+import { factsOf } from '../../../metrology/rules/pki/condition.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { LEGAL_STATUSES, legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import { failUnless, printResult, readInteger } from '../../output.ts'
+import { journallingSubmitter, printReceipt } from '../../submit/submit-call.ts'
+import { listWarner } from './approval-warnings.ts'
+import type { VisitFlags } from './inspection-options.ts'
+import { keptForPump, pumpFindings, pumpText, recordPumps } from './pump-results.ts'
 import {
   checkTimes,
   openRegisterFile,
@@ -37,9 +37,9 @@ import {
   registerSession,
   requestFrom,
   type Target,
-} from './register-run.js'
-import { type Findings, grouped, idsRow } from './shown-tally.js'
-import { checkedReader, type Session, submitRows } from './submit-list.js'
+} from './register-run.ts'
+import { type Findings, grouped, idsRow } from './shown-tally.ts'
+import { checkedReader, type Session, submitRows } from './submit-list.ts'
 
 /** Carries out `etalon meter inspect` and `etalon meter repair`. */
 

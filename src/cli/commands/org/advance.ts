@@ -4,11 +4,11 @@ import {
   refuseStop,
   reportedReleases,
   switchesOnTheWay,
-} from '../../../apps/operations/index.js'
-import { submittingAs } from '../../command.js'
-import { confirm, YES } from '../../confirm.js'
-import { printResult, readInteger, say, WaitText } from '../../output.js'
-import { submittingClient } from '../../submit/submit-call.js'
+} from '../../../apps/operations/index.ts'
+import { submittingAs } from '../../command.ts'
+import { confirm, YES } from '../../confirm.ts'
+import { printResult, readInteger, say, WaitText } from '../../output.ts'
+import { submittingClient } from '../../submit/submit-call.ts'
 
 export const advance = submittingAs('advance')
   .description('produce blocks up to a height, to reach an approved switch; signed by an admin')

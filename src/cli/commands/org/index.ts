@@ -1,9 +1,9 @@
-import { group } from '../../command.js'
-import { advance } from './advance.js'
-import { enroll, retire, rotate } from './members.js'
-import { propose } from './propose.js'
-import { audit, did, list, show } from './show.js'
-import { proposals, vote, withdraw } from './votes.js'
+import { group } from '../../command.ts'
+import { advance } from './advance.ts'
+import { enroll, retire, rotate } from './members.ts'
+import { propose } from './propose.ts'
+import { audit, did, list, show } from './show.ts'
+import { proposals, vote, withdraw } from './votes.ts'
 
 export const org = group('org')
   .addCommand(list)

@@ -1,11 +1,11 @@
-import { readMemberPart } from '../../../apps/operations/index.js'
-import type { Member } from '../../../protocol/types/index.js'
-import { type SubmitOptions, submitting } from '../../command.js'
-import { YES } from '../../confirm.js'
-import { usage } from '../../output.js'
-import { submitCall } from '../../submit/submit-call.js'
-import { submitterOf } from '../../submit/submitter.js'
-import { checkNewKey } from './new-key-check.js'
+import { readMemberPart } from '../../../apps/operations/index.ts'
+import type { Member } from '../../../protocol/types/index.ts'
+import { type SubmitOptions, submitting } from '../../command.ts'
+import { YES } from '../../confirm.ts'
+import { usage } from '../../output.ts'
+import { submitCall } from '../../submit/submit-call.ts'
+import { submitterOf } from '../../submit/submitter.ts'
+import { checkNewKey } from './new-key-check.ts'
 
 /** Commands that manage the members of the signer's organization. */
 

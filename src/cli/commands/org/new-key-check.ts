@@ -1,12 +1,12 @@
-import { badPublic, membersOf, publicPart } from '../../../apps/operations/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { isEncrypted } from '../../../node/keys/encrypted-secret.js'
-import { parseSecret } from '../../../node/keys/keystore.js'
-import type { SubmitOptions } from '../../command.js'
-import { confirm } from '../../confirm.js'
-import { say } from '../../output.js'
-import { readerOf } from '../../submit/submit-call.js'
-import { submitterOf } from '../../submit/submitter.js'
+import { badPublic, membersOf, publicPart } from '../../../apps/operations/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { isEncrypted } from '../../../node/keys/encrypted-secret.ts'
+import { parseSecret } from '../../../node/keys/keystore.ts'
+import type { SubmitOptions } from '../../command.ts'
+import { confirm } from '../../confirm.ts'
+import { say } from '../../output.ts'
+import { readerOf } from '../../submit/submit-call.ts'
+import { submitterOf } from '../../submit/submitter.ts'
 
 interface RotateOptions extends SubmitOptions {
   readonly public: string

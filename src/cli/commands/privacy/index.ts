@@ -1,6 +1,6 @@
-import { group } from '../../command.js'
-import { checkDisclosure, disclose, recipient, seal, unseal } from './documents.js'
-import { contribute, keygen, open, registerKey, verifySum } from './sums.js'
+import { group } from '../../command.ts'
+import { checkDisclosure, disclose, recipient, seal, unseal } from './documents.ts'
+import { contribute, keygen, open, registerKey, verifySum } from './sums.ts'
 
 export const privacy = group('privacy')
   .addCommand(keygen)

@@ -6,12 +6,12 @@ import {
   signedLink,
   votesAbove,
   withLedger,
-} from '../../../apps/operations/index.js'
-import { readConfig } from '../../../node/config/config.js'
-import { createPrivateFolder } from '../../../platform/private-files.js'
-import { command } from '../../command.js'
-import { CheckFailed, say } from '../../output.js'
-import { printStatement } from './text.js'
+} from '../../../apps/operations/index.ts'
+import { readConfig } from '../../../node/config/config.ts'
+import { createPrivateFolder } from '../../../platform/private-files.ts'
+import { command } from '../../command.ts'
+import { CheckFailed, say } from '../../output.ts'
+import { printStatement } from './text.ts'
 
 /**
  * Step 4, at each stopped replica: checks a recovery against the genesis, the ledger and the key file, and records it

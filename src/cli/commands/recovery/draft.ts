@@ -1,9 +1,9 @@
-import { checkStatement, draftOf } from '../../../apps/operations/index.js'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
-import { checking, collect } from '../../command.js'
-import { genesisOf } from '../../network.js'
-import { say } from '../../output.js'
-import { printStatement } from './text.js'
+import { checkStatement, draftOf } from '../../../apps/operations/index.ts'
+import { refuseExisting, writeNewJson } from '../../../node/files/new-file.ts'
+import { checking, collect } from '../../command.ts'
+import { genesisOf } from '../../network.ts'
+import { say } from '../../output.ts'
+import { printStatement } from './text.ts'
 
 /** Step 2, once: creates the unsigned statement from the highest proven block. */
 export const draft = checking('draft')

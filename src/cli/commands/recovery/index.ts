@@ -1,8 +1,8 @@
-import { group } from '../../command.js'
-import { apply } from './apply.js'
-import { draft } from './draft.js'
-import { key } from './key.js'
-import { combine, show, sign } from './sign.js'
+import { group } from '../../command.ts'
+import { apply } from './apply.ts'
+import { draft } from './draft.ts'
+import { key } from './key.ts'
+import { combine, show, sign } from './sign.ts'
 
 export const recovery = group('recovery')
   .addCommand(key)

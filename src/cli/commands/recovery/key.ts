@@ -1,11 +1,11 @@
-import type { CandidateDocument } from '../../../apps/operations/index.js'
-import { candidateOf } from '../../../apps/operations/index.js'
-import { readConfig } from '../../../node/config/config.js'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
-import { withWritableKeys } from '../../../node/keys/writable-keys.js'
-import { command } from '../../command.js'
-import { printResult, say } from '../../output.js'
-import { card } from '../../table.js'
+import type { CandidateDocument } from '../../../apps/operations/index.ts'
+import { candidateOf } from '../../../apps/operations/index.ts'
+import { readConfig } from '../../../node/config/config.ts'
+import { refuseExisting, writeNewJson } from '../../../node/files/new-file.ts'
+import { withWritableKeys } from '../../../node/keys/writable-keys.ts'
+import { command } from '../../command.ts'
+import { printResult, say } from '../../output.ts'
+import { card } from '../../table.ts'
 
 /**
  * Step 1, at each organization: creates its replica's key for the new view, and proves the newest block in its ledger.

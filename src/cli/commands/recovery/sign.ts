@@ -4,13 +4,13 @@ import {
   openStatement,
   signedLink,
   signStatement,
-} from '../../../apps/operations/index.js'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
-import { checking } from '../../command.js'
-import { genesisOf } from '../../network.js'
-import { failUnless, say } from '../../output.js'
-import { memberIdentity } from '../../submit/submitter.js'
-import { printStatement } from './text.js'
+} from '../../../apps/operations/index.ts'
+import { refuseExisting, writeNewJson } from '../../../node/files/new-file.ts'
+import { checking } from '../../command.ts'
+import { genesisOf } from '../../network.ts'
+import { failUnless, say } from '../../output.ts'
+import { memberIdentity } from '../../submit/submitter.ts'
+import { printStatement } from './text.ts'
 
 /** Step 3, by an administrator of each organization: adds a signature to the statement. */
 export const sign = checking('sign')

@@ -1,6 +1,6 @@
-import type { Statement } from '../../../apps/operations/index.js'
-import { printResult } from '../../output.js'
-import { card } from '../../table.js'
+import type { Statement } from '../../../apps/operations/index.ts'
+import { printResult } from '../../output.ts'
+import { card } from '../../table.ts'
 
 /** Formats a recovery statement as rows for display. */
 function statementRows({ document, old, signatures, needed, digest }: Statement) {

@@ -1,11 +1,11 @@
-import { headersOf } from '../../../apps/evidence/index.js'
-import { attachments, judgeAge, StampFolder, writeAttachments } from '../../../apps/timestamp/index.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { checking } from '../../command.js'
-import { PART } from '../../files/wrapped-file.js'
-import { genesisOf } from '../../network.js'
-import { printResult, say, sayError } from '../../output.js'
-import { openEvidence } from '../verify/evidence-file.js'
+import { headersOf } from '../../../apps/evidence/index.ts'
+import { attachments, judgeAge, StampFolder, writeAttachments } from '../../../apps/timestamp/index.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { checking } from '../../command.ts'
+import { PART } from '../../files/wrapped-file.ts'
+import { genesisOf } from '../../network.ts'
+import { printResult, say, sayError } from '../../output.ts'
+import { openEvidence } from '../verify/evidence-file.ts'
 
 export const attach = checking('attach')
   .description("write the proof of an evidence file's age: stamped headers, each with its evidence record (.ers)")

@@ -1,4 +1,4 @@
-import { attach } from './attach.js'
-import { renew, run } from './run.js'
+import { attach } from './attach.ts'
+import { renew, run } from './run.ts'
 
 export const timestamp = run.enablePositionalOptions().addCommand(renew).addCommand(attach)

@@ -1,4 +1,4 @@
-import { type TrustStore, trustStoreOf } from '../../../apps/common/x509/trust.js'
+import { type TrustStore, trustStoreOf } from '../../../apps/common/x509/trust.ts'
 import {
   Authority,
   healthOf,
@@ -6,17 +6,17 @@ import {
   type StamperOptions,
   StampFolder,
   TIMESTAMP_METRICS,
-} from '../../../apps/timestamp/index.js'
-import { timeText } from '../../../base/time-text.js'
-import { createLogger } from '../../../node/monitoring/logger.js'
-import { registryOfFamilies } from '../../../node/monitoring/metric-families.js'
-import { guardStandardStreams } from '../../../node/monitoring/standard-streams.js'
-import { refuseFormat2 } from '../../../protocol/codec/format-2.js'
-import { collect, command, reading } from '../../command.js'
-import { blockReaderOf } from '../../connect/read-policy.js'
-import { readTrustFiles } from '../../files/certificate-files.js'
-import { serveMetrics } from '../../metrics-server.js'
-import { genesisOf } from '../../network.js'
+} from '../../../apps/timestamp/index.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { createLogger } from '../../../node/monitoring/logger.ts'
+import { registryOfFamilies } from '../../../node/monitoring/metric-families.ts'
+import { guardStandardStreams } from '../../../node/monitoring/standard-streams.ts'
+import { refuseFormat2 } from '../../../protocol/codec/format-2.ts'
+import { collect, command, reading } from '../../command.ts'
+import { blockReaderOf } from '../../connect/read-policy.ts'
+import { readTrustFiles } from '../../files/certificate-files.ts'
+import { serveMetrics } from '../../metrics-server.ts'
+import { genesisOf } from '../../network.ts'
 import {
   EXIT,
   errorDocument,
@@ -27,9 +27,9 @@ import {
   say,
   sayError,
   usage,
-} from '../../output.js'
-import { handleSignals } from '../../signals.js'
-import { card } from '../../table.js'
+} from '../../output.ts'
+import { handleSignals } from '../../signals.ts'
+import { card } from '../../table.ts'
 
 const DATA = ['--data <dir>', 'folder for the headers and their time stamps'] as const
 const TSA = [

@@ -1,6 +1,6 @@
-import type { ExportSummary } from '../../../apps/evidence/index.js'
-import { failUnless, printResult } from '../../output.js'
-import { card } from '../../table.js'
+import type { ExportSummary } from '../../../apps/evidence/index.ts'
+import { failUnless, printResult } from '../../output.ts'
+import { card } from '../../table.ts'
 
 export function printExport(json: boolean | undefined, summary: ExportSummary): void {
   const { valid, from, to, transactions, state, problem } = summary

@@ -1,13 +1,13 @@
-import type { CertificateVerdict } from '../../../apps/certificates/index.js'
-import { LISTS_FALL_SHORT, verifyCertificate } from '../../../apps/certificates/index.js'
-import { trustStoreOf } from '../../../apps/common/x509/trust.js'
-import { readTrustFiles } from '../../files/certificate-files.js'
-import { failUnless, printResult } from '../../output.js'
-import { card } from '../../table.js'
-import { certificateRows, signatureRows } from '../../text/signature-text.js'
-import { undecidedRows } from '../../text/undecided-text.js'
-import type { Evidence } from './evidence-file.js'
-import type { VerifyOptions } from './options.js'
+import type { CertificateVerdict } from '../../../apps/certificates/index.ts'
+import { LISTS_FALL_SHORT, verifyCertificate } from '../../../apps/certificates/index.ts'
+import { trustStoreOf } from '../../../apps/common/x509/trust.ts'
+import { readTrustFiles } from '../../files/certificate-files.ts'
+import { failUnless, printResult } from '../../output.ts'
+import { card } from '../../table.ts'
+import { certificateRows, signatureRows } from '../../text/signature-text.ts'
+import { undecidedRows } from '../../text/undecided-text.ts'
+import type { Evidence } from './evidence-file.ts'
+import type { VerifyOptions } from './options.ts'
 
 /** Verifies the signature and the signer of a calibration certificate, and prints the verdict. */
 export function printCertificate(

@@ -1,8 +1,8 @@
-import type { DivergenceVerdict } from '../../../apps/evidence/index.js'
-import { verifyDivergence } from '../../../apps/evidence/index.js'
-import type { Genesis } from '../../../protocol/types/index.js'
-import { failUnless, printResult } from '../../output.js'
-import { card } from '../../table.js'
+import type { DivergenceVerdict } from '../../../apps/evidence/index.ts'
+import { verifyDivergence } from '../../../apps/evidence/index.ts'
+import type { Genesis } from '../../../protocol/types/index.ts'
+import { failUnless, printResult } from '../../output.ts'
+import { card } from '../../table.ts'
 
 const TITLES: Readonly<Record<DivergenceVerdict['finding'], string>> = {
   'wrong-result': 'NOT VALID: a quorum certified a wrong result',

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { exportTooLarge, SERIES_LENGTH_MAX, SMART_METER_BYTES_MAX, tooLarge } from '../../../apps/bills/index.js'
-import { headOf, isWrapperFile } from '../../../apps/common/unwrap/file.js'
-import type { Wrapper } from '../../../apps/common/unwrap/unwrap.js'
-import { type EvidenceKind, evidenceBytesMax, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/evidence/index.js'
-import { encodingOf } from '../../../base/file-text.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
-import { readCertificateBytes } from '../../files/certificate-files.js'
-import { readUnwrapped } from '../../files/wrapped-file.js'
+import { exportTooLarge, SERIES_LENGTH_MAX, SMART_METER_BYTES_MAX, tooLarge } from '../../../apps/bills/index.ts'
+import { headOf, isWrapperFile } from '../../../apps/common/unwrap/file.ts'
+import type { Wrapper } from '../../../apps/common/unwrap/unwrap.ts'
+import { type EvidenceKind, evidenceBytesMax, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/evidence/index.ts'
+import { encodingOf } from '../../../base/file-text.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.ts'
+import { readCertificateBytes } from '../../files/certificate-files.ts'
+import { readUnwrapped } from '../../files/wrapped-file.ts'
 
 /**
  * A file or data folder whose kind has been detected. A block export in a plain file has no `bytes`: it may not fit in

@@ -1,11 +1,11 @@
-import { checkOptions, KINDS } from '../../../apps/evidence/index.js'
-import { EtalonError } from '../../../base/errors.js'
-import { fileText } from '../../../base/file-text.js'
-import type { Check } from '../../check.js'
-import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../../output.js'
-import type { printLedger } from '../ledger.js'
-import { type Evidence, openEvidence } from './evidence-file.js'
-import { declared, type VerifyOptions } from './options.js'
+import { checkOptions, KINDS } from '../../../apps/evidence/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { fileText } from '../../../base/file-text.ts'
+import type { Check } from '../../check.ts'
+import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../../output.ts'
+import type { printLedger } from '../ledger.ts'
+import { type Evidence, openEvidence } from './evidence-file.ts'
+import { declared, type VerifyOptions } from './options.ts'
 
 /** Loads the verifier of data folders, which needs LevelDB, and so is not part of `etalon-verify`. */
 type LoadLedgerVerifier = () => Promise<{ readonly printLedger: typeof printLedger }>
@@ -26,7 +26,7 @@ async function verify(
     const evidence = await openEvidence(path, options.part)
     if (further.length > 0) return await printSeveral(evidence, path, further, options)
     const stamps = checkFlags(path, evidence.kind, options)
-      ? new (await import('./age.js')).AgeCheck(options)
+      ? new (await import('./age.ts')).AgeCheck(options)
       : undefined
     const failed = await print(evidence, path, options, loadLedgerVerifier, stamps).catch((error: unknown) => {
       if (error instanceof CheckFailed) return error
@@ -84,9 +84,9 @@ async function printSeveral(
   options: VerifyOptions,
 ): Promise<void> {
   if (first.kind !== 'smart-meter-export')
-    return await (await import('./series-sum.js')).printSum(first, [path, ...further], options)
+    return await (await import('./series-sum.ts')).printSum(first, [path, ...further], options)
   checkFlags(path, first.kind, options)
-  await (await import('./smart-meter.js')).printSmartMeter(first, options, further)
+  await (await import('./smart-meter.ts')).printSmartMeter(first, options, further)
 }
 
 /**
@@ -102,18 +102,18 @@ async function print(
 ): Promise<void> {
   switch (evidence.kind) {
     case 'certificate':
-      return (await import('./certificate.js')).printCertificate(evidence, options)
+      return (await import('./certificate.ts')).printCertificate(evidence, options)
     case 'records':
-      return (await import('./records.js')).printRecords(evidence, options)
+      return (await import('./records.ts')).printRecords(evidence, options)
     case 'smart-meter-export':
-      return await (await import('./smart-meter.js')).printSmartMeter(evidence, options)
+      return await (await import('./smart-meter.ts')).printSmartMeter(evidence, options)
     case 'series':
-      return await (await import('./series.js')).printSeries(fileText(evidence.bytes), options, check)
+      return await (await import('./series.ts')).printSeries(fileText(evidence.bytes), options, check)
     case 'ledger': {
       const { printLedger } = await loadLedgerVerifier()
       return await printLedger({ ...options, data: evidence.data }, (valid) => ({ kind: evidence.kind, valid }))
     }
     default:
-      return await (await import('./proven.js')).printProven(evidence, path, options, check)
+      return await (await import('./proven.ts')).printProven(evidence, path, options, check)
   }
 }

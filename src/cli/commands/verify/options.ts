@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings'
-import { checking, collect, type OptionsOf } from '../../command.js'
-import { PART } from '../../files/wrapped-file.js'
+import { checking, collect, type OptionsOf } from '../../command.ts'
+import { PART } from '../../files/wrapped-file.ts'
 
 export const declared = checking('verify')
   .argument(

@@ -1,20 +1,20 @@
-import type { ReceiptSummary } from '../../../apps/common/receipt-summary.js'
-import { verifyExport, verifyLogExport, verifyReceipt } from '../../../apps/evidence/index.js'
-import { linesOf } from '../../../apps/export/index.js'
-import { resultSigner } from '../../../apps/records/index.js'
-import { fileText, textLines } from '../../../base/file-text.js'
-import { signedTimeOfReceipt } from '../../../entries/client.js'
-import { writeNewFile } from '../../../node/files/new-file.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { type Check, plainCheck } from '../../check.js'
-import { verificationPage } from '../../files/verification-page.js'
-import { failUnless, printResult, say, usage } from '../../output.js'
-import { columns, indent } from '../../table.js'
-import { receiptText } from '../../text/receipt-text.js'
-import { signedTimeText, verdictRows } from '../../text/verdict-text.js'
-import { printExport } from './block-export.js'
-import type { Evidence } from './evidence-file.js'
-import type { VerifyOptions } from './options.js'
+import type { ReceiptSummary } from '../../../apps/common/receipt-summary.ts'
+import { verifyExport, verifyLogExport, verifyReceipt } from '../../../apps/evidence/index.ts'
+import { linesOf } from '../../../apps/export/index.ts'
+import { resultSigner } from '../../../apps/records/index.ts'
+import { fileText, textLines } from '../../../base/file-text.ts'
+import { signedTimeOfReceipt } from '../../../entries/client.ts'
+import { writeNewFile } from '../../../node/files/new-file.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { type Check, plainCheck } from '../../check.ts'
+import { verificationPage } from '../../files/verification-page.ts'
+import { failUnless, printResult, say, usage } from '../../output.ts'
+import { columns, indent } from '../../table.ts'
+import { receiptText } from '../../text/receipt-text.ts'
+import { signedTimeText, verdictRows } from '../../text/verdict-text.ts'
+import { printExport } from './block-export.ts'
+import type { Evidence } from './evidence-file.ts'
+import type { VerifyOptions } from './options.ts'
 
 /** Checks the proofs in a file against the network's genesis, and prints the verdict. */
 export async function printProven(
@@ -28,20 +28,20 @@ export async function printProven(
 ): Promise<void> {
   const text = bytes === undefined ? '' : fileText(bytes)
   if (kind === 'batch-record' || kind === 'fleet-record') {
-    return (await import('../meter/batch.js')).printBatchRecord(text, options, kind, check)
+    return (await import('../meter/batch.ts')).printBatchRecord(text, options, kind, check)
   }
   const { light } = check
   switch (kind) {
     case 'receipt':
       return printReceipt(check, text, options)
     case 'state':
-      return (await import('./state.js')).printState(check, text, options)
+      return (await import('./state.ts')).printState(check, text, options)
     case 'log-export': {
-      const { printLogExport } = await import('../log/entries.js')
+      const { printLogExport } = await import('../log/entries.ts')
       return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true, ...check.finish() })
     }
     case 'divergence':
-      return await (await import('./divergence.js')).printDivergence(light.genesis, text, options.json)
+      return await (await import('./divergence.ts')).printDivergence(light.genesis, text, options.json)
     case 'block-export': {
       const lines = () => (bytes === undefined ? linesOf(path) : textLines(text))
       const summary = { kind, ...(await verifyExport(light, lines, path)) }

@@ -1,6 +1,6 @@
-import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../apps/bills/index.js'
-import { billText, ENGLISH, partyRows, rangeText, registerText } from '../../../apps/bills/index.js'
-import { card } from '../../table.js'
+import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../apps/bills/index.ts'
+import { billText, ENGLISH, partyRows, rangeText, registerText } from '../../../apps/bills/index.ts'
+import { card } from '../../table.ts'
 
 /** Formats the comparison between a bill and a file of signed records. */
 

@@ -1,11 +1,11 @@
-import { verifyRecords } from '../../../apps/evidence/index.js'
-import { readQuestion } from '../../options/bill-period.js'
-import { givenKeys } from '../../options/public-keys.js'
-import { failUnless, printResult, say } from '../../output.js'
-import { textOf } from '../meter/verify-offline.js'
-import type { Evidence } from './evidence-file.js'
-import type { VerifyOptions } from './options.js'
-import { billCard, chargeDetailCard } from './records-bill.js'
+import { verifyRecords } from '../../../apps/evidence/index.ts'
+import { readQuestion } from '../../options/bill-period.ts'
+import { givenKeys } from '../../options/public-keys.ts'
+import { failUnless, printResult, say } from '../../output.ts'
+import { textOf } from '../meter/verify-offline.ts'
+import type { Evidence } from './evidence-file.ts'
+import type { VerifyOptions } from './options.ts'
+import { billCard, chargeDetailCard } from './records-bill.ts'
 
 /** Verifies a signed record or a container of them, and prints the verdicts. */
 export function printRecords(

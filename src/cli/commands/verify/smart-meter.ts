@@ -1,4 +1,4 @@
-import type { Wording } from '../../../apps/bills/index.js'
+import type { Wording } from '../../../apps/bills/index.ts'
 import {
   beginSmartMeter,
   exportTooLarge,
@@ -9,20 +9,20 @@ import {
   SMART_METER_BYTES_MAX,
   type SmartMeterVerdict,
   smartMeterReport,
-} from '../../../apps/bills/index.js'
-import { fields, html, list, section, webPage } from '../../../apps/common/page.js'
-import { atMostEvery, timeLeft } from '../../../apps/common/progress.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
-import { lightOf } from '../../check.js'
-import { readBillPeriod, wordingOf } from '../../options/bill-period.js'
-import { givenKeys } from '../../options/public-keys.js'
-import { failUnless, printResult, say, usage } from '../../output.js'
-import { undecidedRows } from '../../text/undecided-text.js'
-import { type Evidence, openEvidence } from './evidence-file.js'
-import type { VerifyOptions } from './options.js'
-import { BILL, titledReport } from './series.js'
+} from '../../../apps/bills/index.ts'
+import { fields, html, list, section, webPage } from '../../../apps/common/page.ts'
+import { atMostEvery, timeLeft } from '../../../apps/common/progress.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { readTextFile } from '../../../node/files/whole-file.ts'
+import { lightOf } from '../../check.ts'
+import { readBillPeriod, wordingOf } from '../../options/bill-period.ts'
+import { givenKeys } from '../../options/public-keys.ts'
+import { failUnless, printResult, say, usage } from '../../output.ts'
+import { undecidedRows } from '../../text/undecided-text.ts'
+import { type Evidence, openEvidence } from './evidence-file.ts'
+import type { VerifyOptions } from './options.ts'
+import { BILL, titledReport } from './series.ts'
 
 const PROGRESS_MS = 5_000
 

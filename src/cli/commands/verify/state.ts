@@ -1,4 +1,4 @@
-import type { FuelReport } from '../../../apps/fuel/index.js'
+import type { FuelReport } from '../../../apps/fuel/index.ts'
 import {
   dispenserReport,
   type FuelEvidence,
@@ -7,22 +7,22 @@ import {
   groupReport,
   noEvidenceReport,
   stationReport,
-} from '../../../apps/fuel/index.js'
-import { approvalText } from '../../../apps/meters/index.js'
-import { approvalNotice } from '../../../apps/records/index.js'
-import { nativeSuite } from '../../../base/crypto/native.js'
-import { timeText } from '../../../base/time-text.js'
-import { instrumentStateKey, readStateFile } from '../../../entries/client.js'
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import { writeNewFile } from '../../../node/files/new-file.js'
-import type { Check } from '../../check.js'
-import { printResult, say, usage } from '../../output.js'
-import { escaped, indent } from '../../table.js'
-import { fuelText } from '../../text/fuel-text.js'
-import { valueText } from '../../text/value-text.js'
-import { standingText } from '../meter/instrument-text.js'
-import type { VerifyOptions } from './options.js'
+} from '../../../apps/fuel/index.ts'
+import { approvalText } from '../../../apps/meters/index.ts'
+import { approvalNotice } from '../../../apps/records/index.ts'
+import { nativeSuite } from '../../../base/crypto/native.ts'
+import { timeText } from '../../../base/time-text.ts'
+import { instrumentStateKey, readStateFile } from '../../../entries/client.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import { writeNewFile } from '../../../node/files/new-file.ts'
+import type { Check } from '../../check.ts'
+import { printResult, say, usage } from '../../output.ts'
+import { escaped, indent } from '../../table.ts'
+import { fuelText } from '../../text/fuel-text.ts'
+import { valueText } from '../../text/value-text.ts'
+import { standingText } from '../meter/instrument-text.ts'
+import type { VerifyOptions } from './options.ts'
 
 /**
  * Verifies a state proof, and prints its value or the fuel verdict in it. @throws EtalonError if the proof is invalid

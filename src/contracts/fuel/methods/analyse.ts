@@ -1,8 +1,8 @@
-import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.js'
-import { object } from '../../engine/type.js'
-import { Id } from '../arguments.js'
-import { judge, type Suspect } from '../judge.js'
-import { readingsOf } from '../reading.js'
+import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.ts'
+import { object } from '../../engine/type.ts'
+import { Id } from '../arguments.ts'
+import { judge, type Suspect } from '../judge.ts'
+import { readingsOf } from '../reading.ts'
 import {
   type AnalysisRecord,
   analyses,
@@ -21,12 +21,12 @@ import {
   ROSTER_SIZE,
   regions,
   rosters,
-} from '../records.js'
-import { limitsOf, type Settings } from '../settings.js'
-import { lnRatioPpm } from '../statistics/integers.js'
-import type { Anchor } from '../statistics/level.js'
-import type { Readings } from '../statistics/readings.js'
-import { findingOf } from './inspect.js'
+} from '../records.ts'
+import { limitsOf, type Settings } from '../settings.ts'
+import { lnRatioPpm } from '../statistics/integers.ts'
+import type { Anchor } from '../statistics/level.ts'
+import type { Readings } from '../statistics/readings.ts'
+import { findingOf } from './inspect.ts'
 
 /** Cost units of an analysis. The largest region takes about a second. */
 const ANALYSIS_COST = 2_000

@@ -1,8 +1,8 @@
-import { Time } from '../../engine/argument-types.js'
-import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Id } from '../arguments.js'
-import { newEpoch } from '../reading.js'
+import { Time } from '../../engine/argument-types.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Id } from '../arguments.ts'
+import { newEpoch } from '../reading.ts'
 import {
   type DispenserFinding,
   type DispenserRecord,
@@ -12,8 +12,8 @@ import {
   findingGroups,
   type InspectionRecord,
   regions,
-} from '../records.js'
-import { limitsOf, type Settings } from '../settings.js'
+} from '../records.ts'
+import { limitsOf, type Settings } from '../settings.ts'
 
 /**
  * Maximum size of the error that an inspection reports, in either direction.

@@ -1,8 +1,8 @@
-import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument } from '../../pki/arguments.js'
-import { measuringKey } from '../../pki/measuring-key.js'
-import { Ed25519Key, Id } from '../arguments.js'
+import { defineMethod } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument } from '../../pki/arguments.ts'
+import { measuringKey } from '../../pki/measuring-key.ts'
+import { Ed25519Key, Id } from '../arguments.ts'
 import {
   type DispenserRecord,
   dispensers,
@@ -17,8 +17,8 @@ import {
   type VehicleRecord,
   vehicleCount,
   vehicles,
-} from '../records.js'
-import { Country, limitsOf, type Settings } from '../settings.js'
+} from '../records.ts'
+import { Country, limitsOf, type Settings } from '../settings.ts'
 
 export const openRegion = defineMethod({
   summary: "Opens a region. Its dispensers are analysed together, under one country's limits.",

@@ -1,5 +1,5 @@
-import { lnRatioPpm, mulDiv } from './integers.js'
-import type { Estimate } from './level.js'
+import { lnRatioPpm, mulDiv } from './integers.ts'
+import type { Estimate } from './level.ts'
 
 /**
  * Evidence against the hypothesis that a dispenser is within its maximum permissible error (MPE). Evidence is measured

@@ -1,7 +1,7 @@
-import { divide, mulDiv, squareRoot } from './integers.js'
-import { type Factors, factor, SOLUTION_ONE, solve, UNIT } from './linear.js'
-import { at, type ByVehicle, byVehicle, type Readings } from './readings.js'
-import { type Noise, readingWeights, type WeightRules } from './weights.js'
+import { divide, mulDiv, squareRoot } from './integers.ts'
+import { type Factors, factor, SOLUTION_ONE, solve, UNIT } from './linear.ts'
+import { at, type ByVehicle, byVehicle, type Readings } from './readings.ts'
+import { type Noise, readingWeights, type WeightRules } from './weights.ts'
 
 /**
  * A fit of the model reading = dispenser effect + vehicle effect + noise. Dispensers are fixed effects, and vehicles

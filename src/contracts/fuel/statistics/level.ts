@@ -1,7 +1,7 @@
-import { type Fit, median } from './fit.js'
-import { divide, mulDiv, squareRoot } from './integers.js'
-import { Contrasts, UNIT, VARIANCE_ONE, WEIGHT_ONE } from './linear.js'
-import { at, type Readings } from './readings.js'
+import { type Fit, median } from './fit.ts'
+import { divide, mulDiv, squareRoot } from './integers.ts'
+import { Contrasts, UNIT, VARIANCE_ONE, WEIGHT_ONE } from './linear.ts'
+import { at, type Readings } from './readings.ts'
 
 /** An anchor: a recently inspected dispenser, whose error is therefore known. */
 export interface Anchor {

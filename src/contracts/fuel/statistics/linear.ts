@@ -1,4 +1,4 @@
-import { mulDiv } from './integers.js'
+import { mulDiv } from './integers.ts'
 
 /**
  * Solves symmetric linear systems in fixed point. The matrices are diagonally dominant, and their off-diagonal

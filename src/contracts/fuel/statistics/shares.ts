@@ -1,6 +1,6 @@
-import { SHORTAGES_PPM } from './evidence.js'
-import { expNegativePpm, lnRatioPpm, mulDiv } from './integers.js'
-import type { Estimate } from './level.js'
+import { SHORTAGES_PPM } from './evidence.ts'
+import { expNegativePpm, lnRatioPpm, mulDiv } from './integers.ts'
+import type { Estimate } from './level.ts'
 
 /**
  * The two-groups model (Efron 2008) over a region's tested dispensers. Conforming dispensers scatter around zero error,

@@ -1,6 +1,6 @@
-import { mulDiv, squareRoot } from './integers.js'
-import { UNIT } from './linear.js'
-import { at, type ByVehicle, type Readings } from './readings.js'
+import { mulDiv, squareRoot } from './integers.ts'
+import { UNIT } from './linear.ts'
+import { at, type ByVehicle, type Readings } from './readings.ts'
 
 /** The two sources of noise, as standard deviations in ppm. */
 export interface Noise {

@@ -1,5 +1,5 @@
-import { Type } from '../../engine/type.js'
-import { MONTH_PATTERN } from './months.js'
+import { Type } from '../../engine/type.ts'
+import { MONTH_PATTERN } from './months.ts'
 
 /** Maximum lengths of a station listing's text fields, in characters. */
 export const LISTING_LENGTHS_MAX = { name: 120, address: 200, city: 64, area: 32, taxId: 32 } as const

@@ -1,11 +1,11 @@
-import type { Refusals } from '../../engine/contract.js'
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { IDENTITY } from '../../identity/records.js'
-import { fuel } from '../contract.js'
-import { inspectStation, listStations } from './list.js'
-import { listedStations, stationRanking, stationVerdict, survey } from './queries.js'
-import { reportSurvey, withdrawResults } from './report.js'
-import { settings } from './settings.js'
+import type { Refusals } from '../../engine/contract.ts'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { IDENTITY } from '../../identity/records.ts'
+import { fuel } from '../contract.ts'
+import { inspectStation, listStations } from './list.ts'
+import { listedStations, stationRanking, stationVerdict, survey } from './queries.ts'
+import { reportSurvey, withdrawResults } from './report.ts'
+import { settings } from './settings.ts'
 
 const refusals = {
   'fuel/unknown-register': {

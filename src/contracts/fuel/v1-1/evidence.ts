@@ -1,6 +1,6 @@
-import type { Json, MethodContext } from '../../engine/contract.js'
-import { IDENTITY, organizations } from '../../identity/records.js'
-import { bestRank, type Judged, judgeResults, outlookFrom, type Prospect, standingOf, URGENCY } from './judge.js'
+import type { Json, MethodContext } from '../../engine/contract.ts'
+import { IDENTITY, organizations } from '../../identity/records.ts'
+import { bestRank, type Judged, judgeResults, outlookFrom, type Prospect, standingOf, URGENCY } from './judge.ts'
 import {
   type EarlierFinding,
   regionOf,
@@ -9,8 +9,8 @@ import {
   type StationListing,
   stationEvidence,
   stationRanks,
-} from './records.js'
-import type { SurveySettings } from './settings.js'
+} from './records.ts'
+import type { SurveySettings } from './settings.ts'
 
 /** In version 1.1.0, all changes to a station's evidence and rank go through this file. */
 

@@ -1,8 +1,8 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { logRatioMilli, scoreOf } from '../statistics/evidence.js'
-import { divide, expNegativePpm, lnRatioPpm } from '../statistics/integers.js'
-import { monthNumber, monthStartMs } from './months.js'
-import type { ReportedResult, StationEvidence, StationFinding, StationVerdict, SurveyResult } from './records.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { logRatioMilli, scoreOf } from '../statistics/evidence.ts'
+import { divide, expNegativePpm, lnRatioPpm } from '../statistics/integers.ts'
+import { monthNumber, monthStartMs } from './months.ts'
+import type { ReportedResult, StationEvidence, StationFinding, StationVerdict, SurveyResult } from './records.ts'
 
 /**
  * Combines the fleets' results into a verdict on a station, as in an interlaboratory comparison. Evidence is measured

@@ -1,9 +1,9 @@
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Id } from '../arguments.js'
-import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
-import { EvidenceWriter, isExpelled } from './evidence.js'
-import { listings, registers, type StationInspection, type StationListing, stationEvidence } from './records.js'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Id } from '../arguments.ts'
+import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.ts'
+import { EvidenceWriter, isExpelled } from './evidence.ts'
+import { listings, registers, type StationInspection, type StationListing, stationEvidence } from './records.ts'
 
 /** The methods for authorities: listing stations and recording inspections. */
 

@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../../base/units.js'
-import { daysOf } from '../../../metrology/formats/frozen/civil-time.js'
+import { DAY_MS } from '../../../base/units.ts'
+import { daysOf } from '../../../metrology/formats/frozen/civil-time.ts'
 
 /** A survey period consists of whole months, written as `2026-03`. */
 

@@ -1,12 +1,12 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { Hash, Limit, Name, PAGE_MAX, Time } from '../../engine/argument-types.js'
-import { OUTPUT_LENGTH_MAX } from '../../engine/call.js'
-import { encodeCanonical } from '../../engine/canonical.js'
-import { defineQuery, type Json, type QueryContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Id } from '../arguments.js'
-import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
-import { judgeStation, rankAt } from './judge.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { Hash, Limit, Name, PAGE_MAX, Time } from '../../engine/argument-types.ts'
+import { OUTPUT_LENGTH_MAX } from '../../engine/call.ts'
+import { encodeCanonical } from '../../engine/canonical.ts'
+import { defineQuery, type Json, type QueryContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Id } from '../arguments.ts'
+import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.ts'
+import { judgeStation, rankAt } from './judge.ts'
 import {
   type EarlierFinding,
   type FormerOwner,
@@ -24,7 +24,7 @@ import {
   stationEvidence,
   stationRanks,
   surveys,
-} from './records.js'
+} from './records.ts'
 
 /** The queries on listed stations. The caller passes the time at which to judge them. */
 

@@ -1,6 +1,6 @@
-import type { Digest, TimeMs } from '../../../protocol/types/index.js'
-import type { Moment } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
+import type { Digest, TimeMs } from '../../../protocol/types/index.ts'
+import type { Moment } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
 
 /** The state for surveys. A listed station has the id `REGION/ID`, where ID comes from the authority's register. */
 

@@ -1,6 +1,6 @@
-import type { ContractSettings } from '../../engine/contract.js'
-import { object, type Static, Type } from '../../engine/type.js'
-import { settings as before, settingProperties } from '../settings.js'
+import type { ContractSettings } from '../../engine/contract.ts'
+import { object, type Static, Type } from '../../engine/type.ts'
+import { settings as before, settingProperties } from '../settings.ts'
 
 const Margin = Type.Integer({ minimum: 2_000, maximum: 200_000 })
 

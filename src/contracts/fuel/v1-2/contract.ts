@@ -1,11 +1,11 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { defineQuery, type QueryContext, type Refusals } from '../../engine/contract.js'
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { fuel11 } from '../v1-1/contract.js'
-import * as queries from '../v1-1/queries.js'
-import { listings, type SurveyResult, stationEvidence } from '../v1-1/records.js'
-import { judged, rankOf } from './judge.js'
-import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { defineQuery, type QueryContext, type Refusals } from '../../engine/contract.ts'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { fuel11 } from '../v1-1/contract.ts'
+import * as queries from '../v1-1/queries.ts'
+import { listings, type SurveyResult, stationEvidence } from '../v1-1/records.ts'
+import { judged, rankOf } from './judge.ts'
+import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.ts'
 
 /**
  * Each Latin letter, followed by its accented forms. The table is hard-coded, because Unicode data varies by version.

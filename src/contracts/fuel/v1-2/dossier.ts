@@ -1,9 +1,9 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Json, MethodContext } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { abridged, EvidenceWriter, isExpelled } from '../v1-1/evidence.js'
-import { firstOf } from '../v1-1/judge.js'
-import type { JudgedStation } from '../v1-1/queries.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { Json, MethodContext } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { abridged, EvidenceWriter, isExpelled } from '../v1-1/evidence.ts'
+import { firstOf } from '../v1-1/judge.ts'
+import type { JudgedStation } from '../v1-1/queries.ts'
 import {
   regionOf,
   registers,
@@ -14,9 +14,9 @@ import {
   type SurveyResult,
   stationEvidence,
   stationRanks,
-} from '../v1-1/records.js'
-import { STATION_RESULTS_MAX } from '../v1-1/report.js'
-import { SURVEY_RULES, type SurveySettings } from '../v1-1/settings.js'
+} from '../v1-1/records.ts'
+import { STATION_RESULTS_MAX } from '../v1-1/report.ts'
+import { SURVEY_RULES, type SurveySettings } from '../v1-1/settings.ts'
 import {
   accusationIn,
   endsOf,
@@ -27,8 +27,8 @@ import {
   unexpired,
   unmarked,
   urgencyOf,
-} from './judge.js'
-import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
+} from './judge.ts'
+import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.ts'
 
 /** Since version 1.2.0, all changes to a station's evidence and rank go through this file. */
 

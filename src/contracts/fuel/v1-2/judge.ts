@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../../base/units.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
+import { DAY_MS } from '../../../base/units.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 import {
   evidenceOf,
   firstOf,
@@ -10,9 +10,9 @@ import {
   sortKey,
   standingOf,
   URGENCY,
-} from '../v1-1/judge.js'
-import type { JudgedStation } from '../v1-1/queries.js'
-import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from '../v1-1/records.js'
+} from '../v1-1/judge.ts'
+import type { JudgedStation } from '../v1-1/queries.ts'
+import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from '../v1-1/records.ts'
 
 /** Judges stations in version 1.2.0. Stored results have the same meaning as in version 1.1.0. */
 

@@ -1,11 +1,11 @@
-import { DAY_MS } from '../../../base/units.js'
-import { Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, type Static, Type } from '../../engine/type.js'
-import { Id } from '../arguments.js'
-import { Month } from '../v1-1/arguments.js'
-import * as list from '../v1-1/list.js'
-import { monthNumber, monthStartMs, PERIOD_MONTHS_MAX, periodProblem } from '../v1-1/months.js'
+import { DAY_MS } from '../../../base/units.ts'
+import { Time } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, type Static, Type } from '../../engine/type.ts'
+import { Id } from '../arguments.ts'
+import { Month } from '../v1-1/arguments.ts'
+import * as list from '../v1-1/list.ts'
+import { monthNumber, monthStartMs, PERIOD_MONTHS_MAX, periodProblem } from '../v1-1/months.ts'
 import {
   listings,
   type ReportedResult,
@@ -14,12 +14,12 @@ import {
   type StationListing,
   type SurveyResult,
   stationEvidence,
-} from '../v1-1/records.js'
-import * as report from '../v1-1/report.js'
-import type { SurveySettings } from '../v1-1/settings.js'
-import { type Context, Dossier } from './dossier.js'
-import { evidenceWithRecent } from './judge.js'
-import type { Standing } from './standing.js'
+} from '../v1-1/records.ts'
+import * as report from '../v1-1/report.ts'
+import type { SurveySettings } from '../v1-1/settings.ts'
+import { type Context, Dossier } from './dossier.ts'
+import { evidenceWithRecent } from './judge.ts'
+import type { Standing } from './standing.ts'
 
 /** The class with which a version opens a station's evidence. */
 type DossierClass<Event extends string, D extends Dossier = Dossier> = new (

@@ -1,8 +1,8 @@
-import type { Refusals } from '../../engine/contract.js'
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { fuel12 } from '../v1-2/contract.js'
-import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.js'
-import { stationRanking, stationVerdict } from './queries.js'
+import type { Refusals } from '../../engine/contract.ts'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { fuel12 } from '../v1-2/contract.ts'
+import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.ts'
+import { stationRanking, stationVerdict } from './queries.ts'
 
 const refusals = {
   'fuel/duplicate-pump': {

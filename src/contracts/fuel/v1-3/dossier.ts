@@ -1,13 +1,13 @@
-import { STATE_VALUE_LENGTH_MAX } from '../../engine/block-state.js'
-import { isExpelled } from '../v1-1/evidence.js'
-import type { JudgedStation } from '../v1-1/queries.js'
-import type { PumpInspection, PumpResult, StationEvidence, StationInspection, StationListing } from '../v1-1/records.js'
-import { type Annex, type Context, Dossier, isBetterPast, isOfFormer } from '../v1-2/dossier.js'
-import { figuresOf, urgencyOf } from '../v1-2/judge.js'
-import { type Standing, sinceMsOf, startMsOf } from '../v1-2/standing.js'
-import { findingOf, resultsByPump } from './judge.js'
-import { outlookJson, type PumpProspect, pumpOutlook } from './outlook.js'
-import { keptInspections, keptResults, lengthOf } from './room.js'
+import { STATE_VALUE_LENGTH_MAX } from '../../engine/block-state.ts'
+import { isExpelled } from '../v1-1/evidence.ts'
+import type { JudgedStation } from '../v1-1/queries.ts'
+import type { PumpInspection, PumpResult, StationEvidence, StationInspection, StationListing } from '../v1-1/records.ts'
+import { type Annex, type Context, Dossier, isBetterPast, isOfFormer } from '../v1-2/dossier.ts'
+import { figuresOf, urgencyOf } from '../v1-2/judge.ts'
+import { type Standing, sinceMsOf, startMsOf } from '../v1-2/standing.ts'
+import { findingOf, resultsByPump } from './judge.ts'
+import { outlookJson, type PumpProspect, pumpOutlook } from './outlook.ts'
+import { keptInspections, keptResults, lengthOf } from './room.ts'
 
 /** Characters reserved for the names of the pumps' fields, and for what is added after they have been fitted. */
 const RESERVED_LENGTH = 128

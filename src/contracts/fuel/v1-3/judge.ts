@@ -1,8 +1,8 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { firstOf, judgeResults, lnMilli, sortKey } from '../v1-1/judge.js'
-import type { JudgedStation } from '../v1-1/queries.js'
-import type { JudgedPump, PumpResult, StationEvidence, StationFinding } from '../v1-1/records.js'
-import * as station from '../v1-2/judge.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { firstOf, judgeResults, lnMilli, sortKey } from '../v1-1/judge.ts'
+import type { JudgedStation } from '../v1-1/queries.ts'
+import type { JudgedPump, PumpResult, StationEvidence, StationFinding } from '../v1-1/records.ts'
+import * as station from '../v1-2/judge.ts'
 
 /** Judges single pumps by the rules for stations, at odds that pay for the additional tests. */
 

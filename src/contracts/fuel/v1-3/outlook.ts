@@ -1,9 +1,9 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Json } from '../../engine/contract.js'
-import type { JudgedPump } from '../v1-1/records.js'
-import { endsOf, failedUntilMs } from '../v1-2/judge.js'
-import { isFlagged, judgePump, type PumpEvidence, pumpRankOf, resultsByPump } from './judge.js'
-import { leading, ROWS_LENGTH_MAX } from './room.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { Json } from '../../engine/contract.ts'
+import type { JudgedPump } from '../v1-1/records.ts'
+import { endsOf, failedUntilMs } from '../v1-2/judge.ts'
+import { isFlagged, judgePump, type PumpEvidence, pumpRankOf, resultsByPump } from './judge.ts'
+import { leading, ROWS_LENGTH_MAX } from './room.ts'
 
 /** Predicts the verdicts on a station's pumps as their results expire, for the ranking's index and for events. */
 

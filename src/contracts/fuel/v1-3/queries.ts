@@ -1,9 +1,9 @@
-import { defineQuery } from '../../engine/contract.js'
-import { type JudgedStation, rankingBy } from '../v1-1/queries.js'
-import { type PumpResult, type SurveyResult, stationEvidence } from '../v1-1/records.js'
-import * as before from '../v1-2/contract.js'
-import { isFlagged, judged, judgePumps, rankOf } from './judge.js'
-import { leading, lengthOf, ROWS_LENGTH_MAX } from './room.js'
+import { defineQuery } from '../../engine/contract.ts'
+import { type JudgedStation, rankingBy } from '../v1-1/queries.ts'
+import { type PumpResult, type SurveyResult, stationEvidence } from '../v1-1/records.ts'
+import * as before from '../v1-2/contract.ts'
+import { isFlagged, judged, judgePumps, rankOf } from './judge.ts'
+import { leading, lengthOf, ROWS_LENGTH_MAX } from './room.ts'
 
 function withFirstPumps(station: JudgedStation, count: number): JudgedStation {
   const { pumps = [] } = station

@@ -1,10 +1,10 @@
-import { OUTPUT_LENGTH_MAX } from '../../engine/call.js'
-import { encodeCanonical } from '../../engine/canonical.js'
-import type { Json } from '../../engine/contract.js'
-import type { PumpInspection, PumpResult, StationEvidence } from '../v1-1/records.js'
-import { urgencyOf } from '../v1-2/judge.js'
-import { findingOf } from './judge.js'
-import { PUMP_INSPECTIONS_MAX, STATION_PUMP_RESULTS_MAX } from './limits.js'
+import { OUTPUT_LENGTH_MAX } from '../../engine/call.ts'
+import { encodeCanonical } from '../../engine/canonical.ts'
+import type { Json } from '../../engine/contract.ts'
+import type { PumpInspection, PumpResult, StationEvidence } from '../v1-1/records.ts'
+import { urgencyOf } from '../v1-2/judge.ts'
+import { findingOf } from './judge.ts'
+import { PUMP_INSPECTIONS_MAX, STATION_PUMP_RESULTS_MAX } from './limits.ts'
 
 /** Decides what to keep when pumps do not fit in a state value, an event or an answer. */
 

@@ -1,10 +1,10 @@
-import { Time } from '../../engine/argument-types.js'
-import { announce } from '../../engine/audit.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { ChangeArgument, type DeployingChangeArgument } from '../change-arguments.js'
-import { CHANGE_REFUSALS, type ChangeRefusal, changesProblem, type LaterRefusal, readParameters } from '../changes.js'
-import { electorate, newestView, setCandidates } from '../decide.js'
+import { Time } from '../../engine/argument-types.ts'
+import { announce } from '../../engine/audit.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { ChangeArgument, type DeployingChangeArgument } from '../change-arguments.ts'
+import { CHANGE_REFUSALS, type ChangeRefusal, changesProblem, type LaterRefusal, readParameters } from '../changes.ts'
+import { electorate, newestView, setCandidates } from '../decide.ts'
 import {
   asJson,
   type Change,
@@ -13,7 +13,7 @@ import {
   proposals,
   type RegisterRecord,
   register,
-} from '../records.js'
+} from '../records.ts'
 
 /**
  * Maximum number of changes per proposal.

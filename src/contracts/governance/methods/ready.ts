@@ -1,12 +1,12 @@
-import { fromHex, utf8 } from '../../../base/bytes.js'
-import { readyStatement } from '../../../protocol/codec/ready-statement.js'
-import { Hash, HeightArgument, Time } from '../../engine/argument-types.js'
-import { announce } from '../../engine/audit.js'
-import { defineMethod } from '../../engine/contract.js'
-import { object } from '../../engine/type.js'
-import { ReplicaId, Signature } from '../change-arguments.js'
-import { decide, READY_MS } from '../decide.js'
-import { candidateList, proposals } from '../records.js'
+import { fromHex, utf8 } from '../../../base/bytes.ts'
+import { readyStatement } from '../../../protocol/codec/ready-statement.ts'
+import { Hash, HeightArgument, Time } from '../../engine/argument-types.ts'
+import { announce } from '../../engine/audit.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import { object } from '../../engine/type.ts'
+import { ReplicaId, Signature } from '../change-arguments.ts'
+import { decide, READY_MS } from '../decide.ts'
+import { candidateList, proposals } from '../records.ts'
 
 export const ready = defineMethod({
   summary:

@@ -1,9 +1,9 @@
-import { announce } from '../../engine/audit.js'
-import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { ProposalId } from '../change-arguments.js'
-import { close, decide, electorate, newestView } from '../decide.js'
-import { type ProposalRecord, proposals, VIEW_EVENT } from '../records.js'
+import { announce } from '../../engine/audit.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { ProposalId } from '../change-arguments.ts'
+import { close, decide, electorate, newestView } from '../decide.ts'
+import { type ProposalRecord, proposals, VIEW_EVENT } from '../records.ts'
 
 export const vote = defineMethod({
   summary:

@@ -1,8 +1,8 @@
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { ProvenChangeArgument } from '../change-arguments.js'
-import { governance } from '../contract.js'
-import { proposeWith } from '../methods/propose.js'
-import type { refusals } from '../refusals.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { ProvenChangeArgument } from '../change-arguments.ts'
+import { governance } from '../contract.ts'
+import { proposeWith } from '../methods/propose.ts'
+import type { refusals } from '../refusals.ts'
 
 /** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {

@@ -1,8 +1,8 @@
-import { fromHex, utf8 } from '../../../base/bytes.js'
-import { admissionStatement } from '../../../protocol/codec/key-statement.js'
-import type { MethodContext } from '../../engine/contract.js'
-import { memberKeys, members, organizations } from '../../identity/records.js'
-import type { Change, NewAdmin } from '../records.js'
+import { fromHex, utf8 } from '../../../base/bytes.ts'
+import { admissionStatement } from '../../../protocol/codec/key-statement.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { memberKeys, members, organizations } from '../../identity/records.ts'
+import type { Change, NewAdmin } from '../records.ts'
 
 /**
  * Anyone can enroll a public key without holding it, even the key of an admin who is about to be admitted. An admission

@@ -1,10 +1,10 @@
-import { DEPLOYED_MAX } from '../../code/deployed-contract.js'
-import { approveCode, codeFiles } from '../../code/store.js'
-import type { Call } from '../../engine/call.js'
-import type { MethodContext } from '../../engine/contract.js'
-import { compareVersions } from '../../engine/next-version.js'
-import { type Change, contractVersions } from '../records.js'
-import { type Deployment, deployedNow, deployments, inForceAt } from './records.js'
+import { DEPLOYED_MAX } from '../../code/deployed-contract.ts'
+import { approveCode, codeFiles } from '../../code/store.ts'
+import type { Call } from '../../engine/call.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { compareVersions } from '../../engine/next-version.ts'
+import { type Change, contractVersions } from '../records.ts'
+import { type Deployment, deployedNow, deployments, inForceAt } from './records.ts'
 
 /** Changes that deploy or retire code. They are available from version 2.4.0 on. */
 

@@ -1,6 +1,6 @@
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
-import { cell, table } from '../../engine/table.js'
-import type { NewAdmin } from '../records.js'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
+import { cell, table } from '../../engine/table.ts'
+import type { NewAdmin } from '../records.ts'
 
 /** A decision to deploy a code file under a contract name, or to retire the contract. */
 export type Deployment = {

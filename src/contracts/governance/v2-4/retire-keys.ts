@@ -1,12 +1,12 @@
-import { REPLICA_CLIENT } from '../../../protocol/types/transaction.js'
-import { Name } from '../../engine/argument-types.js'
-import { announce } from '../../engine/audit.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { ProposalId } from '../change-arguments.js'
-import { electorate, newestView } from '../decide.js'
-import { RETIRED_PER_CALL_MAX, takeovers } from './records.js'
-import { completeTakeover, retireMembers, setTakeover } from './takeover.js'
+import { REPLICA_CLIENT } from '../../../protocol/types/transaction.ts'
+import { Name } from '../../engine/argument-types.ts'
+import { announce } from '../../engine/audit.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { ProposalId } from '../change-arguments.ts'
+import { electorate, newestView } from '../decide.ts'
+import { RETIRED_PER_CALL_MAX, takeovers } from './records.ts'
+import { completeTakeover, retireMembers, setTakeover } from './takeover.ts'
 
 /**
  * Defines the `retireKeys` method.

@@ -1,13 +1,13 @@
-import { takeoverStatement } from '../../../protocol/codec/key-statement.js'
-import { quorumOf } from '../../../protocol/types/quorum.js'
-import { announce } from '../../engine/audit.js'
-import type { MethodContext } from '../../engine/contract.js'
-import { memberEntries } from '../../identity/entries.js'
-import { keyProblem } from '../../identity/keys.js'
-import { memberKeys, members, organizations } from '../../identity/records.js'
-import type { Change } from '../records.js'
-import { isSignedBy, releaseKey } from '../v2-3/possession.js'
-import { type Takeover, takeovers } from './records.js'
+import { takeoverStatement } from '../../../protocol/codec/key-statement.ts'
+import { quorumOf } from '../../../protocol/types/quorum.ts'
+import { announce } from '../../engine/audit.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { memberEntries } from '../../identity/entries.ts'
+import { keyProblem } from '../../identity/keys.ts'
+import { memberKeys, members, organizations } from '../../identity/records.ts'
+import type { Change } from '../records.ts'
+import { isSignedBy, releaseKey } from '../v2-3/possession.ts'
+import { type Takeover, takeovers } from './records.ts'
 
 /**
  * Takeovers: a vote gives an organization a new admin, because its admin keys are lost or stolen. Approval freezes the

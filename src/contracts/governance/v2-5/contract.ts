@@ -1,10 +1,10 @@
-import { defineQuery } from '../../engine/contract.js'
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { object } from '../../engine/type.js'
-import { governance24 } from '../v2-4/contract.js'
-import { observerList } from './records.js'
-import { retireKeys } from './retire-keys.js'
-import { Settings } from './settings.js'
+import { defineQuery } from '../../engine/contract.ts'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { object } from '../../engine/type.ts'
+import { governance24 } from '../v2-4/contract.ts'
+import { observerList } from './records.ts'
+import { retireKeys } from './retire-keys.ts'
+import { Settings } from './settings.ts'
 
 /** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {

@@ -1,12 +1,12 @@
-import { observerId } from '../../../protocol/types/observer.js'
-import { Name } from '../../engine/argument-types.js'
-import type { MethodContext } from '../../engine/contract.js'
-import { explain } from '../../engine/schema.js'
-import { object } from '../../engine/type.js'
-import { PeerId } from '../change-arguments.js'
-import { type Change, type ReplicaRecord, register, views } from '../records.js'
-import { disconnected, type ObserverChange, type ObserverRecord, observerChangeOf, observerList } from './records.js'
-import { runsOlder } from './way-back.js'
+import { observerId } from '../../../protocol/types/observer.ts'
+import { Name } from '../../engine/argument-types.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { explain } from '../../engine/schema.ts'
+import { object } from '../../engine/type.ts'
+import { PeerId } from '../change-arguments.ts'
+import { type Change, type ReplicaRecord, register, views } from '../records.ts'
+import { disconnected, type ObserverChange, type ObserverRecord, observerChangeOf, observerList } from './records.ts'
+import { runsOlder } from './way-back.ts'
 
 /**
  * Maximum number of observers per network.

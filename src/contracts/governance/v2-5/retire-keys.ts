@@ -1,9 +1,9 @@
-import { announce } from '../../engine/audit.js'
-import type { MethodContext } from '../../engine/contract.js'
-import { close } from '../decide.js'
-import { proposals } from '../records.js'
-import { retireKeysWith } from '../v2-4/retire-keys.js'
-import { openProposals } from './way-back.js'
+import { announce } from '../../engine/audit.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { close } from '../decide.ts'
+import { proposals } from '../records.ts'
+import { retireKeysWith } from '../v2-4/retire-keys.ts'
+import { openProposals } from './way-back.ts'
 
 export const retireKeys = retireKeysWith(['governance/closed'], clearOpen)
 

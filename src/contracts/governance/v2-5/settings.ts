@@ -1,4 +1,4 @@
-import { object, Type } from '../../engine/type.js'
+import { object, Type } from '../../engine/type.ts'
 
 /**
  * Smallest daily budget that a vote can set, apart from 0 for no limit.

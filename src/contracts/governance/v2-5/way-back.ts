@@ -1,6 +1,6 @@
-import type { Call } from '../../engine/call.js'
-import type { MethodContext } from '../../engine/contract.js'
-import { compareVersions } from '../../engine/next-version.js'
+import type { Call } from '../../engine/call.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { compareVersions } from '../../engine/next-version.ts'
 import {
   type ApprovedVersion,
   type Change,
@@ -10,8 +10,8 @@ import {
   proposals,
   register,
   type VersionsRecord,
-} from '../records.js'
-import { takeovers } from '../v2-4/records.js'
+} from '../records.ts'
+import { takeovers } from '../v2-4/records.ts'
 
 /**
  * From version 2.5.0 on, a takeover and a switch to an older governance version cannot be pending at the same time.

@@ -1,15 +1,15 @@
-import { utf8 } from '../../../base/bytes.js'
-import { Hash, Name } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { hashText } from '../../engine/text.js'
-import { object, Type } from '../../engine/type.js'
+import { utf8 } from '../../../base/bytes.ts'
+import { Hash, Name } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { hashText } from '../../engine/text.ts'
+import { object, Type } from '../../engine/type.ts'
 import {
   certificateHashes,
   certificateIssuers,
   certificates,
   DCC_SIGNATURE_STATES,
   type DccRecord,
-} from '../records.js'
+} from '../records.ts'
 
 /**
  * Maximum number of calibrated items per certificate.

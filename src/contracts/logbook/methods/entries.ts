@@ -1,15 +1,15 @@
-import { DECIMAL_LENGTH_MAX } from '../../../metrology/formats/frozen/decimal.js'
+import { DECIMAL_LENGTH_MAX } from '../../../metrology/formats/frozen/decimal.ts'
 import {
   DISTRIBUTION_LENGTH_MAX,
   parseQuantity,
   type QuantityText,
-} from '../../../metrology/formats/frozen/quantity.js'
-import { UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.js'
-import { Hash } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { hashText } from '../../engine/text.js'
-import { object, type Static, Type } from '../../engine/type.js'
-import { categories, subjects } from '../records.js'
+} from '../../../metrology/formats/frozen/quantity.ts'
+import { UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.ts'
+import { Hash } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { hashText } from '../../engine/text.ts'
+import { object, type Static, Type } from '../../engine/type.ts'
+import { categories, subjects } from '../records.ts'
 
 /**
  * Maximum length of an entry's payload.

@@ -1,10 +1,10 @@
-import { Hash, HeightArgument, Name } from '../../engine/argument-types.js'
-import { defineMethod, type Json, type MethodContext, type MutableStateView } from '../../engine/contract.js'
-import { parametersHash } from '../../engine/settings.js'
-import { object, type Static, Type } from '../../engine/type.js'
-import { ALGORITHMS } from '../algorithms.js'
-import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.js'
-import { Parameters } from '../schemas.js'
+import { Hash, HeightArgument, Name } from '../../engine/argument-types.ts'
+import { defineMethod, type Json, type MethodContext, type MutableStateView } from '../../engine/contract.ts'
+import { parametersHash } from '../../engine/settings.ts'
+import { object, type Static, Type } from '../../engine/type.ts'
+import { ALGORITHMS } from '../algorithms.ts'
+import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.ts'
+import { Parameters } from '../schemas.ts'
 
 /**
  * A software version. Its numbers imply no order: only a proposal's `supersedes` argument says which version follows

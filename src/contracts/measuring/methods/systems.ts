@@ -1,12 +1,12 @@
-import type { Digest } from '../../../protocol/types/index.js'
-import { Name } from '../../engine/argument-types.js'
-import { type Ahead, defineMethod, type Json, type MethodContext } from '../../engine/contract.js'
-import { type ObjectOf, object, Type } from '../../engine/type.js'
-import { organizations } from '../../identity/records.js'
-import { type Evaluated, evaluateMeasurement, evaluating, inputHash, isShipped, versionProblem } from '../evaluation.js'
-import { logs, makers, type SoftwareRecord, type SystemRecord, softwareVersions, systems } from '../records.js'
-import { Inputs, type InputsOf } from '../schemas.js'
-import { Version } from './software.js'
+import type { Digest } from '../../../protocol/types/index.ts'
+import { Name } from '../../engine/argument-types.ts'
+import { type Ahead, defineMethod, type Json, type MethodContext } from '../../engine/contract.ts'
+import { type ObjectOf, object, Type } from '../../engine/type.ts'
+import { organizations } from '../../identity/records.ts'
+import { type Evaluated, evaluateMeasurement, evaluating, inputHash, isShipped, versionProblem } from '../evaluation.ts'
+import { logs, makers, type SoftwareRecord, type SystemRecord, softwareVersions, systems } from '../records.ts'
+import { Inputs, type InputsOf } from '../schemas.ts'
+import { Version } from './software.ts'
 
 export const System = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 

@@ -1,4 +1,4 @@
-import type { ResultFinding } from '../../../metrology/rules/pki/findings/results.js'
+import type { ResultFinding } from '../../../metrology/rules/pki/findings/results.ts'
 
 /**
  * Who is responsible for a result's raw data. Results from `measuring` 1.0.0 lack these fields, and come from the

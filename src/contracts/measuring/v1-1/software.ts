@@ -1,12 +1,12 @@
-import { approveCode, codeFiles } from '../../code/store.js'
-import { Hash, Name } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { object, Type } from '../../engine/type.js'
-import { isShipped } from '../evaluation.js'
-import { addVersion, approve as approveAny, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.js'
-import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../records.js'
-import { parseObject } from './run.js'
+import { approveCode, codeFiles } from '../../code/store.ts'
+import { Hash, Name } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
+import { isShipped } from '../evaluation.ts'
+import { addVersion, approve as approveAny, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.ts'
+import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../records.ts'
+import { parseObject } from './run.ts'
 
 /**
  * Maximum length of a custom algorithm's parameters, as JSON.

@@ -1,11 +1,11 @@
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { GOVERNANCE } from '../../governance/records.js'
-import { identifyWith } from '../queries.js'
-import { measuring11 } from '../v1-1/contract.js'
-import { measure, measureCode, measureSigned } from '../v1-1/systems.js'
-import { completeFile, uploadFile } from './files.js'
-import { approve, canRun, proposeProgram } from './software.js'
-import { measureAttested, refusingPrograms, Settings } from './systems.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { GOVERNANCE } from '../../governance/records.ts'
+import { identifyWith } from '../queries.ts'
+import { measuring11 } from '../v1-1/contract.ts'
+import { measure, measureCode, measureSigned } from '../v1-1/systems.ts'
+import { completeFile, uploadFile } from './files.ts'
+import { approve, canRun, proposeProgram } from './software.ts'
+import { measureAttested, refusingPrograms, Settings } from './systems.ts'
 
 const refusals = {
   'measuring/bad-file': {

@@ -1,11 +1,11 @@
-import { assert } from '../../../base/assert.js'
-import { concatBytes, equalBytes, fromBase64, fromUtf8, toBase64, toHex } from '../../../base/bytes.js'
-import type { Digest } from '../../../protocol/types/index.js'
-import { CODE_LENGTH_MAX, readCodeFile } from '../../code/code-file.js'
-import { Hash } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext, type MutableStateView, type StateView } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { type ObjectOf, object, Type } from '../../engine/type.js'
+import { assert } from '../../../base/assert.ts'
+import { concatBytes, equalBytes, fromBase64, fromUtf8, toBase64, toHex } from '../../../base/bytes.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
+import { CODE_LENGTH_MAX, readCodeFile } from '../../code/code-file.ts'
+import { Hash } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext, type MutableStateView, type StateView } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { type ObjectOf, object, Type } from '../../engine/type.ts'
 import {
   fileParts,
   files,
@@ -14,7 +14,7 @@ import {
   type ProgramKind,
   type ProgramRecord,
   partCount,
-} from './records.js'
+} from './records.ts'
 
 /**
  * Uploads of programs and test vectors. Each part is written directly to its final state key, so parts can arrive in

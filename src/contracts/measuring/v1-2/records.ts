@@ -1,7 +1,7 @@
-import type { Digest, ReplicaId, ViewId } from '../../../protocol/types/index.js'
-import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { table } from '../../engine/table.js'
-import type { SoftwareRecord } from '../records.js'
+import type { Digest, ReplicaId, ViewId } from '../../../protocol/types/index.ts'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import { table } from '../../engine/table.ts'
+import type { SoftwareRecord } from '../records.ts'
 
 /** State that 1.2.0 adds: programs, which replicas run outside consensus, and their files. */
 

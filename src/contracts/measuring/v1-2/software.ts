@@ -1,14 +1,14 @@
-import type { Digest } from '../../../protocol/types/index.js'
-import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { Hash, Name } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.js'
-import { type Refusing, table } from '../../engine/table.js'
-import { object, type Schema, Type } from '../../engine/type.js'
-import { addVersion, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.js'
-import { type SoftwareRecord, softwareVersions } from '../records.js'
-import { parseObject, Result } from '../v1-1/run.js'
-import * as before from '../v1-1/software.js'
-import { filesOf, keepFile } from './files.js'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import { Hash, Name } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.ts'
+import { type Refusing, table } from '../../engine/table.ts'
+import { object, type Schema, Type } from '../../engine/type.ts'
+import { addVersion, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.ts'
+import { type SoftwareRecord, softwareVersions } from '../records.ts'
+import { parseObject, Result } from '../v1-1/run.ts'
+import * as before from '../v1-1/software.ts'
+import { filesOf, keepFile } from './files.ts'
 import {
   type FileRecord,
   files,
@@ -17,7 +17,7 @@ import {
   PROGRAM_PREFIX,
   type ProgramRecord,
   partCount,
-} from './records.js'
+} from './records.ts'
 
 /**
  * Maximum number of test vectors per program. Each may be as large as a program.

@@ -1,24 +1,24 @@
-import { fromBase64, fromHex } from '../../../base/bytes.js'
+import { fromBase64, fromHex } from '../../../base/bytes.ts'
 import {
   type Attested,
   attestationStatement,
   attestersNeeded,
   inputHashStatement,
-} from '../../../metrology/rules/attestation.js'
-import { type Digest, LIMITS } from '../../../protocol/types/index.js'
-import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { Count, Hash } from '../../engine/argument-types.js'
-import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.js'
-import { object, type Schema, type Static, Type } from '../../engine/type.js'
-import { GOVERNANCE, register, type ViewRecord, views } from '../../governance/records.js'
-import { SIGNATURE_COST } from '../../pki/measuring-key.js'
-import { type Evaluated, findingHash, findingWith, versionProblem } from '../evaluation.js'
-import { Version } from '../methods/software.js'
-import { logMeasurement, operatedSystem, System } from '../methods/systems.js'
-import { type SoftwareRecord, softwareVersions, systems } from '../records.js'
-import * as before from '../v1-1/systems.js'
-import { type Attestation, isProgram } from './records.js'
-import { canRun, ProgramResult } from './software.js'
+} from '../../../metrology/rules/attestation.ts'
+import { type Digest, LIMITS } from '../../../protocol/types/index.ts'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import { Count, Hash } from '../../engine/argument-types.ts'
+import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.ts'
+import { object, type Schema, type Static, Type } from '../../engine/type.ts'
+import { GOVERNANCE, register, type ViewRecord, views } from '../../governance/records.ts'
+import { SIGNATURE_COST } from '../../pki/measuring-key.ts'
+import { type Evaluated, findingHash, findingWith, versionProblem } from '../evaluation.ts'
+import { Version } from '../methods/software.ts'
+import { logMeasurement, operatedSystem, System } from '../methods/systems.ts'
+import { type SoftwareRecord, softwareVersions, systems } from '../records.ts'
+import * as before from '../v1-1/systems.ts'
+import { type Attestation, isProgram } from './records.ts'
+import { canRun, ProgramResult } from './software.ts'
 
 /** The length of an Ed25519 signature in base64. */
 const SIGNATURE_LENGTH = 88

@@ -1,19 +1,19 @@
-import { defineMethod, defineQuery, type Json, type MethodContext } from '../../engine/contract.js'
-import { type ObjectOf, object, Type } from '../../engine/type.js'
-import { versionProblem } from '../evaluation.js'
-import { Version } from '../methods/software.js'
-import { log, System } from '../methods/systems.js'
-import { logs, type SoftwareRecord, type SystemRecord, softwareVersions, systems } from '../records.js'
-import { parseObject } from '../v1-1/run.js'
-import { ParametersText } from '../v1-1/software.js'
-import { valuesProblem } from './device-values.js'
+import { defineMethod, defineQuery, type Json, type MethodContext } from '../../engine/contract.ts'
+import { type ObjectOf, object, Type } from '../../engine/type.ts'
+import { versionProblem } from '../evaluation.ts'
+import { Version } from '../methods/software.ts'
+import { log, System } from '../methods/systems.ts'
+import { logs, type SoftwareRecord, type SystemRecord, softwareVersions, systems } from '../records.ts'
+import { parseObject } from '../v1-1/run.ts'
+import { ParametersText } from '../v1-1/software.ts'
+import { valuesProblem } from './device-values.ts'
 import {
   type CalibrationRecord,
   calibrationId,
   calibrations,
   type DeviceValues,
   deviceParametersOf,
-} from './records.js'
+} from './records.ts'
 
 /**
  * Maximum number of device values per instrument and software, counted across all versions of that software.

@@ -1,9 +1,9 @@
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { measuring12 } from '../v1-2/contract.js'
-import { calibrate, system } from './calibration.js'
-import { completeFile, uploadFile } from './files.js'
-import { approve, proposeProgram, withdraw } from './software.js'
-import { measureAttested, measureCode, measureSigned, Settings } from './systems.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { measuring12 } from '../v1-2/contract.ts'
+import { calibrate, system } from './calibration.ts'
+import { completeFile, uploadFile } from './files.ts'
+import { approve, proposeProgram, withdraw } from './software.ts'
+import { measureAttested, measureCode, measureSigned, Settings } from './systems.ts'
 
 const refusals = {
   'measuring/counter-used': {

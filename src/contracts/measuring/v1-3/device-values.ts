@@ -1,5 +1,5 @@
-import type { StateView } from '../../engine/contract.js'
-import type { SoftwareRecord, SystemRecord } from '../records.js'
+import type { StateView } from '../../engine/contract.ts'
+import type { SoftwareRecord, SystemRecord } from '../records.ts'
 import {
   type Calibration,
   calibrationId,
@@ -7,7 +7,7 @@ import {
   type DeviceParameter,
   type DeviceValues,
   deviceParametersOf,
-} from './records.js'
+} from './records.ts'
 
 /** The rules for device values, which the contract, the attesting replicas and every recomputation share. */
 

@@ -1,9 +1,9 @@
-import type { Digest } from '../../../protocol/types/index.js'
-import type { MethodContext, MutableStateView, StateView } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { softwareVersions } from '../records.js'
-import * as before from '../v1-2/files.js'
-import { files, type ProgramRecord } from '../v1-2/records.js'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { MethodContext, MutableStateView, StateView } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { softwareVersions } from '../records.ts'
+import * as before from '../v1-2/files.ts'
+import { files, type ProgramRecord } from '../v1-2/records.ts'
 
 /** Keeps the files of pending proposals. Version 1.2.0 deletes those files like any other old draft. */
 

@@ -1,6 +1,6 @@
-import type { Schema } from '../../engine/type.js'
-import type { Computed } from '../algorithms.js'
-import { resultWithUpTo } from '../v1-1/run.js'
+import type { Schema } from '../../engine/type.ts'
+import type { Computed } from '../algorithms.ts'
+import { resultWithUpTo } from '../v1-1/run.ts'
 
 /**
  * Maximum number of values in the result of a program with a profile. The same limit applies to its checks and its

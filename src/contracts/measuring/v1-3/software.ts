@@ -1,14 +1,14 @@
-import { Hash, Name } from '../../engine/argument-types.js'
-import { encodeCanonical } from '../../engine/canonical.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Version, withdraw as withdrawAny } from '../methods/software.js'
-import { softwareVersions } from '../records.js'
-import { parseObject } from '../v1-1/run.js'
-import { ParametersText } from '../v1-1/software.js'
-import * as before from '../v1-2/software.js'
-import { completeValuesProblem } from './device-values.js'
-import { holdFiles } from './files.js'
+import { Hash, Name } from '../../engine/argument-types.ts'
+import { encodeCanonical } from '../../engine/canonical.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Version, withdraw as withdrawAny } from '../methods/software.ts'
+import { softwareVersions } from '../records.ts'
+import { parseObject } from '../v1-1/run.ts'
+import { ParametersText } from '../v1-1/software.ts'
+import * as before from '../v1-2/software.ts'
+import { completeValuesProblem } from './device-values.ts'
+import { holdFiles } from './files.ts'
 import {
   type DeviceParameter,
   type DeviceTestVector,
@@ -16,8 +16,8 @@ import {
   deviceParametersOf,
   NEWEST_PROFILE,
   type ProfiledRecord,
-} from './records.js'
-import { ProgramResult } from './result.js'
+} from './records.ts'
+import { ProgramResult } from './result.ts'
 
 /**
  * Maximum number of device parameters that a software version can declare.

@@ -1,13 +1,13 @@
-import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Counter } from '../../pki/arguments.js'
-import { softwareVersions } from '../records.js'
-import { lastCounters } from '../v1-1/systems.js'
-import * as before from '../v1-3/calibration.js'
-import * as software from '../v1-3/software.js'
-import { trackVersion } from './correcting-versions.js'
-import { hasOperated } from './operators.js'
-import { addRevision, currentSinceCounter } from './revisions.js'
+import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Counter } from '../../pki/arguments.ts'
+import { softwareVersions } from '../records.ts'
+import { lastCounters } from '../v1-1/systems.ts'
+import * as before from '../v1-3/calibration.ts'
+import * as software from '../v1-3/software.ts'
+import { trackVersion } from './correcting-versions.ts'
+import { hasOperated } from './operators.ts'
+import { addRevision, currentSinceCounter } from './revisions.ts'
 
 /** Returns the first counter to which a calibration applies. */
 function firstCounter(

@@ -1,8 +1,8 @@
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { operatesSince } from '../../../metrology/rules/pki/legal-life.js'
-import type { StateView } from '../../engine/contract.js'
-import { instruments } from '../../pki/records.js'
-import type { SystemRecord } from '../records.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { operatesSince } from '../../../metrology/rules/pki/legal-life.ts'
+import type { StateView } from '../../engine/contract.ts'
+import { instruments } from '../../pki/records.ts'
+import type { SystemRecord } from '../records.ts'
 
 /** Compares a system's operator with the current and former operators of its instrument, as recorded in `pki`. */
 

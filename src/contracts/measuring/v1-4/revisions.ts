@@ -1,9 +1,9 @@
-import { assert } from '../../../base/assert.js'
-import type { Digest } from '../../../protocol/types/index.js'
-import type { MutableStateView, StateView } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import type { SoftwareRecord, SystemRecord } from '../records.js'
-import { completeValuesProblem, type Problem } from '../v1-3/device-values.js'
+import { assert } from '../../../base/assert.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { MutableStateView, StateView } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import type { SoftwareRecord, SystemRecord } from '../records.ts'
+import { completeValuesProblem, type Problem } from '../v1-3/device-values.ts'
 import {
   type Calibration,
   type CalibrationRecord,
@@ -11,7 +11,7 @@ import {
   calibrations,
   type DeviceValues,
   deviceParametersOf,
-} from '../v1-3/records.js'
+} from '../v1-3/records.ts'
 
 /** Selects device values by an instrument's counter. The contract and the attesting replicas both use these rules. */
 

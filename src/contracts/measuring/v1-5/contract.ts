@@ -1,8 +1,8 @@
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { measuring14 } from '../v1-4/contract.js'
-import { calibrate } from './calibration.js'
-import { approve, propose, proposeCode, proposeProgram } from './software.js'
-import { measure, measureAttested, measureCode, measureSigned } from './systems.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { measuring14 } from '../v1-4/contract.ts'
+import { calibrate } from './calibration.ts'
+import { approve, propose, proposeCode, proposeProgram } from './software.ts'
+import { measure, measureAttested, measureCode, measureSigned } from './systems.ts'
 
 const refusals = {
   'measuring/no-counter': {

@@ -1,10 +1,10 @@
-import type { Height } from '../../../protocol/types/index.js'
-import type { MethodContext, StateView } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.js'
-import { calibrationId, calibrations, type DeviceValues, deviceParametersOf } from '../v1-3/records.js'
-import { isApplied } from '../v1-4/correcting-versions.js'
-import { retiredParametersOf } from './records.js'
+import type { Height } from '../../../protocol/types/index.ts'
+import type { MethodContext, StateView } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.ts'
+import { calibrationId, calibrations, type DeviceValues, deviceParametersOf } from '../v1-3/records.ts'
+import { isApplied } from '../v1-4/correcting-versions.ts'
+import { retiredParametersOf } from './records.ts'
 
 /** Finds the stored values that a version must not ignore. The contract, the attesters and the commands share this. */
 

@@ -1,4 +1,4 @@
-import type { SoftwareRecord } from '../records.js'
+import type { SoftwareRecord } from '../records.ts'
 
 /** A version with the optional field of 1.5.0. */
 export type RetiringRecord = SoftwareRecord & {

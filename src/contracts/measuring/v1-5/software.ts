@@ -1,11 +1,11 @@
-import type { Json, Method } from '../../engine/contract.js'
-import { type Schema, Type } from '../../engine/type.js'
-import * as shipped from '../methods/software.js'
-import { softwareVersions } from '../records.js'
-import * as code from '../v1-1/software.js'
-import { deviceParametersOf } from '../v1-3/records.js'
-import * as before from '../v1-4/calibration.js'
-import { type RetiringRecord, retiredParametersOf } from './records.js'
+import type { Json, Method } from '../../engine/contract.ts'
+import { type Schema, Type } from '../../engine/type.ts'
+import * as shipped from '../methods/software.ts'
+import { softwareVersions } from '../records.ts'
+import * as code from '../v1-1/software.ts'
+import { deviceParametersOf } from '../v1-3/records.ts'
+import * as before from '../v1-4/calibration.ts'
+import { type RetiringRecord, retiredParametersOf } from './records.ts'
 
 /**
  * Maximum number of device parameters that a software version can retire.

@@ -1,27 +1,27 @@
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { CounterStream } from '../../../metrology/formats/frozen/records/record.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { CounterStream } from '../../../metrology/formats/frozen/records/record.ts'
 import {
   defaultKey,
   type InstrumentKey,
   type InstrumentRecord,
   keyOf,
   statusAt,
-} from '../../../metrology/rules/pki/key-status.js'
-import { findingsOf, timesAfter } from '../../../metrology/rules/pki/record-quality.js'
-import { judgedTime } from '../../../metrology/rules/pki/record-verdict.js'
-import { NOTHING_BEFORE, sessionAfter } from '../../../metrology/rules/pki/session-quality.js'
-import { checkText } from '../../../metrology/rules/pki/signed-record.js'
-import { batchStatement } from '../../../metrology/rules/pki/statements.js'
-import { Hash, Time } from '../../engine/argument-types.js'
-import { type Ahead, defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Clock, Counter, Format, Instrument, KeyNumber, Message, Signature } from '../arguments.js'
-import { demandActive, isParty, loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.js'
-import { SIGNATURE_COST } from '../measuring-key.js'
-import { instruments, recordChains } from '../records.js'
-import { type OpenSeries, seriesApart } from '../series.js'
-import { examineRecord, signingKey } from '../tasks.js'
-import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
+} from '../../../metrology/rules/pki/key-status.ts'
+import { findingsOf, timesAfter } from '../../../metrology/rules/pki/record-quality.ts'
+import { judgedTime } from '../../../metrology/rules/pki/record-verdict.ts'
+import { NOTHING_BEFORE, sessionAfter } from '../../../metrology/rules/pki/session-quality.ts'
+import { checkText } from '../../../metrology/rules/pki/signed-record.ts'
+import { batchStatement } from '../../../metrology/rules/pki/statements.ts'
+import { Hash, Time } from '../../engine/argument-types.ts'
+import { type Ahead, defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Clock, Counter, Format, Instrument, KeyNumber, Message, Signature } from '../arguments.ts'
+import { demandActive, isParty, loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.ts'
+import { SIGNATURE_COST } from '../measuring-key.ts'
+import { instruments, recordChains } from '../records.ts'
+import { type OpenSeries, seriesApart } from '../series.ts'
+import { examineRecord, signingKey } from '../tasks.ts'
+import { qualityOf, quantityOf, readingsOf } from '../verdicts.ts'
 
 /**
  * Maximum number of records per anchored batch.

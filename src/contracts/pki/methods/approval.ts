@@ -1,9 +1,9 @@
-import { Hash, Name, Time } from '../../engine/argument-types.js'
-import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { organizations } from '../../identity/records.js'
-import { Approval, InstrumentType, Reason } from '../arguments.js'
-import { type ApprovalRecord, approvals } from '../records.js'
+import { Hash, Name, Time } from '../../engine/argument-types.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { organizations } from '../../identity/records.ts'
+import { Approval, InstrumentType, Reason } from '../arguments.ts'
+import { type ApprovalRecord, approvals } from '../records.ts'
 
 export const approveType = defineMethod({
   summary: "Records a type approval for a manufacturer's instruments.",

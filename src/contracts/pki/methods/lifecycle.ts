@@ -1,9 +1,9 @@
-import { invalidSinceMs, isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.js'
-import { Time } from '../../engine/argument-types.js'
-import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument, KeyNumber, Reason } from '../arguments.js'
-import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store } from '../instrument.js'
+import { invalidSinceMs, isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { Time } from '../../engine/argument-types.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument, KeyNumber, Reason } from '../arguments.ts'
+import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store } from '../instrument.ts'
 
 /**
  * Maximum number of revocations per key. Each one after the first must declare the key invalid from an earlier time.

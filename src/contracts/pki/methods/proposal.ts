@@ -6,11 +6,11 @@ import {
   type KeyUsage,
   standingOf,
   statusAt,
-} from '../../../metrology/rules/pki/key-status.js'
-import { Name, Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { organizations } from '../../identity/records.js'
+} from '../../../metrology/rules/pki/key-status.ts'
+import { Name, Time } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { organizations } from '../../identity/records.ts'
 import {
   Approval,
   Attested,
@@ -21,7 +21,7 @@ import {
   Seals,
   Serial,
   Usages,
-} from '../arguments.js'
+} from '../arguments.ts'
 import {
   admitKey,
   demandFreeUsages,
@@ -35,11 +35,11 @@ import {
   reserveActive,
   store,
   withKey,
-} from '../instrument.js'
-import { SIGNATURE_COST } from '../measuring-key.js'
-import { type ApprovalRecord, approvals, instruments } from '../records.js'
-import type { Settings } from '../settings.js'
-import { examineKey } from '../tasks.js'
+} from '../instrument.ts'
+import { SIGNATURE_COST } from '../measuring-key.ts'
+import { type ApprovalRecord, approvals, instruments } from '../records.ts'
+import type { Settings } from '../settings.ts'
+import { examineKey } from '../tasks.ts'
 
 const MEASURE: readonly KeyUsage[] = ['measure']
 

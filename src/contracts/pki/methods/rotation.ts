@@ -1,10 +1,10 @@
-import { type InstrumentKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
-import { checkText } from '../../../metrology/rules/pki/signed-record.js'
-import { rotationStatement } from '../../../metrology/rules/pki/statements.js'
-import { Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Attested, Instrument, KeyNumber, NEW_KEY, Reason, Signature } from '../arguments.js'
+import { type InstrumentKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { checkText } from '../../../metrology/rules/pki/signed-record.ts'
+import { rotationStatement } from '../../../metrology/rules/pki/statements.ts'
+import { Time } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Attested, Instrument, KeyNumber, NEW_KEY, Reason, Signature } from '../arguments.ts'
 import {
   admitKey,
   demandActive,
@@ -20,8 +20,8 @@ import {
   type Store,
   store,
   withKey,
-} from '../instrument.js'
-import { SIGNATURE_COST } from '../measuring-key.js'
+} from '../instrument.ts'
+import { SIGNATURE_COST } from '../measuring-key.ts'
 
 /** Emits the rotation event, and returns the method's result. */
 function announce(

@@ -1,10 +1,10 @@
-import { isSealBroken } from '../../../metrology/rules/pki/key-status.js'
-import type { Role } from '../../../protocol/types/index.js'
-import { Time } from '../../engine/argument-types.js'
-import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument, Reason, Seals } from '../arguments.js'
-import { entryOf, isParty, loadInstrument, pastTime, store } from '../instrument.js'
+import { isSealBroken } from '../../../metrology/rules/pki/key-status.ts'
+import type { Role } from '../../../protocol/types/index.ts'
+import { Time } from '../../engine/argument-types.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument, Reason, Seals } from '../arguments.ts'
+import { entryOf, isParty, loadInstrument, pastTime, store } from '../instrument.ts'
 
 /** Organizations with one of these roles can report a broken seal on any instrument. */
 const AUTHORITIES: readonly Role[] = ['nmi', 'notified-body', 'surveillance']

@@ -1,9 +1,9 @@
-import type { Digest } from '../../../protocol/types/index.js'
-import { Hash, Name } from '../../engine/argument-types.js'
-import { defineMethod, defineQuery, type Moment, type Refusals } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { object, Type } from '../../engine/type.js'
-import { BATCH_RECORDS_MAX } from '../methods/anchor.js'
+import type { Digest } from '../../../protocol/types/index.ts'
+import { Hash, Name } from '../../engine/argument-types.ts'
+import { defineMethod, defineQuery, type Moment, type Refusals } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
+import { BATCH_RECORDS_MAX } from '../methods/anchor.ts'
 
 /**
  * Fleet batches: a single Merkle root over records from any number of instruments. The network never sees the records.

@@ -1,7 +1,7 @@
-import { Time } from '../../engine/argument-types.js'
-import type { Json, Method } from '../../engine/contract.js'
-import { object, type Static, Type } from '../../engine/type.js'
-import { Clock, Counter, Message, Signature } from '../arguments.js'
+import { Time } from '../../engine/argument-types.ts'
+import type { Json, Method } from '../../engine/contract.ts'
+import { object, type Static, Type } from '../../engine/type.ts'
+import { Clock, Counter, Message, Signature } from '../arguments.ts'
 
 export const Format = Type.Union([
   Type.Literal('etalon-1'),

@@ -1,9 +1,9 @@
-import { encodeCanonical } from '../../engine/canonical.js'
-import { defineQuery } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument } from '../arguments.js'
-import { instruments } from '../records.js'
-import { ANSWER_LENGTH_MAX } from './look-up.js'
+import { encodeCanonical } from '../../engine/canonical.ts'
+import { defineQuery } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument } from '../arguments.ts'
+import { instruments } from '../records.ts'
+import { ANSWER_LENGTH_MAX } from './look-up.ts'
 
 export const directory = defineQuery({
   summary:

@@ -1,10 +1,10 @@
-import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { PAGE_MAX } from '../../engine/argument-types.js'
-import { encodeCanonical } from '../../engine/canonical.js'
-import { defineQuery } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument } from '../arguments.js'
-import { instruments } from '../records.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { PAGE_MAX } from '../../engine/argument-types.ts'
+import { encodeCanonical } from '../../engine/canonical.ts'
+import { defineQuery } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument } from '../arguments.ts'
+import { instruments } from '../records.ts'
 
 /**
  * Maximum total length of the records in one response, in characters. It leaves room for brackets and commas within the

@@ -3,11 +3,11 @@ import {
   type ClosingRecord,
   closingDigest,
   NO_DIGEST,
-} from '../../../metrology/rules/pki/archive.js'
-import { Hash, Name, PAGE_MAX } from '../../engine/argument-types.js'
-import { defineMethod, defineQuery, type Refusals } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { object, Type } from '../../engine/type.js'
+} from '../../../metrology/rules/pki/archive.ts'
+import { Hash, Name, PAGE_MAX } from '../../engine/argument-types.ts'
+import { defineMethod, defineQuery, type Refusals } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
 
 /**
  * Archives and their closings. The network sees only Merkle roots, and ensures that each organization has only one

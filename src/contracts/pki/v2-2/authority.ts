@@ -1,12 +1,12 @@
-import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
-import { endorsementBy, hasPeriod } from '../../../metrology/rules/pki/legal-life.js'
-import { Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument, KeyNumber, Reason, Serial } from '../arguments.js'
-import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.js'
-import { causeOf, storeLife } from './life-events.js'
-import { unlistSerial } from './serials.js'
+import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { endorsementBy, hasPeriod } from '../../../metrology/rules/pki/legal-life.ts'
+import { Time } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument, KeyNumber, Reason, Serial } from '../arguments.ts'
+import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.ts'
+import { causeOf, storeLife } from './life-events.ts'
+import { unlistSerial } from './serials.ts'
 
 /** Methods that only authorities may call: setting an instrument's verification period, and making corrections. */
 

@@ -1,8 +1,8 @@
-import { defaultKey, type InstrumentRecord, type KeyUsage, keyOf } from '../../../metrology/rules/pki/key-status.js'
-import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Json, Method } from '../../engine/contract.js'
-import { instruments } from '../records.js'
+import { defaultKey, type InstrumentRecord, type KeyUsage, keyOf } from '../../../metrology/rules/pki/key-status.ts'
+import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { Json, Method } from '../../engine/contract.ts'
+import { instruments } from '../records.ts'
 
 /**
  * Ensures that a new key expires no later than its predecessor. If the predecessor has already expired, the new key may

@@ -1,12 +1,12 @@
-import { type InstrumentRecord, isOver, statusAt } from '../../../metrology/rules/pki/key-status.js'
-import { exchangeProblem, isExchanged } from '../../../metrology/rules/pki/legal-life.js'
-import { Name, Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { organizations } from '../../identity/records.js'
-import { Instrument, Reason } from '../arguments.js'
-import { entryOf, loadInstrument, pastTime } from '../instrument.js'
-import { causeOf, storeLife } from './life-events.js'
+import { type InstrumentRecord, isOver, statusAt } from '../../../metrology/rules/pki/key-status.ts'
+import { exchangeProblem, isExchanged } from '../../../metrology/rules/pki/legal-life.ts'
+import { Name, Time } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { organizations } from '../../identity/records.ts'
+import { Instrument, Reason } from '../arguments.ts'
+import { entryOf, loadInstrument, pastTime } from '../instrument.ts'
+import { causeOf, storeLife } from './life-events.ts'
 
 /** The methods for operators: transferring an instrument, and exchanging it for another. */
 

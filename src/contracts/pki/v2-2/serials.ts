@@ -1,11 +1,11 @@
-import { defaultKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
-import { Limit } from '../../engine/argument-types.js'
-import { defineQuery, type Json, type Method, type MethodContext } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { hashText } from '../../engine/text.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument, Serial } from '../arguments.js'
-import { instruments } from '../records.js'
+import { defaultKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { Limit } from '../../engine/argument-types.ts'
+import { defineQuery, type Json, type Method, type MethodContext } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { hashText } from '../../engine/text.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument, Serial } from '../arguments.ts'
+import { instruments } from '../records.ts'
 
 /** An index of instruments by serial number. Manufacturers choose their own numbers, so they are not unique. */
 

@@ -1,6 +1,6 @@
-import { lastCounters } from '../records.js'
-import type { OpenSeries } from '../series.js'
-import { ends, seriesInChain } from '../v2-1/series.js'
+import { lastCounters } from '../records.ts'
+import type { OpenSeries } from '../series.ts'
+import { ends, seriesInChain } from '../v2-1/series.ts'
 
 /**
  * The layout of pki 2.2.0. It writes the counters both to their own state key, like 2.0.0, and to the chain's tail,

@@ -1,11 +1,11 @@
-import { defaultKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
-import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
-import { Limit, PAGE_MAX } from '../../engine/argument-types.js'
-import { defineQuery, type Json, type Method, type QueryContext } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { object, Type } from '../../engine/type.js'
-import { Approval, Instrument } from '../arguments.js'
-import { approvals, instruments } from '../records.js'
+import { defaultKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.ts'
+import { Limit, PAGE_MAX } from '../../engine/argument-types.ts'
+import { defineQuery, type Json, type Method, type QueryContext } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Approval, Instrument } from '../arguments.ts'
+import { approvals, instruments } from '../records.ts'
 
 /** Links instruments to their type approvals, and finds the instruments of an approval. */
 

@@ -1,11 +1,11 @@
-import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
-import { retire, revoke } from '../methods/lifecycle.js'
-import { endorse } from '../methods/proposal.js'
-import { breakSeal, renewSeal } from '../methods/seal.js'
-import { changes as before, pki22 } from '../v2-2/contract.js'
-import { byApproval, linkingApproval } from './approvals.js'
-import { openToSurveillance } from './surveillance.js'
-import { resume, suspend } from './suspensions.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { retire, revoke } from '../methods/lifecycle.ts'
+import { endorse } from '../methods/proposal.ts'
+import { breakSeal, renewSeal } from '../methods/seal.ts'
+import { changes as before, pki22 } from '../v2-2/contract.ts'
+import { byApproval, linkingApproval } from './approvals.ts'
+import { openToSurveillance } from './surveillance.ts'
+import { resume, suspend } from './suspensions.ts'
 
 const refusals = {
   'pki/own-instrument': {

@@ -3,17 +3,17 @@ import {
   type InstrumentRecord,
   isOver,
   standingOf,
-} from '../../../metrology/rules/pki/key-status.js'
-import { liftedBy, openSuspensions, suspensionsOf } from '../../../metrology/rules/pki/suspensions.js'
-import { Time } from '../../engine/argument-types.js'
-import { encodeCanonical } from '../../engine/canonical.js'
-import { defineMethod, type MutableStateView } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Instrument, KeyNumber, Reason } from '../arguments.js'
-import { entryOf, HISTORY_MAX, loadInstrument, loadKey, pastTime } from '../instrument.js'
-import * as before from '../methods/lifecycle.js'
-import { instruments } from '../records.js'
-import { causeOf, ENTRY_LENGTH, storeLife } from '../v2-2/life-events.js'
+} from '../../../metrology/rules/pki/key-status.ts'
+import { liftedBy, openSuspensions, suspensionsOf } from '../../../metrology/rules/pki/suspensions.ts'
+import { Time } from '../../engine/argument-types.ts'
+import { encodeCanonical } from '../../engine/canonical.ts'
+import { defineMethod, type MutableStateView } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Instrument, KeyNumber, Reason } from '../arguments.ts'
+import { entryOf, HISTORY_MAX, loadInstrument, loadKey, pastTime } from '../instrument.ts'
+import * as before from '../methods/lifecycle.ts'
+import { instruments } from '../records.ts'
+import { causeOf, ENTRY_LENGTH, storeLife } from '../v2-2/life-events.ts'
 
 /** Imposing and lifting suspensions, which may be reserved to the organization that imposed them. */
 

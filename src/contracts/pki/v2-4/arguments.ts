@@ -1,5 +1,5 @@
-import { Type } from '../../engine/type.js'
-import { PLAIN } from '../arguments.js'
+import { Type } from '../../engine/type.ts'
+import { PLAIN } from '../arguments.ts'
 
 /** The argument schemas that pki 2.4.0 adds. */
 

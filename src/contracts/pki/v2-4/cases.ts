@@ -1,4 +1,4 @@
-import { defined } from '../../../base/defined.js'
+import { defined } from '../../../base/defined.ts'
 import {
   casesMeant,
   casesOf,
@@ -6,26 +6,26 @@ import {
   mayClose,
   openCases,
   type SuspensionCase,
-} from '../../../metrology/rules/pki/cases.js'
+} from '../../../metrology/rules/pki/cases.ts'
 import {
   type HistoryEntry,
   type InstrumentRecord,
   isOver,
   type PkiEvent,
   statusAt,
-} from '../../../metrology/rules/pki/key-status.js'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.js'
-import { liftedBy, openSuspensions } from '../../../metrology/rules/pki/suspensions.js'
-import { Name, Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { Reason } from '../arguments.js'
-import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.js'
-import * as before from '../methods/lifecycle.js'
-import { causeOf } from '../v2-2/life-events.js'
-import { SCOPE } from '../v2-3/suspensions.js'
-import { CaseName } from './arguments.js'
-import { allOpenEntries, append } from './history.js'
+} from '../../../metrology/rules/pki/key-status.ts'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import { liftedBy, openSuspensions } from '../../../metrology/rules/pki/suspensions.ts'
+import { Name, Time } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { Reason } from '../arguments.ts'
+import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.ts'
+import * as before from '../methods/lifecycle.ts'
+import { causeOf } from '../v2-2/life-events.ts'
+import { SCOPE } from '../v2-3/suspensions.ts'
+import { CaseName } from './arguments.ts'
+import { allOpenEntries, append } from './history.ts'
 
 /** Opening and closing the cases for which an instrument is suspended. */
 

@@ -4,15 +4,15 @@ import {
   kindsAt,
   type LicenceRecord,
   type LicenceTerm,
-} from '../../../metrology/rules/pki/licences.js'
-import { authorityOf, registerId } from '../../../metrology/rules/pki/register.js'
-import { Count, Limit, Name, Time } from '../../engine/argument-types.js'
-import { defineMethod, defineQuery, type MethodContext } from '../../engine/contract.js'
-import { table } from '../../engine/table.js'
-import { object, Type } from '../../engine/type.js'
-import { organizations } from '../../identity/records.js'
-import { InstrumentType, Reason } from '../arguments.js'
-import { Repairer } from './arguments.js'
+} from '../../../metrology/rules/pki/licences.ts'
+import { authorityOf, registerId } from '../../../metrology/rules/pki/register.ts'
+import { Count, Limit, Name, Time } from '../../engine/argument-types.ts'
+import { defineMethod, defineQuery, type MethodContext } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
+import { organizations } from '../../identity/records.ts'
+import { InstrumentType, Reason } from '../arguments.ts'
+import { Repairer } from './arguments.ts'
 
 /** Repairers' licences. A repairer is known by its issuer's prefix and its mark, and need not be a member. */
 

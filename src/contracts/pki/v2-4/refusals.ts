@@ -1,4 +1,4 @@
-import type { Refusals } from '../../engine/contract.js'
+import type { Refusals } from '../../engine/contract.ts'
 
 /** The refusals that pki 2.4.0 adds or rewords. */
 export const refusals = {

@@ -1,7 +1,7 @@
-import { defined } from '../../../base/defined.js'
-import { type StatusChange, statusChanges } from '../../../metrology/rules/pki/legal-status.js'
-import type { Json, Method } from '../../engine/contract.js'
-import { instruments } from '../records.js'
+import { defined } from '../../../base/defined.ts'
+import { type StatusChange, statusChanges } from '../../../metrology/rules/pki/legal-status.ts'
+import type { Json, Method } from '../../engine/contract.ts'
+import { instruments } from '../records.ts'
 
 /** Announces an instrument's legal status, so that a program that only follows events need not compute it. */
 

@@ -4,17 +4,17 @@ import {
   fromDigits,
   toDigits,
   verifyOpening,
-} from '../../../base/crypto/paillier.js'
-import { parseUnit, UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.js'
-import { Name } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { hashText } from '../../engine/text.js'
-import { object, Type } from '../../engine/type.js'
-import { SIGNATURE_COST } from '../../pki/measuring-key.js'
-import { demandSigned, Meter, MeterSignature } from '../meters.js'
-import { type CohortRecord, cohorts, contributions, paillierKeys } from '../records.js'
-import { CHECK_COST, type Settings, spendCheck } from '../settings.js'
-import { ModuloN, ModuloNSquared } from './keys.js'
+} from '../../../base/crypto/paillier.ts'
+import { parseUnit, UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.ts'
+import { Name } from '../../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../../engine/contract.ts'
+import { hashText } from '../../engine/text.ts'
+import { object, Type } from '../../engine/type.ts'
+import { SIGNATURE_COST } from '../../pki/measuring-key.ts'
+import { demandSigned, Meter, MeterSignature } from '../meters.ts'
+import { type CohortRecord, cohorts, contributions, paillierKeys } from '../records.ts'
+import { CHECK_COST, type Settings, spendCheck } from '../settings.ts'
+import { ModuloN, ModuloNSquared } from './keys.ts'
 
 /**
  * Largest `minimum` number of contributions that a cohort can require.

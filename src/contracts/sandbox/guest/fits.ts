@@ -1,4 +1,4 @@
-import type { Schema } from '../../engine/type.js'
+import type { Schema } from '../../engine/type.ts'
 
 type Check = (value: unknown) => boolean
 

@@ -1,8 +1,8 @@
-import { explain } from '../../engine/schema.js'
-import type { Schema } from '../../engine/type.js'
-import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.js'
-import { checkOf } from './fits.js'
-import { type Entry, encodeJson } from './message.js'
+import { explain } from '../../engine/schema.ts'
+import type { Schema } from '../../engine/type.ts'
+import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.ts'
+import { checkOf } from './fits.ts'
+import { type Entry, encodeJson } from './message.ts'
 
 /** Returns a function that describes how a value differs from a schema. */
 function problemOf(what: string, schema: Schema | undefined): (value: unknown) => string | undefined {

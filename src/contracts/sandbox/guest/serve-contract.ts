@@ -1,7 +1,7 @@
-import type { Contract, Json, Method, Query, StateView, Task } from '../../engine/contract.js'
-import { explain } from '../../engine/schema.js'
-import { checkOf } from './fits.js'
-import { type Entry, encodeJson, type HostFunction } from './message.js'
+import type { Contract, Json, Method, Query, StateView, Task } from '../../engine/contract.ts'
+import { explain } from '../../engine/schema.ts'
+import { checkOf } from './fits.ts'
+import { type Entry, encodeJson, type HostFunction } from './message.ts'
 
 /** Runs a contract inside the sandbox. The engine is reset before each call, so these variables belong to one call. */
 

@@ -1,5 +1,5 @@
-import { packedChunks } from '../../../base/file-text.js'
-import { CONTAINER_LENGTH_MAX, type ContainedRecord, peek } from './found.js'
+import { packedChunks } from '../../../base/file-text.ts'
+import { CONTAINER_LENGTH_MAX, type ContainedRecord, peek } from './found.ts'
 
 const START = new RegExp([...'1b1b1b1b01010101'].join('\\s*'), 'gi')
 const END = '1b1b1b1b1a'

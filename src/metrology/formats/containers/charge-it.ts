@@ -1,7 +1,7 @@
-import { fromHex, toBase64 } from '../../../base/bytes.js'
-import { isTooDeep } from '../../../base/json-limits.js'
-import { CUSTOMER_LENGTH, edl40Bytes, SERVER_ID_LENGTH } from '../frozen/records/edl40.js'
-import type { Found } from './found.js'
+import { fromHex, toBase64 } from '../../../base/bytes.ts'
+import { isTooDeep } from '../../../base/json-limits.ts'
+import { CUSTOMER_LENGTH, edl40Bytes, SERVER_ID_LENGTH } from '../frozen/records/edl40.ts'
+import type { Found } from './found.ts'
 
 /**
  * Extracts signed values from chargeIT's JSON (github.com/OpenChargingCloud/ChargyCore.TS, documentation/chargeIT and

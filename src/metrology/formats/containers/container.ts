@@ -1,10 +1,10 @@
-import { readCorrected } from '../corrections.js'
-import { isProblem, type Problem } from '../frozen/problem.js'
-import { meterFormatOf } from '../frozen/records/formats.js'
-import { captureRecords } from './capture.js'
-import { type ChargeDetail, countChargeDetails, unreadChargeDetail } from './charge-detail.js'
-import { encodedContents } from './encoded.js'
-import { wrapperOf } from './file-text.js'
+import { readCorrected } from '../corrections.ts'
+import { isProblem, type Problem } from '../frozen/problem.ts'
+import { meterFormatOf } from '../frozen/records/formats.ts'
+import { captureRecords } from './capture.ts'
+import { type ChargeDetail, countChargeDetails, unreadChargeDetail } from './charge-detail.ts'
+import { encodedContents } from './encoded.ts'
+import { wrapperOf } from './file-text.ts'
 import {
   CONTAINER_LENGTH_MAX,
   type ContainedRecord,
@@ -14,10 +14,10 @@ import {
   isDetail,
   OverLimit,
   unnamed,
-} from './found.js'
-import { jsonSpan } from './json-span.js'
-import { textRecords } from './text.js'
-import { xmlRecords } from './xml.js'
+} from './found.ts'
+import { jsonSpan } from './json-span.ts'
+import { textRecords } from './text.ts'
+import { xmlRecords } from './xml.ts'
 
 /**
  * Extracts signed records from the containers in which charging stations and operators deliver them. A container proves

@@ -1,10 +1,10 @@
 import { base64nopad } from '@scure/base'
-import { fromHex, fromUtf8 } from '../../../base/bytes.js'
-import { packedChunks } from '../../../base/file-text.js'
-import { fromBase32 } from '../frozen/binary-text.js'
-import { captureRecords } from './capture.js'
-import { recordFileText } from './file-text.js'
-import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, likely, peek } from './found.js'
+import { fromHex, fromUtf8 } from '../../../base/bytes.ts'
+import { packedChunks } from '../../../base/file-text.ts'
+import { fromBase32 } from '../frozen/binary-text.ts'
+import { captureRecords } from './capture.ts'
+import { recordFileText } from './file-text.ts'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, likely, peek } from './found.ts'
 
 /**
  * Decodes hexadecimal, base32, base64 or base64url text, and yields the contents. White space may appear anywhere.

@@ -1,5 +1,5 @@
-import { fromUtf8, toHex } from '../../../base/bytes.js'
-import { guessEncoding, withoutMark } from '../../../base/file-text.js'
+import { fromUtf8, toHex } from '../../../base/bytes.ts'
+import { guessEncoding, withoutMark } from '../../../base/file-text.ts'
 
 /**
  * Decodes a record file or key file from UTF-8, UTF-16 (with or without a byte order mark) or Windows-1252. A binary

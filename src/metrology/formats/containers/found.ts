@@ -1,5 +1,5 @@
-import type { Problem } from '../frozen/problem.js'
-import type { ChargeDetail } from './charge-detail.js'
+import type { Problem } from '../frozen/problem.ts'
+import type { ChargeDetail } from './charge-detail.ts'
 
 export interface ContainedRecord {
   /** The format as labelled by the container. The actual format is detected from the content. */

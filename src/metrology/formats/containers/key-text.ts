@@ -1,7 +1,7 @@
-import { fromBase64, fromUtf8, toHex } from '../../../base/bytes.js'
-import { fromBase32 } from '../frozen/binary-text.js'
-import { isProblem, type Problem } from '../frozen/problem.js'
-import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.js'
+import { fromBase64, fromUtf8, toHex } from '../../../base/bytes.ts'
+import { fromBase32 } from '../frozen/binary-text.ts'
+import { isProblem, type Problem } from '../frozen/problem.ts'
+import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.ts'
 
 /**
  * Maximum length of a public key's text, including separators and any text around the key.

@@ -1,10 +1,10 @@
-import { jsonParts } from '../../../base/json-parts.js'
-import { withExactTotals } from './charge-detail.js'
-import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, OverLimit } from './found.js'
-import { parseJson } from './json-span.js'
-import { KEY_TEXT_LENGTH_MAX } from './key-text.js'
-import { messageExcess } from './message-limits.js'
-import { KEY_NAME, MESSAGE_DEPTH_MAX, messageRecords, statedKey } from './messages.js'
+import { jsonParts } from '../../../base/json-parts.ts'
+import { withExactTotals } from './charge-detail.ts'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, OverLimit } from './found.ts'
+import { parseJson } from './json-span.ts'
+import { KEY_TEXT_LENGTH_MAX } from './key-text.ts'
+import { messageExcess } from './message-limits.ts'
+import { KEY_NAME, MESSAGE_DEPTH_MAX, messageRecords, statedKey } from './messages.ts'
 
 /** Finds the records in a JSON message that is longer than a container, by parsing one part of it at a time. */
 

@@ -1,4 +1,4 @@
-import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../../base/json-limits.js'
+import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../../base/json-limits.ts'
 
 /**
  * Maximum number of values in a JSON message with signed records. In a gateway's input file, it applies to each part of

@@ -1,8 +1,8 @@
-import { fromBase64, fromUtf8 } from '../../../base/bytes.js'
-import { chargeDetailOf } from './charge-detail.js'
-import { chargeItRecord } from './charge-it.js'
-import { detailContent, type Found, guess, unnamed } from './found.js'
-import { joinedOcmf } from './split-ocmf.js'
+import { fromBase64, fromUtf8 } from '../../../base/bytes.ts'
+import { chargeDetailOf } from './charge-detail.ts'
+import { chargeItRecord } from './charge-it.ts'
+import { detailContent, type Found, guess, unnamed } from './found.ts'
+import { joinedOcmf } from './split-ocmf.ts'
 
 /**
  * Finds signed records anywhere in the JSON messages of charging stations and operators (Open Charge Alliance, "Signed

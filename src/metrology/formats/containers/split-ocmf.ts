@@ -1,6 +1,6 @@
-import { fromBase64, fromUtf8, toHex } from '../../../base/bytes.js'
-import { isProblem, type Problem } from '../frozen/problem.js'
-import { parseKeyText } from './key-text.js'
+import { fromBase64, fromUtf8, toHex } from '../../../base/bytes.ts'
+import { isProblem, type Problem } from '../frozen/problem.ts'
+import { parseKeyText } from './key-text.ts'
 
 /**
  * Some operators split an OCMF record across two OCPI fields: the payload in `plain_data`, and only the signature in

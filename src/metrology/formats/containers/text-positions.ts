@@ -1,4 +1,4 @@
-import { type JsonSpan, jsonSpan } from './json-span.js'
+import { type JsonSpan, jsonSpan } from './json-span.ts'
 
 /**
  * Finds lines and JSON values at positions in a text, which must not decrease from one call to the next. It remembers what it

@@ -1,13 +1,13 @@
-import { isProblem } from '../frozen/problem.js'
-import { RECORD_LENGTH_MAX } from '../frozen/records/record.js'
-import { withExactTotals } from './charge-detail.js'
-import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, likely, OverLimit, unnamed } from './found.js'
-import { jsonSpan, parseJson } from './json-span.js'
-import { largeMessageRecords } from './large-message.js'
-import { messageExcess } from './message-limits.js'
-import { messageRecords } from './messages.js'
-import { TextPositions } from './text-positions.js'
-import { xmlRecords } from './xml.js'
+import { isProblem } from '../frozen/problem.ts'
+import { RECORD_LENGTH_MAX } from '../frozen/records/record.ts'
+import { withExactTotals } from './charge-detail.ts'
+import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, likely, OverLimit, unnamed } from './found.ts'
+import { jsonSpan, parseJson } from './json-span.ts'
+import { largeMessageRecords } from './large-message.ts'
+import { messageExcess } from './message-limits.ts'
+import { messageRecords } from './messages.ts'
+import { TextPositions } from './text-positions.ts'
+import { xmlRecords } from './xml.ts'
 
 /**
  * Finds records and messages in arbitrary text, such as a log, a table or a letter, and skips everything between them.

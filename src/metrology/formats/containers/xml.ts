@@ -1,6 +1,6 @@
-import { isProblem, type Problem } from '../frozen/problem.js'
-import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../frozen/xml-text.js'
-import { CONTAINER_LENGTH_MAX, type Content, type Found, guess, OverLimit } from './found.js'
+import { isProblem, type Problem } from '../frozen/problem.ts'
+import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../frozen/xml-text.ts'
+import { CONTAINER_LENGTH_MAX, type Content, type Found, guess, OverLimit } from './found.ts'
 
 /**
  * Extracts records from XML containers: the `values` document of the S.A.F.E. transparency software (XML_Format.md in

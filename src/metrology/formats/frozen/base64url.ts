@@ -1,4 +1,4 @@
-import { fromBase64 } from '../../../base/bytes.js'
+import { fromBase64 } from '../../../base/bytes.ts'
 
 /**
  * Decodes unpadded base64url (RFC 7515 appendix C). It is strict, so each byte string has exactly one accepted

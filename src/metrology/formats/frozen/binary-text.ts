@@ -1,5 +1,5 @@
 import { base32nopad } from '@scure/base'
-import { fromBase64, fromHex } from '../../../base/bytes.js'
+import { fromBase64, fromHex } from '../../../base/bytes.ts'
 
 /** Decodes binary data that a record or container holds as hexadecimal or base64. White space is ignored. */
 export function fromBinaryText(text: string): Uint8Array | undefined {

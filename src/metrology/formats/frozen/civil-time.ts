@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../../base/units.js'
-import type { Problem } from './problem.js'
+import { DAY_MS } from '../../../base/units.ts'
+import type { Problem } from './problem.ts'
 
 /**
  * Dates in signed records, as milliseconds since 1970 UTC. Uses integer arithmetic on the proleptic Gregorian calendar,

@@ -1,4 +1,4 @@
-import { formatDecimal, tenTo } from './decimal.js'
+import { formatDecimal, tenTo } from './decimal.ts'
 
 /** Values as binary meter protocols encode them: an integer, a power of ten and a unit code (IEC 62056-6-2). */
 

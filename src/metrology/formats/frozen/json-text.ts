@@ -1,4 +1,4 @@
-import type { Problem } from './problem.js'
+import type { Problem } from './problem.ts'
 
 /**
  * A strict JSON parser (RFC 8259) for signed documents. Unlike `JSON.parse`, it keeps numbers in their original

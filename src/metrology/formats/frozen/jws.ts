@@ -1,10 +1,10 @@
-import { fromUtf8, utf8 } from '../../../base/bytes.js'
-import type { EcdsaScheme } from '../../../base/crypto/ecdsa.js'
-import type { RsaScheme } from '../../../base/crypto/rsa.js'
-import { fromBase64Url } from './base64url.js'
-import { parseDecimal, tenTo } from './decimal.js'
-import { isJsonNumber, isJsonObject, type JsonObject, parseJsonText } from './json-text.js'
-import { isProblem, type Problem } from './problem.js'
+import { fromUtf8, utf8 } from '../../../base/bytes.ts'
+import type { EcdsaScheme } from '../../../base/crypto/ecdsa.ts'
+import type { RsaScheme } from '../../../base/crypto/rsa.ts'
+import { fromBase64Url } from './base64url.ts'
+import { parseDecimal, tenTo } from './decimal.ts'
+import { isJsonNumber, isJsonObject, type JsonObject, parseJsonText } from './json-text.ts'
+import { isProblem, type Problem } from './problem.ts'
 
 /**
  * A JWS in compact form (RFC 7515) with ES256, ES384, ES512, RS256, RS384, RS512 (RFC 7518), ES256K (RFC 8812), or

@@ -1,4 +1,4 @@
-import type { Problem } from './problem.js'
+import type { Problem } from './problem.ts'
 
 /**
  * An OBIS code (IEC 62056-6-1), which identifies a reading's quantity as A-B:C.D.E*F. Four notations occur in practice:

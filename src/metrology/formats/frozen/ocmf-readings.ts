@@ -1,9 +1,9 @@
-import { parseOcmfTime } from './civil-time.js'
-import { parseDecimal } from './decimal.js'
-import { isJsonNumber, isJsonObject, type JsonObject, type JsonText } from './json-text.js'
-import { formatObis, isAccumulating, parseObis } from './obis.js'
-import { isProblem } from './problem.js'
-import type { ClockState, Reading } from './reading.js'
+import { parseOcmfTime } from './civil-time.ts'
+import { parseDecimal } from './decimal.ts'
+import { isJsonNumber, isJsonObject, type JsonObject, type JsonText } from './json-text.ts'
+import { formatObis, isAccumulating, parseObis } from './obis.ts'
+import { isProblem } from './problem.ts'
+import type { ClockState, Reading } from './reading.ts'
 
 /**
  * Parses a charging station's readings (OCMF, "Readings"). A reading inherits missing fields, except its value, from

@@ -1,11 +1,11 @@
-import { fromBase64, fromHex } from '../../../base/bytes.js'
-import type { EcdsaCurve } from '../../../base/crypto/curve-names.js'
-import type { EcdsaScheme } from '../../../base/crypto/ecdsa.js'
-import { isJsonObject, type JsonObject, parseJsonText } from './json-text.js'
-import { type OcmfDialect, PLAIN_OCMF, parseReadings } from './ocmf-readings.js'
-import { isProblem, type Problem } from './problem.js'
-import type { Reading } from './reading.js'
-import { derSeal, RECORD_LENGTH_MAX } from './records/record.js'
+import { fromBase64, fromHex } from '../../../base/bytes.ts'
+import type { EcdsaCurve } from '../../../base/crypto/curve-names.ts'
+import type { EcdsaScheme } from '../../../base/crypto/ecdsa.ts'
+import { isJsonObject, type JsonObject, parseJsonText } from './json-text.ts'
+import { type OcmfDialect, PLAIN_OCMF, parseReadings } from './ocmf-readings.ts'
+import { isProblem, type Problem } from './problem.ts'
+import type { Reading } from './reading.ts'
+import { derSeal, RECORD_LENGTH_MAX } from './records/record.ts'
 
 /**
  * A charging station record in the Open Charge Metering Format, version 1 (SAFE e.V., OCMF-en.md). It has the form

@@ -1,13 +1,13 @@
-import { concatBytes, equalBytes, fromBase64, fromHex, toHex } from '../../../base/bytes.js'
-import { ECDSA_CURVES, type EcdsaCurve } from '../../../base/crypto/curve-names.js'
-import { CURVES } from '../../../base/crypto/curves.js'
-import { curvePoint } from '../../../base/crypto/ecdsa.js'
-import { passesGate } from '../../../base/crypto/ed25519-gate.js'
-import { isRsaModulus } from '../../../base/crypto/rsa.js'
-import { fromBase58, toBase58 } from './base58.js'
-import { fromBase64Url } from './base64url.js'
-import { isJsonObject, type JsonObject, parseJsonText } from './json-text.js'
-import { isProblem, type Problem } from './problem.js'
+import { concatBytes, equalBytes, fromBase64, fromHex, toHex } from '../../../base/bytes.ts'
+import { ECDSA_CURVES, type EcdsaCurve } from '../../../base/crypto/curve-names.ts'
+import { CURVES } from '../../../base/crypto/curves.ts'
+import { curvePoint } from '../../../base/crypto/ecdsa.ts'
+import { passesGate } from '../../../base/crypto/ed25519-gate.ts'
+import { isRsaModulus } from '../../../base/crypto/rsa.ts'
+import { fromBase58, toBase58 } from './base58.ts'
+import { fromBase64Url } from './base64url.ts'
+import { isJsonObject, type JsonObject, parseJsonText } from './json-text.ts'
+import { isProblem, type Problem } from './problem.ts'
 
 /**
  * Parses instrument public keys in these forms:

@@ -1,5 +1,5 @@
-import { compareDecimals, type Decimal, decimalOf, parseDecimal } from './decimal.js'
-import { type Problem, parseUnit, type Unit } from './units.js'
+import { compareDecimals, type Decimal, decimalOf, parseDecimal } from './decimal.ts'
+import { type Problem, parseUnit, type Unit } from './units.ts'
 
 /**
  * A real quantity of the D-SI with its expanded measurement uncertainty. The value lies within ± uncertainty with the

@@ -1,5 +1,5 @@
-import { parseOcmfTime } from './civil-time.js'
-import { isProblem, type Problem } from './problem.js'
+import { parseOcmfTime } from './civil-time.ts'
+import { isProblem, type Problem } from './problem.ts'
 
 /** Parsers for time notations other than OCMF's. */
 

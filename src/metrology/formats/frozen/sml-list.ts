@@ -1,6 +1,6 @@
-import { toHex } from '../../../base/bytes.js'
-import { isProblem, type Problem } from './problem.js'
-import { parseSml, type SmlValue } from './sml.js'
+import { toHex } from '../../../base/bytes.ts'
+import { isProblem, type Problem } from './problem.ts'
+import { parseSml, type SmlValue } from './sml.ts'
 
 /** The list of values that a meter sends (SML_GetList.Res). */
 export interface SmlList {

@@ -1,4 +1,4 @@
-import type { Problem } from './problem.js'
+import type { Problem } from './problem.ts'
 
 /**
  * A strict XML parser for meter records. It rejects document type declarations, and therefore custom entities, and

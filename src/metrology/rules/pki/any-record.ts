@@ -1,7 +1,7 @@
-import { CLOCK_STATES } from '../../formats/frozen/reading.js'
-import { METER_FORMAT_NAMES, readMeterRecord } from '../../formats/frozen/records/formats.js'
-import { readWithIsoTimes } from '../../formats/frozen/records/iso-times.js'
-import type { MeterFormatName } from '../../formats/frozen/records/record.js'
+import { CLOCK_STATES } from '../../formats/frozen/reading.ts'
+import { METER_FORMAT_NAMES, readMeterRecord } from '../../formats/frozen/records/formats.ts'
+import { readWithIsoTimes } from '../../formats/frozen/records/iso-times.ts'
+import type { MeterFormatName } from '../../formats/frozen/records/record.ts'
 import {
   type BareRecord,
   CONTRACT_FORMATS,
@@ -9,7 +9,7 @@ import {
   type RecordReader,
   readRecord,
   withReadings,
-} from './signed-record.js'
+} from './signed-record.ts'
 
 /** All record formats. Replicas accept all of them from pki 2.1.0 on. */
 export const RECORD_FORMATS: readonly RecordFormat[] = [...new Set([...CONTRACT_FORMATS, ...METER_FORMAT_NAMES])]

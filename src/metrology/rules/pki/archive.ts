@@ -1,7 +1,7 @@
-import { fromHex, toHex, utf8 } from '../../../base/bytes.js'
-import { hashParts } from '../../../base/crypto/hash-parts.js'
-import type { CryptoSuite } from '../../../base/crypto/suite.js'
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
+import { fromHex, toHex, utf8 } from '../../../base/bytes.ts'
+import { hashParts } from '../../../base/crypto/hash-parts.ts'
+import type { CryptoSuite } from '../../../base/crypto/suite.ts'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
 
 /** The ledger's records of the archives in which gateways keep meter records. See docs/explanation/series.md. */
 

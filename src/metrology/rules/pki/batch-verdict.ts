@@ -1,7 +1,7 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import { ZONES } from './findings/times.js'
-import type { InstrumentRecord } from './key-status.js'
-import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verdict.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import { ZONES } from './findings/times.ts'
+import type { InstrumentRecord } from './key-status.ts'
+import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verdict.ts'
 
 /** Computes the legal verdict for a record whose signature may cover a local time but not its time zone. */
 

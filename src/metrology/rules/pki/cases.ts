@@ -1,5 +1,5 @@
-import { type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.js'
-import { openSuspensions } from './suspensions.js'
+import { type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.ts'
+import { openSuspensions } from './suspensions.ts'
 
 /**
  * Every suspension belongs to a case, which is identified by the imposing organization and a name. Since pki 2.4.0,

@@ -1,5 +1,5 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { HistoryEntry, PkiEvent } from './key-status.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { HistoryEntry, PkiEvent } from './key-status.ts'
 
 /**
  * An instrument's metrological condition over time, from its verifications, rejections, repairs and seals. Inspections

@@ -1,5 +1,5 @@
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import { defaultKey, type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.js'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
+import { defaultKey, type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.ts'
 
 /**
  * Queries over the lifecycle events that pki 2.2.0 adds to an instrument's history. A key's status does not follow from

@@ -1,6 +1,6 @@
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import { type Condition, type ConditionAt, conditionsOf, earlierOf } from './condition.js'
-import { type InstrumentRecord, isOver, isSuspended, type KeyStatus, NOW_KNOWN, statusAt } from './key-status.js'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
+import { type Condition, type ConditionAt, conditionsOf, earlierOf } from './condition.ts'
+import { type InstrumentRecord, isOver, isSuspended, type KeyStatus, NOW_KNOWN, statusAt } from './key-status.ts'
 
 /** An instrument's legal status at any time. It applies to instruments with and without keys, of every version. */
 

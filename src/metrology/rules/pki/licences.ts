@@ -1,4 +1,4 @@
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
 
 /** Repairers' licences, and whether one was valid at a given time. */
 

@@ -1,5 +1,5 @@
-import { isProblem } from '../../formats/frozen/problem.js'
-import { reportsError } from '../../formats/frozen/reading.js'
+import { isProblem } from '../../formats/frozen/problem.ts'
+import { reportsError } from '../../formats/frozen/reading.ts'
 import {
   isBeginMissing,
   isClockChanged,
@@ -8,8 +8,8 @@ import {
   isTimeDecreasing,
   NOTHING_BEFORE,
   type SessionBefore,
-} from './session-quality.js'
-import type { SignedRecord } from './signed-record.js'
+} from './session-quality.ts'
+import type { SignedRecord } from './signed-record.ts'
 
 /**
  * Concerns about a record that has a valid signature. They form the third verdict, alongside the cryptographic and

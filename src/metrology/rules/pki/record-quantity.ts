@@ -1,7 +1,7 @@
-import { isJsonNumber, isJsonObject, type JsonText, parseJsonText } from '../../formats/frozen/json-text.js'
-import { formatObis, parseObis } from '../../formats/frozen/obis.js'
-import { isProblem, type Problem } from '../../formats/frozen/problem.js'
-import { parseQuantity, type QuantityText } from '../../formats/frozen/quantity.js'
+import { isJsonNumber, isJsonObject, type JsonText, parseJsonText } from '../../formats/frozen/json-text.ts'
+import { formatObis, parseObis } from '../../formats/frozen/obis.ts'
+import { isProblem, type Problem } from '../../formats/frozen/problem.ts'
+import { parseQuantity, type QuantityText } from '../../formats/frozen/quantity.ts'
 
 /**
  * The quantity in an `etalon-1`, `etalon-2`, `fabpki` or `jws` message. The message must be a JSON object with `value`

@@ -1,6 +1,6 @@
-import type { CryptoSuite } from '../../../base/crypto/suite.js'
-import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import { isProblem, type Problem } from '../../formats/frozen/problem.js'
+import type { CryptoSuite } from '../../../base/crypto/suite.ts'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
+import { isProblem, type Problem } from '../../formats/frozen/problem.ts'
 import {
   defaultKey,
   type InstrumentKey,
@@ -12,7 +12,7 @@ import {
   NOW_KNOWN,
   standingOf,
   statusAt,
-} from './key-status.js'
+} from './key-status.ts'
 import {
   type CryptographicVerdict,
   checkRecord,
@@ -20,7 +20,7 @@ import {
   type RecordReader,
   readRecord,
   type SignedRecord,
-} from './signed-record.js'
+} from './signed-record.ts'
 
 /**
  * Computes a record's cryptographic and legal verdicts from its instrument's keys. The contract and offline

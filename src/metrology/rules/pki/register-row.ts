@@ -1,5 +1,5 @@
-import { defaultKey, type InstrumentRecord, type KeyStatus, standingOf } from './key-status.js'
-import type { LegalStanding } from './legal-status.js'
+import { defaultKey, type InstrumentRecord, type KeyStatus, standingOf } from './key-status.ts'
+import type { LegalStanding } from './legal-status.ts'
 
 /** An instrument in a list, with its legal status. A value that the instrument does not have is `null`. */
 export type RegisterRow = LegalStanding & {

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../../protocol/types/index.js'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 
 /** What pki 2.4.0 adds to an instrument's record: registrations without keys, inspections, repairs and cases. */
 

@@ -1,7 +1,7 @@
-import { compareDecimals, type Decimal, multiplyDecimals, parseDecimal, tenTo } from '../../formats/frozen/decimal.js'
-import { isTransactionRegister, parseObis } from '../../formats/frozen/obis.js'
-import { isProblem } from '../../formats/frozen/problem.js'
-import { type Reading, reportsError } from '../../formats/frozen/reading.js'
+import { compareDecimals, type Decimal, multiplyDecimals, parseDecimal, tenTo } from '../../formats/frozen/decimal.ts'
+import { isTransactionRegister, parseObis } from '../../formats/frozen/obis.ts'
+import { isProblem } from '../../formats/frozen/problem.ts'
+import { type Reading, reportsError } from '../../formats/frozen/reading.ts'
 
 /** The pki 2.0.0 rules for checking a record's readings against the previous record. Later versions use findings/. */
 

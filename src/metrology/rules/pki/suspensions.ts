@@ -1,4 +1,4 @@
-import { type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.js'
+import { type HistoryEntry, type InstrumentRecord, isOver, standingOf } from './key-status.ts'
 
 /**
  * Since pki 2.3.0, a key or an instrument can have several suspensions at once: an ordinary one, and a reserved one per

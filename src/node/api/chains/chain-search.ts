@@ -1,10 +1,10 @@
-import { unlessDamaged } from '../../../base/damage.js'
-import { decodeReceipt } from '../../../protocol/codec/block.js'
-import type { ChainLinks } from '../../../protocol/codec/chain-page.js'
-import { readable } from '../../../protocol/codec/proven-receipt.js'
-import type { Ledger } from '../../../protocol/ports.js'
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
-import type { ReadWork } from '../read-work.js'
+import { unlessDamaged } from '../../../base/damage.ts'
+import { decodeReceipt } from '../../../protocol/codec/block.ts'
+import type { ChainLinks } from '../../../protocol/codec/chain-page.ts'
+import { readable } from '../../../protocol/codec/proven-receipt.ts'
+import type { Ledger } from '../../../protocol/ports.ts'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
+import type { ReadWork } from '../read-work.ts'
 
 /**
  * Maximum work that one request spends on searching an event chain for the end of a period. That is enough for about

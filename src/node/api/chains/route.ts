@@ -1,20 +1,20 @@
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
-import { toBase64, toHex } from '../../../base/bytes.js'
-import { unlessDamaged } from '../../../base/damage.js'
+import { toBase64, toHex } from '../../../base/bytes.ts'
+import { unlessDamaged } from '../../../base/damage.ts'
 import {
   CHAIN_PAGE_BYTES_MAX,
   CHAIN_PAGE_RECEIPTS_MAX,
   type ChainLinks,
   type ChainPage,
-} from '../../../protocol/codec/chain-page.js'
-import { finalityDocument } from '../../../protocol/codec/view-links.js'
-import { type FinalBlock, loadFinalBlock } from '../../../replica/index.js'
-import type { RouteModules } from '../modules.js'
-import { ProblemError } from '../problems.js'
-import { ReadWork } from '../read-work.js'
-import { Id, unknownTransaction } from '../transactions.js'
-import { ChainSearch, type Link } from './chain-search.js'
+} from '../../../protocol/codec/chain-page.ts'
+import { finalityDocument } from '../../../protocol/codec/view-links.ts'
+import { type FinalBlock, loadFinalBlock } from '../../../replica/index.ts'
+import type { RouteModules } from '../modules.ts'
+import { ProblemError } from '../problems.ts'
+import { ReadWork } from '../read-work.ts'
+import { Id, unknownTransaction } from '../transactions.ts'
+import { ChainSearch, type Link } from './chain-search.ts'
 
 /**
  * Maximum length of each name that describes an event chain in a request.

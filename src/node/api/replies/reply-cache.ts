@@ -1,5 +1,5 @@
-import { MIB } from '../../../base/units.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
+import { MIB } from '../../../base/units.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 
 /**
  * How long a replica serves the reply to a signed command, from the time of its block.

@@ -8,12 +8,12 @@ import {
 } from 'node:crypto'
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
-import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../../protocol/codec/encrypted-reply.js'
-import { parseSignedRead } from '../../../protocol/codec/signed-read.js'
-import { observerMark, type RouteModules } from '../modules.js'
-import { ProblemError } from '../problems.js'
-import { requireReader } from '../readers.js'
-import type { CommandReply } from '../responses.js'
+import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../../protocol/codec/encrypted-reply.ts'
+import { parseSignedRead } from '../../../protocol/codec/signed-read.ts'
+import { observerMark, type RouteModules } from '../modules.ts'
+import { ProblemError } from '../problems.ts'
+import { requireReader } from '../readers.ts'
+import type { CommandReply } from '../responses.ts'
 
 interface Route {
   readonly Reply: CommandReply

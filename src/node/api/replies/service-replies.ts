@@ -1,6 +1,6 @@
-import type { Digest, Height, TimeMs, Transaction } from '../../../protocol/types/index.js'
-import { ProblemError } from '../problems.js'
-import { hasExpired, type KeptReply, REPLY_BYTES_MAX, REPLY_KEPT_MS_MAX, ReplyCache } from './reply-cache.js'
+import type { Digest, Height, TimeMs, Transaction } from '../../../protocol/types/index.ts'
+import { ProblemError } from '../problems.ts'
+import { hasExpired, type KeptReply, REPLY_BYTES_MAX, REPLY_KEPT_MS_MAX, ReplyCache } from './reply-cache.ts'
 
 /**
  * Maximum time that a request for a reply waits for the service to apply the command.

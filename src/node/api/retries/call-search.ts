@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises'
-import { fromUtf8, toHex, utf8 } from '../../../base/bytes.js'
-import { EtalonError } from '../../../base/errors.js'
-import { openBody } from '../../../protocol/chain/index.js'
-import { withSortedKeys } from '../../../protocol/codec/idempotency.js'
-import { nonceOf, type TransactionFields } from '../../../protocol/codec/transaction.js'
+import { fromUtf8, toHex, utf8 } from '../../../base/bytes.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { openBody } from '../../../protocol/chain/index.ts'
+import { withSortedKeys } from '../../../protocol/codec/idempotency.ts'
+import { nonceOf, type TransactionFields } from '../../../protocol/codec/transaction.ts'
 import {
   type Digest,
   type Height,
@@ -11,9 +11,9 @@ import {
   intersection,
   type TimeMs,
   type Transaction,
-} from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../../replica/index.js'
-import type { SettlementModules } from './settlement.js'
+} from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../../replica/index.ts'
+import type { SettlementModules } from './settlement.ts'
 
 /** Identifies a vouched call of this organization, regardless of the order of the keys in its arguments. */
 export function fingerprintOf({ sha256 }: ReplicaContext, fields: TransactionFields): string {

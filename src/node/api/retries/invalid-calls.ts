@@ -1,11 +1,11 @@
-import { EtalonError } from '../../../base/errors.js'
-import { clientSignature, isValidSignature } from '../../../protocol/chain/index.js'
-import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.js'
-import { isCallRefusal } from '../../../protocol/types/call-refusal.js'
-import type { Transaction } from '../../../protocol/types/index.js'
-import type { Outcome, Refusal, Submitter } from '../../../replica/index.js'
-import type { ApiModules } from '../modules.js'
-import { settleExpired } from './settlement.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { clientSignature, isValidSignature } from '../../../protocol/chain/index.ts'
+import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.ts'
+import { isCallRefusal } from '../../../protocol/types/call-refusal.ts'
+import type { Transaction } from '../../../protocol/types/index.ts'
+import type { Outcome, Refusal, Submitter } from '../../../replica/index.ts'
+import type { ApiModules } from '../modules.ts'
+import { settleExpired } from './settlement.ts'
 
 /**
  * Tells an invalid call from one that merely expired. A program answers `transaction/expired` with a new deadline, so

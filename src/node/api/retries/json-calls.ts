@@ -1,10 +1,10 @@
-import type { TransactionFields } from '../../../protocol/codec/transaction.js'
-import type { Digest } from '../../../protocol/types/index.js'
-import type { Outcome } from '../../../replica/index.js'
-import type { ApiModules } from '../modules.js'
-import { explainExpiry } from './invalid-calls.js'
-import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.js'
-import { settleExpired } from './settlement.js'
+import type { TransactionFields } from '../../../protocol/codec/transaction.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { Outcome } from '../../../replica/index.ts'
+import type { ApiModules } from '../modules.ts'
+import { explainExpiry } from './invalid-calls.ts'
+import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.ts'
+import { settleExpired } from './settlement.ts'
 
 /**
  * How long a `wait=accepted` call with an idempotency key may take before it is reported as accepted, in ms. After a

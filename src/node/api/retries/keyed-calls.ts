@@ -1,15 +1,15 @@
-import { assert } from '../../../base/assert.js'
-import { transactionDigest } from '../../../protocol/codec/statements.js'
+import { assert } from '../../../base/assert.ts'
+import { transactionDigest } from '../../../protocol/codec/statements.ts'
 import {
   encodeTransaction,
   encodeTransactionBody,
   type TransactionFields,
-} from '../../../protocol/codec/transaction.js'
-import type { Digest } from '../../../protocol/types/index.js'
-import type { Outcome, Refusal, ReplicaContext } from '../../../replica/index.js'
-import type { ApiModules } from '../modules.js'
-import { fingerprintOf, vouchedCalls } from './call-search.js'
-import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './settlement.js'
+} from '../../../protocol/codec/transaction.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { Outcome, Refusal, ReplicaContext } from '../../../replica/index.ts'
+import type { ApiModules } from '../modules.ts'
+import { fingerprintOf, vouchedCalls } from './call-search.ts'
+import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './settlement.ts'
 
 /**
  * Maximum memory for HTTP calls with an `Idempotency-Key` that wait for a restarted replica's first batch. Each call

@@ -1,15 +1,15 @@
 import { setTimeout } from 'node:timers/promises'
-import { isDamage } from '../../../base/damage.js'
-import { timeText } from '../../../base/time-text.js'
-import type { Ledger } from '../../../protocol/ports.js'
-import { type Digest, difference, type HeightRange, type TimeMs } from '../../../protocol/types/index.js'
+import { isDamage } from '../../../base/damage.ts'
+import { timeText } from '../../../base/time-text.ts'
+import type { Ledger } from '../../../protocol/ports.ts'
+import { type Digest, difference, type HeightRange, type TimeMs } from '../../../protocol/types/index.ts'
 import {
   loadFinalBlock,
   type Outcome,
   type Refusal,
   type Replica,
   type ReplicaContext,
-} from '../../../replica/index.js'
+} from '../../../replica/index.ts'
 
 /**
  * Time a replica waits for the block that proves whether an expired call executed.

@@ -1,10 +1,10 @@
-import { assert } from '../../../base/assert.js'
-import { unpackCommands } from '../../../protocol/codec/commands.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { attributionAt } from '../../api/index.js'
-import type { CallModules } from '../modules.js'
-import type { LogEntry } from './log-reader.js'
-import type { LogCommand } from './types.js'
+import { assert } from '../../../base/assert.ts'
+import { unpackCommands } from '../../../protocol/codec/commands.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { attributionAt } from '../../api/index.ts'
+import type { CallModules } from '../modules.ts'
+import type { LogEntry } from './log-reader.ts'
+import type { LogCommand } from './types.ts'
 
 /** The commands of a block. `starts` has the index of each entry's first command. */
 export interface BlockCommands {

@@ -1,20 +1,20 @@
 import { setImmediate } from 'node:timers/promises'
-import { assert } from '../../../base/assert.js'
-import { EtalonError } from '../../../base/errors.js'
-import { decodeReceipt } from '../../../protocol/codec/block.js'
-import { LOG_METHOD } from '../../../protocol/codec/commands.js'
+import { assert } from '../../../base/assert.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { decodeReceipt } from '../../../protocol/codec/block.ts'
+import { LOG_METHOD } from '../../../protocol/codec/commands.ts'
 import {
   type Digest,
   type Height,
   hasHeight,
   type SealedHeader,
   type Transaction,
-} from '../../../protocol/types/index.js'
-import type { ReplicaEvent } from '../../../replica/index.js'
-import { executedCalls, prunedError } from '../blocks.js'
-import type { ServiceModules } from './modules.js'
-import { isAttestation } from './registry/log-registry.js'
-import type { LogPosition } from './types.js'
+} from '../../../protocol/types/index.ts'
+import type { ReplicaEvent } from '../../../replica/index.ts'
+import { executedCalls, prunedError } from '../blocks.ts'
+import type { ServiceModules } from './modules.ts'
+import { isAttestation } from './registry/log-registry.ts'
+import type { LogPosition } from './types.ts'
 
 /**
  * Maximum size of the final commands that wait in memory for one service's `apply`.

@@ -1,7 +1,7 @@
-import type { LogVersion } from '../../../contracts/engine/interface.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { contractVersionAt } from '../../api/index.js'
-import type { CallModules } from '../modules.js'
+import type { LogVersion } from '../../../contracts/engine/interface.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { contractVersionAt } from '../../api/index.ts'
+import type { CallModules } from '../modules.ts'
 
 /** Stands for a log that no vote has added yet. It has neither commands nor checkpoints. */
 const NOT_IN_FORCE = { version: '0.0.0' }

@@ -1,12 +1,12 @@
-import { EtalonError } from '../../../base/errors.js'
-import { badOption, type CallerOptions, checkCallOptions } from '../../../client/calls/call-options.js'
-import { alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.js'
-import { COMMAND_BYTES_MAX, checkCommand } from '../../../client/log/command.js'
-import { CommandPacker } from '../../../protocol/codec/commands.js'
-import type { Digest, Height } from '../../../protocol/types/index.js'
-import type { CallModules } from '../modules.js'
-import { type Outbox, Pack } from './pack.js'
-import type { CommandOptions } from './types.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { badOption, type CallerOptions, checkCallOptions } from '../../../client/calls/call-options.ts'
+import { alreadyAbandoned, cancelled, untilAbandoned } from '../../../client/calls/time-limit.ts'
+import { COMMAND_BYTES_MAX, checkCommand } from '../../../client/log/command.ts'
+import { CommandPacker } from '../../../protocol/codec/commands.ts'
+import type { Digest, Height } from '../../../protocol/types/index.ts'
+import type { CallModules } from '../modules.ts'
+import { type Outbox, Pack } from './pack.ts'
+import type { CommandOptions } from './types.ts'
 
 /** Returns the caller that the options select. @throws EtalonError `client/bad-arguments`, `client/no-identity` */
 export function callerOf(options: CallerOptions): CallerOptions {

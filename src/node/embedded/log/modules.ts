@@ -1,8 +1,8 @@
-import type { Logger } from '../../../protocol/ports.js'
-import type { ServiceReplies } from '../../api/index.js'
-import type { CallModules } from '../modules.js'
-import type { CheckpointFiles } from './checkpoints/files.js'
-import type { LogRegistry } from './registry/log-registry.js'
+import type { Logger } from '../../../protocol/ports.ts'
+import type { ServiceReplies } from '../../api/index.ts'
+import type { CallModules } from '../modules.ts'
+import type { CheckpointFiles } from './checkpoints/files.ts'
+import type { LogRegistry } from './registry/log-registry.ts'
 
 /** What a replicated service uses of its node. */
 export interface ServiceModules extends CallModules {

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../../base/errors.js'
-import { badOption } from '../../../client/calls/call-options.js'
-import { isLog } from '../../../contracts/engine/is-log.js'
-import { type CommandLog, codeHashOf } from '../../../contracts/index.js'
-import type { ServiceModules } from './modules.js'
-import { Service } from './service.js'
-import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { badOption } from '../../../client/calls/call-options.ts'
+import { isLog } from '../../../contracts/engine/is-log.ts'
+import { type CommandLog, codeHashOf } from '../../../contracts/index.ts'
+import type { ServiceModules } from './modules.ts'
+import { Service } from './service.ts'
+import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.ts'
 
 const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'onHalt', 'client', 'key']
 

@@ -1,6 +1,6 @@
-import type { EtalonError } from '../../../base/errors.js'
-import type { CallerOptions, WaitOptions } from '../../../client/calls/call-options.js'
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
+import type { EtalonError } from '../../../base/errors.ts'
+import type { CallerOptions, WaitOptions } from '../../../client/calls/call-options.ts'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
 
 /** The last block that a service has applied. Store it in the same database transaction as the block's effects. */
 export interface LogPosition {

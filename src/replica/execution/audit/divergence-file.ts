@@ -1,6 +1,6 @@
-import type { Runtime } from '../../../contracts/index.js'
-import type { CertificateDocument, ViewLinkDocument } from '../../../protocol/codec/view-links.js'
-import type { Digest } from '../../../protocol/types/index.js'
+import type { Runtime } from '../../../contracts/index.ts'
+import type { CertificateDocument, ViewLinkDocument } from '../../../protocol/codec/view-links.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
 
 /** The name of the evidence file in an observer's data folder. */
 export const DIVERGENCE_FILE = 'divergence.json'

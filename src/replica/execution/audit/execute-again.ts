@@ -1,10 +1,10 @@
-import type { Runtime } from '../../../contracts/index.js'
-import type { Digest, SealedHeader } from '../../../protocol/types/index.js'
-import { ViewSchedule } from '../../common/view-schedule.js'
-import type { ReplicaContext } from '../../context.js'
-import type { CarriedBlock } from '../block-transfer.js'
-import { type Below, executeBlock } from '../executor.js'
-import type { PartialState } from './partial-state.js'
+import type { Runtime } from '../../../contracts/index.ts'
+import type { Digest, SealedHeader } from '../../../protocol/types/index.ts'
+import { ViewSchedule } from '../../common/view-schedule.ts'
+import type { ReplicaContext } from '../../context.ts'
+import type { CarriedBlock } from '../block-transfer.ts'
+import { type Below, executeBlock } from '../executor.ts'
+import type { PartialState } from './partial-state.ts'
 
 /** A range of consecutive blocks, with everything from the earlier chain that is needed to execute them. */
 export interface Excerpt {

@@ -1,8 +1,8 @@
-import { concatBytes, equalBytes, toHex } from '../../../base/bytes.js'
-import { bitAt, EMPTY_HASH, LEAF_TAG, NODE_TAG, stateKeyHash, VALUE_TAG } from '../../../base/crypto/sparse-merkle.js'
-import { digestBytes, type Sha256 } from '../../../protocol/codec/statements.js'
-import type { Ledger, StagedState, StateChange, StateReader } from '../../../protocol/ports.js'
-import type { Digest } from '../../../protocol/types/index.js'
+import { concatBytes, equalBytes, toHex } from '../../../base/bytes.ts'
+import { bitAt, EMPTY_HASH, LEAF_TAG, NODE_TAG, stateKeyHash, VALUE_TAG } from '../../../base/crypto/sparse-merkle.ts'
+import { digestBytes, type Sha256 } from '../../../protocol/codec/statements.ts'
+import type { Ledger, StagedState, StateChange, StateReader } from '../../../protocol/ports.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
 
 const isEmpty = (hash: Uint8Array): boolean => equalBytes(hash, EMPTY_HASH)
 

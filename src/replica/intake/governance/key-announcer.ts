@@ -1,13 +1,13 @@
-import { assert } from '../../../base/assert.js'
-import { toHex, utf8 } from '../../../base/bytes.js'
-import { GOVERNANCE, usedKeyKey } from '../../../contracts/governance/records.js'
-import { governanceKeys, type RegisterRecord } from '../../../contracts/index.js'
-import { keyStatement } from '../../../protocol/codec/key-statement.js'
-import { REPLICA_CLIENT } from '../../../protocol/types/index.js'
-import { tipRecord } from '../../common/tip-record.js'
-import type { Dependencies } from '../dependencies.js'
-import { replicaCall } from '../replica-call.js'
-import type { Submissions } from '../submissions.js'
+import { assert } from '../../../base/assert.ts'
+import { toHex, utf8 } from '../../../base/bytes.ts'
+import { GOVERNANCE, usedKeyKey } from '../../../contracts/governance/records.ts'
+import { governanceKeys, type RegisterRecord } from '../../../contracts/index.ts'
+import { keyStatement } from '../../../protocol/codec/key-statement.ts'
+import { REPLICA_CLIENT } from '../../../protocol/types/index.ts'
+import { tipRecord } from '../../common/tip-record.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { replicaCall } from '../replica-call.ts'
+import type { Submissions } from '../submissions.ts'
 
 /**
  * Maximum number of announced keys that one process replaces. Without it, two processes with the same identity would

@@ -1,11 +1,11 @@
-import { assert } from '../../../base/assert.js'
-import { encodeFrame } from '../../../protocol/codec/frame.js'
-import type { Batch, ReplicaId } from '../../../protocol/types/index.js'
-import { Deflater } from '../../common/deflation.js'
-import { sendEncoded, sendFrame } from '../../common/send-frame.js'
-import type { SendingMode } from '../../common/status-types.js'
-import type { Dependencies } from '../dependencies.js'
-import { codeOf, cutFrame, forwardersOf } from './spreading/pieces.js'
+import { assert } from '../../../base/assert.ts'
+import { encodeFrame } from '../../../protocol/codec/frame.ts'
+import type { Batch, ReplicaId } from '../../../protocol/types/index.ts'
+import { Deflater } from '../../common/deflation.ts'
+import { sendEncoded, sendFrame } from '../../common/send-frame.ts'
+import type { SendingMode } from '../../common/status-types.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { codeOf, cutFrame, forwardersOf } from './spreading/pieces.ts'
 
 /** Batches are sized as if they never shrank below this share, because the next one may not shrink at all. */
 const RATIO_MIN = 1 / 10

@@ -1,12 +1,12 @@
-import { assert } from '../../../base/assert.js'
-import { memoize } from '../../../base/memoize.js'
-import { sortNumbers } from '../../../base/sort-numbers.js'
-import { quorumOf } from '../../../consensus/index.js'
-import type { Batch, ReplicaId } from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
-import { DELAY_VALID_MS, IN_TRANSIT_MS_MAX } from '../timing.js'
-import { PeerLink, type Transmission } from './peer-link.js'
-import { type Delivery, SendWindow, WINDOW_BYTES_MIN } from './send-window.js'
+import { assert } from '../../../base/assert.ts'
+import { memoize } from '../../../base/memoize.ts'
+import { sortNumbers } from '../../../base/sort-numbers.ts'
+import { quorumOf } from '../../../consensus/index.ts'
+import type { Batch, ReplicaId } from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { DELAY_VALID_MS, IN_TRANSIT_MS_MAX } from '../timing.ts'
+import { PeerLink, type Transmission } from './peer-link.ts'
+import { type Delivery, SendWindow, WINDOW_BYTES_MIN } from './send-window.ts'
 
 /** A batch of this replica's lane. `packedBytes` is the size of one copy as it travels. */
 export interface OwnBatch {

@@ -1,13 +1,13 @@
-import type { Batch } from '../../../protocol/types/index.js'
-import type { SendingMode } from '../../common/status-types.js'
-import type { Dependencies } from '../dependencies.js'
-import { SPREADING_CHECK_MS, SPREADING_MS_MAX } from '../timing.js'
-import type { Flight, Flights } from './flights.js'
-import { RateMeter } from './rate-meter.js'
-import type { Delivery } from './send-window.js'
-import { ModeChoice } from './sending-mode.js'
-import { supportOf } from './spreading/support.js'
-import type { UplinkWatch } from './uplink-watch.js'
+import type { Batch } from '../../../protocol/types/index.ts'
+import type { SendingMode } from '../../common/status-types.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { SPREADING_CHECK_MS, SPREADING_MS_MAX } from '../timing.ts'
+import type { Flight, Flights } from './flights.ts'
+import { RateMeter } from './rate-meter.ts'
+import type { Delivery } from './send-window.ts'
+import { ModeChoice } from './sending-mode.ts'
+import { supportOf } from './spreading/support.ts'
+import type { UplinkWatch } from './uplink-watch.ts'
 
 export interface ModeControlModules extends Pick<Dependencies, 'clock' | 'context' | 'peering'> {
   readonly flights: Flights

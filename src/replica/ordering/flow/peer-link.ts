@@ -1,5 +1,5 @@
-import { evictOldest } from '../../../base/evict-oldest.js'
-import { FORWARDING_WAIT_MS_MAX, IN_TRANSIT_MS_MAX } from '../timing.js'
+import { evictOldest } from '../../../base/evict-oldest.ts'
+import { FORWARDING_WAIT_MS_MAX, IN_TRANSIT_MS_MAX } from '../timing.ts'
 
 /** Maximum number of unacknowledged batches tracked per peer. */
 const IN_TRANSIT_MAX = 256

@@ -1,6 +1,6 @@
-import { QUEUED_MS_MIN, RATE_PERIOD_MS } from '../timing.js'
-import type { Flight } from './flights.js'
-import type { Delivery } from './send-window.js'
+import { QUEUED_MS_MIN, RATE_PERIOD_MS } from '../timing.ts'
+import type { Flight } from './flights.ts'
+import type { Delivery } from './send-window.ts'
 
 /** What a lane has delivered to a quorum during a period. */
 export interface Period {

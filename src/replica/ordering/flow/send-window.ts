@@ -1,6 +1,6 @@
-import { assert } from '../../../base/assert.js'
-import { KIB, MIB } from '../../../base/units.js'
-import { BASE_DELAY_VALID_MS, GOOD_DELAY_VALID_MS, TARGET_DELAY_MS, UNFILLED_WINDOW_MS } from '../timing.js'
+import { assert } from '../../../base/assert.ts'
+import { KIB, MIB } from '../../../base/units.ts'
+import { BASE_DELAY_VALID_MS, GOOD_DELAY_VALID_MS, TARGET_DELAY_MS, UNFILLED_WINDOW_MS } from '../timing.ts'
 
 /** The initial window, which is about 50 ms of data on a 10 Mbit/s link. */
 const INITIAL_BYTES = 64 * KIB

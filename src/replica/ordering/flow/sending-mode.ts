@@ -1,5 +1,5 @@
-import { assert } from '../../../base/assert.js'
-import type { SendingMode } from '../../common/status-types.js'
+import { assert } from '../../../base/assert.ts'
+import type { SendingMode } from '../../common/status-types.ts'
 import {
   BASELINE_MS,
   BUSY_LANE_MS,
@@ -9,8 +9,8 @@ import {
   LINE_VALID_MS,
   SPREADING_PAUSE_MS,
   SPREADING_PAUSE_MS_MAX,
-} from '../timing.js'
-import type { Period } from './rate-meter.js'
+} from '../timing.ts'
+import type { Period } from './rate-meter.ts'
 
 /** While transactions wait, spreading must carry this many times as much as whole batches did. */
 const GAIN_MIN = 1.1

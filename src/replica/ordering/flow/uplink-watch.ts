@@ -1,10 +1,10 @@
-import { upperMedian } from '../../../base/median.js'
-import type { ReplicaId } from '../../../protocol/types/index.js'
-import { logThrottle } from '../../common/scheduling.js'
-import type { SendingMode } from '../../common/status-types.js'
-import type { ReplicaModules } from '../../context.js'
-import { LIMITED_AFTER_MS, UPLINK_STATISTICS_MS } from '../timing.js'
-import type { Delivery } from './send-window.js'
+import { upperMedian } from '../../../base/median.ts'
+import type { ReplicaId } from '../../../protocol/types/index.ts'
+import { logThrottle } from '../../common/scheduling.ts'
+import type { SendingMode } from '../../common/status-types.ts'
+import type { ReplicaModules } from '../../context.ts'
+import { LIMITED_AFTER_MS, UPLINK_STATISTICS_MS } from '../timing.ts'
+import type { Delivery } from './send-window.ts'
 
 /**
  * Summarizes recent batch deliveries for the status and the timeouts, and reports when the uplink is the bottleneck or

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../../base/errors.js'
-import { MIB } from '../../../base/units.js'
-import type { CheckpointReply } from '../../../protocol/codec/checkpoint-frames.js'
-import type { Digest, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
-import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.js'
-import type { Fetcher, FetchQueue } from '../fetcher.js'
+import { EtalonError } from '../../../base/errors.ts'
+import { MIB } from '../../../base/units.ts'
+import type { CheckpointReply } from '../../../protocol/codec/checkpoint-frames.ts'
+import type { Digest, ReplicaId, TimeMs } from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import type { Demand, Failure, Verdict, Wanted } from '../fetch-job.ts'
+import type { Fetcher, FetchQueue } from '../fetcher.ts'
 import {
   BAN_MS_PER_MIB,
   CHECKPOINT_STALL_MS,
@@ -12,9 +12,9 @@ import {
   FETCH_MS_MAX,
   PEER_BACKOFF_MS,
   USELESS_BACKOFF_MS,
-} from '../timing.js'
-import { type PeerSpeeds, PULLS_MAX } from '../transfer/peer-speeds.js'
-import type { WantedChunks } from './ports.js'
+} from '../timing.ts'
+import { type PeerSpeeds, PULLS_MAX } from '../transfer/peer-speeds.ts'
+import type { WantedChunks } from './ports.ts'
 
 export interface CheckpointDownloadModules
   extends Pick<Dependencies, 'clock' | 'counters' | 'host' | 'logger' | 'ordering' | 'peering' | 'transport'> {

@@ -1,9 +1,9 @@
-import type { CheckpointRequest } from '../../../protocol/codec/checkpoint-frames.js'
-import { type Digest, LIMITS, type ReplicaId, type TimeMs } from '../../../protocol/types/index.js'
-import { logThrottle } from '../../common/scheduling.js'
-import type { Dependencies } from '../dependencies.js'
-import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.js'
-import type { ServedCheckpoint } from './ports.js'
+import type { CheckpointRequest } from '../../../protocol/codec/checkpoint-frames.ts'
+import { type Digest, LIMITS, type ReplicaId, type TimeMs } from '../../../protocol/types/index.ts'
+import { logThrottle } from '../../common/scheduling.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.ts'
+import type { ServedCheckpoint } from './ports.ts'
 
 /**
  * Maximum number of different checkpoints that a replica retains for non-voters that are fetching them. Each voter can

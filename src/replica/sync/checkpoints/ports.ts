@@ -1,5 +1,5 @@
 /** How the replica reaches the checkpoints of its services. It moves their chunks, and knows nothing of their format. */
-import type { Digest } from '../../../protocol/types/index.js'
+import type { Digest } from '../../../protocol/types/index.ts'
 
 /** A checkpoint that stays on disk until it is released. */
 export interface ServedCheckpoint {

@@ -1,6 +1,6 @@
-import type { BlockRequest } from '../../../protocol/codec/download.js'
-import type { WholeBlock } from '../../../protocol/codec/snapshot.js'
-import type { Ledger } from '../../../protocol/ports.js'
+import type { BlockRequest } from '../../../protocol/codec/download.ts'
+import type { WholeBlock } from '../../../protocol/codec/snapshot.ts'
+import type { Ledger } from '../../../protocol/ports.ts'
 import {
   countHeights,
   difference,
@@ -9,10 +9,10 @@ import {
   type HeightRanges,
   heightsFrom,
   type SealedHeader,
-} from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/index.js'
-import { type Anchor, BlockDescent } from '../transfer/block-descent.js'
+} from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../context.ts'
+import type { Ingress } from '../../peering/index.ts'
+import { type Anchor, BlockDescent } from '../transfer/block-descent.ts'
 
 /**
  * Verifies and writes the blocks for one gap in the ledger, from a single untrusted source (rule H2).

@@ -1,4 +1,4 @@
-import type { Height, HeightRanges, OperatedReplica, TimeMs } from '../../../protocol/types/index.js'
+import type { Height, HeightRanges, OperatedReplica, TimeMs } from '../../../protocol/types/index.ts'
 
 /**
  * The state of backfill. `running`: it is fetching missing blocks. `no-source`: no connected voter supplies the blocks.

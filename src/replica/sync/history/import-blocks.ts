@@ -1,12 +1,12 @@
-import { unlessDamaged } from '../../../base/damage.js'
-import { EtalonError } from '../../../base/errors.js'
-import { chainProblem } from '../../../protocol/chain/index.js'
-import { difference, type Height, type HeightRanges, nextHeight } from '../../../protocol/types/index.js'
-import type { ReplicaContext, ReplicaModules } from '../../context.js'
-import { Ingress } from '../../peering/index.js'
-import { ForwardImporter } from './import-above.js'
-import { importBelow } from './import-below.js'
-import { importRepairs } from './import-repairs.js'
+import { unlessDamaged } from '../../../base/damage.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { chainProblem } from '../../../protocol/chain/index.ts'
+import { difference, type Height, type HeightRanges, nextHeight } from '../../../protocol/types/index.ts'
+import type { ReplicaContext, ReplicaModules } from '../../context.ts'
+import { Ingress } from '../../peering/index.ts'
+import { ForwardImporter } from './import-above.ts'
+import { importBelow } from './import-below.ts'
+import { importRepairs } from './import-repairs.ts'
 import {
   forkError,
   type ImportModules,
@@ -14,7 +14,7 @@ import {
   lastUsable,
   missedRecovery,
   sourceBlock,
-} from './import-source.js'
+} from './import-source.ts'
 
 /**
  * Imports all missing blocks from another copy of the ledger into a stopped replica, both below and above its tip, and

@@ -1,7 +1,7 @@
-import { unlessDamaged } from '../../../base/damage.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { WholeBlock } from '../../../protocol/codec/snapshot.js'
-import type { Ledger } from '../../../protocol/ports.js'
+import { unlessDamaged } from '../../../base/damage.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { WholeBlock } from '../../../protocol/codec/snapshot.ts'
+import type { Ledger } from '../../../protocol/ports.ts'
 import {
   type Height,
   type HeightRanges,
@@ -9,8 +9,8 @@ import {
   intersection,
   type SealedHeader,
   type ViewLink,
-} from '../../../protocol/types/index.js'
-import type { Ingress } from '../../peering/index.js'
+} from '../../../protocol/types/index.ts'
+import type { Ingress } from '../../peering/index.ts'
 
 /** Bytes of blocks that an import buffers per ledger write. */
 export const IMPORT_WRITE_BYTES = 4 * 1024 * 1024

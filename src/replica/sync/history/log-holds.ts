@@ -1,4 +1,4 @@
-import type { Height } from '../../../protocol/types/index.js'
+import type { Height } from '../../../protocol/types/index.ts'
 
 /** The blocks that the services of a log still need. */
 export interface LogHold {

@@ -1,10 +1,10 @@
-import { isDamage } from '../../../base/damage.js'
-import { countHeights, heightsFrom, intersection, nextHeight } from '../../../protocol/types/index.js'
-import type { LedgerMaintenanceOptions } from '../../options.js'
-import type { Dependencies } from '../dependencies.js'
-import type { SnapshotServer } from '../transfer/snapshot-server.js'
-import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
-import type { PruneWait } from './prune-wait.js'
+import { isDamage } from '../../../base/damage.ts'
+import { countHeights, heightsFrom, intersection, nextHeight } from '../../../protocol/types/index.ts'
+import type { LedgerMaintenanceOptions } from '../../options.ts'
+import type { Dependencies } from '../dependencies.ts'
+import type { SnapshotServer } from '../transfer/snapshot-server.ts'
+import { snapshotFirstHeight } from '../transfer/snapshot-window.ts'
+import type { PruneWait } from './prune-wait.ts'
 
 /** Number of blocks per pruning step, unless a large backlog calls for more. */
 const PRUNE_STEP_BLOCKS_MIN = 32

@@ -1,12 +1,12 @@
-import { AssertionFailed } from '../../../base/assert.js'
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { Damage } from '../../../protocol/ports.js'
-import type { TimeMs } from '../../../protocol/types/index.js'
-import type { ScrubStatus } from '../../common/status-types.js'
-import type { LedgerMaintenanceOptions } from '../../options.js'
-import type { Dependencies } from '../dependencies.js'
-import { SCRUB_CREDIT_MS, SCRUB_PASS_MS_MAX, SCRUB_RAMP_MS, SCRUB_RETRY_MS, SCRUB_THOROUGH_MS } from '../timing.js'
+import { AssertionFailed } from '../../../base/assert.ts'
+import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import type { Damage } from '../../../protocol/ports.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { ScrubStatus } from '../../common/status-types.ts'
+import type { LedgerMaintenanceOptions } from '../../options.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { SCRUB_CREDIT_MS, SCRUB_PASS_MS_MAX, SCRUB_RAMP_MS, SCRUB_RETRY_MS, SCRUB_THOROUGH_MS } from '../timing.ts'
 
 /** Maximum number of ledger rows that one scrub step reads. */
 const SCRUB_ROWS_MAX = 200

@@ -1,11 +1,11 @@
-import { assert } from '../../../base/assert.js'
-import { EtalonError } from '../../../base/errors.js'
-import { decodeWholeBlock, type SnapshotManifest } from '../../../protocol/codec/snapshot.js'
-import type { Height } from '../../../protocol/types/index.js'
-import { leftBehindError } from '../../common/view-schedule.js'
-import { Diverged } from '../../execution/index.js'
-import type { Dependencies } from '../dependencies.js'
-import type { SnapshotServer } from './snapshot-server.js'
+import { assert } from '../../../base/assert.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { decodeWholeBlock, type SnapshotManifest } from '../../../protocol/codec/snapshot.ts'
+import type { Height } from '../../../protocol/types/index.ts'
+import { leftBehindError } from '../../common/view-schedule.ts'
+import { Diverged } from '../../execution/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import type { SnapshotServer } from './snapshot-server.ts'
 
 interface AdoptionParts extends Pick<Dependencies, 'context' | 'ledger' | 'ordering' | 'report'> {
   readonly snapshots: Pick<SnapshotServer, 'start'>

@@ -1,9 +1,9 @@
-import type { ReplicaCore } from '../../../consensus/index.js'
-import { omitBatches } from '../../../protocol/chain/index.js'
-import type { FetchReply, FetchRequest } from '../../../protocol/codec/frame.js'
-import type { Sha256 } from '../../../protocol/codec/statements.js'
-import { type BlockRecord, LIMITS } from '../../../protocol/types/index.js'
-import type { BatchStore, Chain } from '../../execution/index.js'
+import type { ReplicaCore } from '../../../consensus/index.ts'
+import { omitBatches } from '../../../protocol/chain/index.ts'
+import type { FetchReply, FetchRequest } from '../../../protocol/codec/frame.ts'
+import type { Sha256 } from '../../../protocol/codec/statements.ts'
+import { type BlockRecord, LIMITS } from '../../../protocol/types/index.ts'
+import type { BatchStore, Chain } from '../../execution/index.ts'
 
 /** Estimated overhead per block, counted against a reply's size limit, in bytes. */
 const RECORD_OVERHEAD_BYTES = 1_024

@@ -1,8 +1,8 @@
-import { quorumOf, UNWRITTEN_MAX } from '../../../consensus/index.js'
-import type { BlockRecord, Height, ReplicaId } from '../../../protocol/types/index.js'
-import { cutAtCertificates, openChain } from '../../execution/index.js'
-import type { Dependencies } from '../dependencies.js'
-import { LongRun } from './long-run.js'
+import { quorumOf, UNWRITTEN_MAX } from '../../../consensus/index.ts'
+import type { BlockRecord, Height, ReplicaId } from '../../../protocol/types/index.ts'
+import { cutAtCertificates, openChain } from '../../execution/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { LongRun } from './long-run.ts'
 
 /**
  * Validates downloaded blocks, and queues them for execution.

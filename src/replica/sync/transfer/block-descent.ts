@@ -1,9 +1,9 @@
-import type { BlockRequest } from '../../../protocol/codec/download.js'
-import type { WholeBlock } from '../../../protocol/codec/snapshot.js'
-import { type BlockRecord, type Digest, type Height, LIMITS } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/index.js'
-import { BlockAssembler } from './block-parts.js'
+import type { BlockRequest } from '../../../protocol/codec/download.ts'
+import type { WholeBlock } from '../../../protocol/codec/snapshot.ts'
+import { type BlockRecord, type Digest, type Height, LIMITS } from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../context.ts'
+import type { Ingress } from '../../peering/index.ts'
+import { BlockAssembler } from './block-parts.ts'
 
 /** What is already proven about the next block to verify: its hash, and where the certificate that covers it is. */
 export interface Anchor {

@@ -1,5 +1,5 @@
-import { KIB, MIB } from '../../../base/units.js'
-import { FETCH_HELD_MAX, type FetchReply } from '../../../protocol/codec/frame.js'
+import { KIB, MIB } from '../../../base/units.ts'
+import { FETCH_HELD_MAX, type FetchReply } from '../../../protocol/codec/frame.ts'
 import {
   type BlockRecord,
   difference,
@@ -9,14 +9,14 @@ import {
   LIMITS,
   type ReplicaId,
   type TimeMs,
-} from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
-import type { Demand, Failure, Wanted } from '../fetch-job.js'
-import type { Fetcher, FetchQueue } from '../fetcher.js'
-import { DURING_SNAPSHOT_MS, PEER_BACKOFF_MS, USELESS_BACKOFF_MS } from '../timing.js'
-import type { BlockAdopter } from './block-adopter.js'
-import { itemsOf, type PeerSpeeds, PULLS_MAX } from './peer-speeds.js'
-import type { SnapshotTransfer } from './snapshot-transfer.js'
+} from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import type { Demand, Failure, Wanted } from '../fetch-job.ts'
+import type { Fetcher, FetchQueue } from '../fetcher.ts'
+import { DURING_SNAPSHOT_MS, PEER_BACKOFF_MS, USELESS_BACKOFF_MS } from '../timing.ts'
+import type { BlockAdopter } from './block-adopter.ts'
+import { itemsOf, type PeerSpeeds, PULLS_MAX } from './peer-speeds.ts'
+import type { SnapshotTransfer } from './snapshot-transfer.ts'
 
 /** How many blocks ahead of the next needed one a request may start. */
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax

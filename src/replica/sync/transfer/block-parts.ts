@@ -1,18 +1,18 @@
-import { compareBytes } from '../../../base/bytes.js'
-import { leafHash } from '../../../base/crypto/index.js'
-import type { BlockRequest } from '../../../protocol/codec/download.js'
+import { compareBytes } from '../../../base/bytes.ts'
+import { leafHash } from '../../../base/crypto/index.ts'
+import type { BlockRequest } from '../../../protocol/codec/download.ts'
 import {
   decodeBlockPart,
   decodeWholeBlock,
   encodeBlockPart,
   encodeWholeBlock,
   type WholeBlock,
-} from '../../../protocol/codec/snapshot.js'
-import type { Sha256 } from '../../../protocol/codec/statements.js'
-import type { BlockRecord, Digest } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import type { Ingress } from '../../peering/index.js'
-import { openHead, openWhole } from './snapshot-window.js'
+} from '../../../protocol/codec/snapshot.ts'
+import type { Sha256 } from '../../../protocol/codec/statements.ts'
+import type { BlockRecord, Digest } from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../context.ts'
+import type { Ingress } from '../../peering/index.ts'
+import { openHead, openWhole } from './snapshot-window.ts'
 
 /**
  * Transfers blocks that are too large for one frame, which can happen because no rule bounds a block's receipts (rule

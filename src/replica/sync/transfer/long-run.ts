@@ -1,8 +1,8 @@
-import { chainProblem } from '../../../protocol/chain/index.js'
-import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import type { CarriedBlock, CarriedSegment } from '../../execution/index.js'
-import type { Ingress } from '../../peering/index.js'
+import { chainProblem } from '../../../protocol/chain/index.ts'
+import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../context.ts'
+import type { CarriedBlock, CarriedSegment } from '../../execution/index.ts'
+import type { Ingress } from '../../peering/index.ts'
 
 interface ProvenRun {
   readonly headers: readonly SealedHeader[]

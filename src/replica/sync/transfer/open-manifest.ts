@@ -1,11 +1,11 @@
-import { isCertificateOf } from '../../../protocol/chain/index.js'
-import { decodeManifest, type SnapshotManifest } from '../../../protocol/codec/snapshot.js'
-import { decodeViewLinks, encodeViewLinks } from '../../../protocol/codec/view-links.js'
-import type { Ledger } from '../../../protocol/ports.js'
-import type { ViewId } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import { recoveryChecks } from '../../ordering/index.js'
-import type { Ingress } from '../../peering/index.js'
+import { isCertificateOf } from '../../../protocol/chain/index.ts'
+import { decodeManifest, type SnapshotManifest } from '../../../protocol/codec/snapshot.ts'
+import { decodeViewLinks, encodeViewLinks } from '../../../protocol/codec/view-links.ts'
+import type { Ledger } from '../../../protocol/ports.ts'
+import type { ViewId } from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../context.ts'
+import { recoveryChecks } from '../../ordering/index.ts'
+import type { Ingress } from '../../peering/index.ts'
 
 /**
  * Verifies a manifest against the genesis. This is the only place that decides whether a snapshot belongs to the

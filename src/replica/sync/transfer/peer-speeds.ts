@@ -1,6 +1,6 @@
-import type { ReplyFrame } from '../../../protocol/codec/download.js'
-import { LIMITS, type ReplicaId, type TimeMs } from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
+import type { ReplyFrame } from '../../../protocol/codec/download.ts'
+import { LIMITS, type ReplicaId, type TimeMs } from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
 import {
   ARRIVING_MS_MAX,
   LATE_MS_MIN,
@@ -10,8 +10,8 @@ import {
   SAMPLE_MS,
   SILENT_MS_MAX,
   SOLE_SOURCE_MS,
-} from '../timing.js'
-import { GROWTH, ReplySize } from './reply-size.js'
+} from '../timing.ts'
+import { GROWTH, ReplySize } from './reply-size.ts'
 
 /**
  * Base timeout for a silent peer, as a multiple of the fastest peer's last reply time. `isSlow` applies the same factor

@@ -1,10 +1,10 @@
-import { utf8 } from '../../../base/bytes.js'
-import type { Purpose } from '../../../protocol/codec/download.js'
-import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import { logThrottle } from '../../common/scheduling.js'
-import type { Dependencies } from '../dependencies.js'
-import { ORDERING_MS, QUEUE_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.js'
-import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
+import { utf8 } from '../../../base/bytes.ts'
+import type { Purpose } from '../../../protocol/codec/download.ts'
+import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.ts'
+import { logThrottle } from '../../common/scheduling.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { ORDERING_MS, QUEUE_MS, REPLY_PAUSE_MS_MAX, REPROBE_MS } from '../timing.ts'
+import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.ts'
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
 const PROBE_MIN = 2 ** 52

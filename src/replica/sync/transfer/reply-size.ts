@@ -1,6 +1,6 @@
-import { KIB } from '../../../base/units.js'
-import { LIMITS } from '../../../protocol/types/index.js'
-import { BASE_MS_MAX, QUEUE_MS } from '../timing.js'
+import { KIB } from '../../../base/units.ts'
+import { LIMITS } from '../../../protocol/types/index.ts'
+import { BASE_MS_MAX, QUEUE_MS } from '../timing.ts'
 
 /** Size of a reply before any measurement, in bytes. */
 const FIRST_BYTES = 128 * KIB

@@ -1,7 +1,7 @@
-import { assert } from '../../../base/assert.js'
-import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
-import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.js'
+import { assert } from '../../../base/assert.ts'
+import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { LEASE_IDLE_MS_MAX, RETAINED_MS_MAX } from '../timing.ts'
 
 /**
  * Maximum number of superseded snapshots that a replica retains for peers that are still using them. One faulty peer

@@ -1,4 +1,4 @@
-import type { BlockRequest } from '../../../protocol/codec/download.js'
+import type { BlockRequest } from '../../../protocol/codec/download.ts'
 import {
   type ChunkRoot,
   decodeChunk,
@@ -6,12 +6,12 @@ import {
   encodeWholeBlock,
   isOversized,
   type SnapshotManifest,
-} from '../../../protocol/codec/snapshot.js'
-import type { BlockRecord, Height } from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
-import type { Verdict } from '../fetch-job.js'
-import { BlockDescent } from './block-descent.js'
-import { inSnapshotWindow } from './snapshot-window.js'
+} from '../../../protocol/codec/snapshot.ts'
+import type { BlockRecord, Height } from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import type { Verdict } from '../fetch-job.ts'
+import { BlockDescent } from './block-descent.ts'
+import { inSnapshotWindow } from './snapshot-window.ts'
 
 export interface SnapshotPartsModules extends Pick<Dependencies, 'context' | 'counters' | 'ledger'> {
   readonly peering: Pick<Dependencies['peering'], 'ingress'>

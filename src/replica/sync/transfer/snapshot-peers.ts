@@ -1,8 +1,8 @@
-import { quorumOf } from '../../../consensus/index.js'
-import type { Status } from '../../../protocol/codec/peer-status.js'
-import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.js'
-import type { Dependencies } from '../dependencies.js'
-import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.js'
+import { quorumOf } from '../../../consensus/index.ts'
+import type { Status } from '../../../protocol/codec/peer-status.ts'
+import type { Height, ReplicaId, TimeMs } from '../../../protocol/types/index.ts'
+import type { Dependencies } from '../dependencies.ts'
+import { SETTLE_MS, STALL_MS, STATUS_AGE_MS_MAX } from '../timing.ts'
 
 /**
  * How many blocks a new or pruning replica may fall behind a peer's snapshot before it fetches the snapshot instead of

@@ -1,12 +1,12 @@
-import { toHex } from '../../../base/bytes.js'
-import { leafHash, MerkleTree } from '../../../base/crypto/index.js'
-import { encodeBlockBody } from '../../../protocol/codec/block.js'
-import type { BlockHead, WholeBlock } from '../../../protocol/codec/snapshot.js'
-import type { Ledger } from '../../../protocol/ports.js'
-import type { Digest, Height, SealedHeader } from '../../../protocol/types/index.js'
-import type { ReplicaContext } from '../../context.js'
-import { type CarriedBlock, openBlock } from '../../execution/index.js'
-import type { Ingress } from '../../peering/index.js'
+import { toHex } from '../../../base/bytes.ts'
+import { leafHash, MerkleTree } from '../../../base/crypto/index.ts'
+import { encodeBlockBody } from '../../../protocol/codec/block.ts'
+import type { BlockHead, WholeBlock } from '../../../protocol/codec/snapshot.ts'
+import type { Ledger } from '../../../protocol/ports.ts'
+import type { Digest, Height, SealedHeader } from '../../../protocol/types/index.ts'
+import type { ReplicaContext } from '../../context.ts'
+import { type CarriedBlock, openBlock } from '../../execution/index.ts'
+import type { Ingress } from '../../peering/index.ts'
 
 /**
  * Returns whether a snapshot must also include the next older block. It includes the deduplication window, in which

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { BEHAVIOURS } from '../../../../src/apps/benchmark/behaviours.js'
-import { ETALON, filesIn, launch, processesIn, rowsOf } from '../support.js'
+import { BEHAVIOURS } from '../../../../src/apps/benchmark/behaviours.ts'
+import { ETALON, filesIn, launch, processesIn, rowsOf } from '../support.ts'
 
 let folder: string
 let out: string

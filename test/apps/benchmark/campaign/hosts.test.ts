@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { eventually } from '../../../support/eventually.js'
-import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from '../support.js'
+import { eventually } from '../../../support/eventually.ts'
+import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from '../support.ts'
 
 /** `etalon bench run --hosts`, over real ssh to machines that are network namespaces. */
 

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { eventually } from '../../../support/eventually.js'
-import { isLong } from '../../../support/search.js'
-import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from '../support.js'
+import { eventually } from '../../../support/eventually.ts'
+import { isLong } from '../../../support/search.ts'
+import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from '../support.ts'
 
 let folder: string
 let out: string

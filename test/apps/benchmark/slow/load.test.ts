@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { Latencies } from '../../../../src/apps/benchmark/latencies.js'
-import { Load } from '../../../../src/apps/benchmark/load.js'
-import { textWorkload } from '../../../../src/apps/benchmark/workloads.js'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/entries/client.js'
-import { RealNetwork } from '../../../support/real-network.js'
+import { Latencies } from '../../../../src/apps/benchmark/latencies.ts'
+import { Load } from '../../../../src/apps/benchmark/load.ts'
+import { textWorkload } from '../../../../src/apps/benchmark/workloads.ts'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../../src/entries/client.ts'
+import { RealNetwork } from '../../../support/real-network.ts'
 
 const RATE = 50
 

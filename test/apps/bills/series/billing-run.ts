@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ENGLISH } from '../../../../src/apps/bills/reports/wording.js'
-import { checkBill } from '../../../../src/apps/meters/billing/check.js'
-import { openBills } from '../../../../src/apps/meters/readers/lists/bills.js'
-import { isOfUser, namesUser } from '../../../../src/metrology/formats/user.js'
-import { newLight } from './ledger.js'
-import { seriesText } from './operator.js'
+import { ENGLISH } from '../../../../src/apps/bills/reports/wording.ts'
+import { checkBill } from '../../../../src/apps/meters/billing/check.ts'
+import { openBills } from '../../../../src/apps/meters/readers/lists/bills.ts'
+import { isOfUser, namesUser } from '../../../../src/metrology/formats/user.ts'
+import { newLight } from './ledger.ts'
+import { seriesText } from './operator.ts'
 
 /** Checks rows of `card,from,to,kWh` as `etalon meter bills --charges` does, with the meter's records as the archive. */
 export async function billingRun(

@@ -1,6 +1,6 @@
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { readSeries, type SeriesOptions, type SeriesVerdict } from '../../../../src/entries/client.js'
-import { newLight } from './ledger.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { readSeries, type SeriesOptions, type SeriesVerdict } from '../../../../src/entries/client.ts'
+import { newLight } from './ledger.ts'
 
 /** The form of test/vectors/proofs/series.json, and the verdicts of this implementation. */
 

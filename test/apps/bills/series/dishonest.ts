@@ -1,5 +1,5 @@
-import type { Random } from '../../../../src/base/random.js'
-import { HOUR_MS, ocmf, ocmfTime, type Signed } from './meter.js'
+import type { Random } from '../../../../src/base/random.ts'
+import { HOUR_MS, ocmf, ocmfTime, type Signed } from './meter.ts'
 import {
   type Closing,
   type Entry,
@@ -8,8 +8,8 @@ import {
   type SeriesDocument,
   type SeriesPlan,
   seriesOf,
-} from './operator.js'
-import type { World } from './world.js'
+} from './operator.ts'
+import type { World } from './world.ts'
 
 /** An operator who cheats on the records of a world, in the file or in the archive, and may hold the key of the meter. */
 

@@ -1,6 +1,6 @@
-import type { Random } from '../../../../src/base/random.js'
-import { payloadOf } from './dishonest.js'
-import { DAY_MS, HOUR_MS, Meter, ocmf, ocmfRecord, type Signed, START_MS } from './meter.js'
+import type { Random } from '../../../../src/base/random.ts'
+import { payloadOf } from './dishonest.ts'
+import { DAY_MS, HOUR_MS, Meter, ocmf, ocmfRecord, type Signed, START_MS } from './meter.ts'
 
 /** Seeded true histories of a meter, signed with the habits of real devices. An operator then loses or repeats records. */
 

@@ -1,7 +1,7 @@
 import { createHash, createPrivateKey, createPublicKey, sign } from 'node:crypto'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { LightClient, parseGenesis } from '../../../../src/entries/client.js'
-import { testGenesis } from '../../../support/in-process.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { LightClient, parseGenesis } from '../../../../src/entries/client.ts'
+import { testGenesis } from '../../../support/in-process.ts'
 
 /** A network of one replica that certifies any state, written from docs/reference/proofs.md. */
 

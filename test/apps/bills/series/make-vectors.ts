@@ -1,7 +1,7 @@
-import { householdSml } from '../../../support/meter-records.js'
-import type { Options, SeriesVectors } from './cases.js'
-import { payloadOf, secondVersion } from './dishonest.js'
-import { GENESIS, stateFile } from './ledger.js'
+import { householdSml } from '../../../support/meter-records.ts'
+import type { Options, SeriesVectors } from './cases.ts'
+import { payloadOf, secondVersion } from './dishonest.ts'
+import { GENESIS, stateFile } from './ledger.ts'
 import {
   HOUR_MS,
   jwsRecord,
@@ -13,8 +13,8 @@ import {
   type Signed,
   START_MS,
   timedRecord,
-} from './meter.js'
-import { CLOSING_HEIGHT, type SeriesDocument, type SeriesPlan, seriesOf } from './operator.js'
+} from './meter.ts'
+import { CLOSING_HEIGHT, type SeriesDocument, type SeriesPlan, seriesOf } from './operator.ts'
 
 /** Small series for the period from hour 0 to hour 2, with the verdicts that the specification gives them. */
 

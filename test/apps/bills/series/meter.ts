@@ -1,6 +1,6 @@
-import type { HistoryEntry, InstrumentRecord } from '../../../../src/metrology/rules/pki/key-status.js'
-import type { BareRecord } from '../../../../src/metrology/rules/pki/signed-record.js'
-import { type TestKey, testKey } from '../../../contracts/pki-support.js'
+import type { HistoryEntry, InstrumentRecord } from '../../../../src/metrology/rules/pki/key-status.ts'
+import type { BareRecord } from '../../../../src/metrology/rules/pki/signed-record.ts'
+import { type TestKey, testKey } from '../../../contracts/pki-support.ts'
 
 /** A meter that signs OCMF, with its entry in the register of instruments. */
 

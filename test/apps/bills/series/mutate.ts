@@ -1,11 +1,11 @@
-import type { Random } from '../../../../src/base/random.js'
-import { mutation } from '../../evidence/proofs/mutate.js'
-import type { Options } from './cases.js'
-import { CHEATS, cheated, choicesOf, copyOf, payloadOf, secondVersion } from './dishonest.js'
-import { stateFile } from './ledger.js'
-import { DAY_MS, HOUR_MS, jwsRecord, Meter, ocmf, ocmfTime, type Signed, signatureOf, timedRecord } from './meter.js'
-import { CLOSING_HEIGHT, type Closing, type Form, seriesText } from './operator.js'
-import type { World } from './world.js'
+import type { Random } from '../../../../src/base/random.ts'
+import { mutation } from '../../evidence/proofs/mutate.ts'
+import type { Options } from './cases.ts'
+import { CHEATS, cheated, choicesOf, copyOf, payloadOf, secondVersion } from './dishonest.ts'
+import { stateFile } from './ledger.ts'
+import { DAY_MS, HOUR_MS, jwsRecord, Meter, ocmf, ocmfTime, type Signed, signatureOf, timedRecord } from './meter.ts'
+import { CLOSING_HEIGHT, type Closing, type Form, seriesText } from './operator.ts'
+import type { World } from './world.ts'
 
 /** Random series on which verifiers must agree. Most changes come before the closing, so the proof holds. */
 

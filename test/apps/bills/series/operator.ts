@@ -1,8 +1,8 @@
-import { hash, stateFile, type TreeProof, treeOf, u64, ZEROS } from './ledger.js'
-import { DAY_MS, HOUR_MS, type Meter, OPERATOR, type Signed } from './meter.js'
+import { hash, stateFile, type TreeProof, treeOf, u64, ZEROS } from './ledger.ts'
+import { DAY_MS, HOUR_MS, type Meter, OPERATOR, type Signed } from './meter.ts'
 
-export { GENESIS, newLight, stateFile } from './ledger.js'
-export { DAY_MS, HOUR_MS, Meter, START_MS } from './meter.js'
+export { GENESIS, newLight, stateFile } from './ledger.ts'
+export { DAY_MS, HOUR_MS, Meter, START_MS } from './meter.ts'
 
 /**
  * An operator who keeps an archive and writes series, from docs/reference/proofs.md and without the code of the gateway.

@@ -1,10 +1,10 @@
-import type { Random } from '../../../../src/base/random.js'
-import type { SeriesVerdict } from '../../../../src/entries/client.js'
-import type { EvidenceOptions, EvidenceVerdict } from '../../../../src/entries/verify.js'
-import type { Options } from './cases.js'
-import { meterKey, type Signed } from './meter.js'
-import { seriesText } from './operator.js'
-import { CARDS, PERIOD, type Station, type TrueCharge } from './station.js'
+import type { Random } from '../../../../src/base/random.ts'
+import type { SeriesVerdict } from '../../../../src/entries/client.ts'
+import type { EvidenceOptions, EvidenceVerdict } from '../../../../src/entries/verify.ts'
+import type { Options } from './cases.ts'
+import { meterKey, type Signed } from './meter.ts'
+import { seriesText } from './operator.ts'
+import { CARDS, PERIOD, type Station, type TrueCharge } from './station.ts'
 
 /** The bills that an honest and a dishonest operator write for a station, and what their verdicts must be. */
 

@@ -1,7 +1,7 @@
-import { verifyEvidence } from '../../../../src/entries/verify.js'
-import { billingRun } from './billing-run.js'
-import { DAY_MS, HOUR_MS, meterKey, ocmf, ocmfTime } from './meter.js'
-import { HONEST, WRONG } from './station-bills.js'
+import { verifyEvidence } from '../../../../src/entries/verify.ts'
+import { billingRun } from './billing-run.ts'
+import { DAY_MS, HOUR_MS, meterKey, ocmf, ocmfTime } from './meter.ts'
+import { HONEST, WRONG } from './station-bills.ts'
 
 /** Bills whose own form is the difficulty: lists that lose digits or times, clock flags, and idle time. */
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../../../src/base/random.js'
-import { DAY_MS, HOUR_MS, Meter, ocmf, ocmfTime, type Signed, START_MS } from './meter.js'
+import type { Random } from '../../../../src/base/random.ts'
+import { DAY_MS, HOUR_MS, Meter, ocmf, ocmfTime, type Signed, START_MS } from './meter.ts'
 
 /** Seeded true histories of a charging station with several outlets and cards. Its operator may lose and repeat records. */
 

@@ -1,6 +1,6 @@
-import type { Random } from '../../../../src/base/random.js'
-import { DAY_MS, HOUR_MS, Meter, ocmfRecord, START_MS } from './meter.js'
-import { type Closing, closeDaily } from './operator.js'
+import type { Random } from '../../../../src/base/random.ts'
+import { DAY_MS, HOUR_MS, Meter, ocmfRecord, START_MS } from './meter.ts'
+import { type Closing, closeDaily } from './operator.ts'
 
 /** Seeded honest meters with their archives, and the energy that they have really measured. */
 

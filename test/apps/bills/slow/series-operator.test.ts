@@ -1,13 +1,13 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../../src/base/random.js'
-import { SERIES_FINDINGS } from '../../../../src/entries/client.js'
-import { shortOrLong } from '../../../support/search.js'
-import { verdictOn } from '../series/cases.js'
-import { CHEATS, cheated, choicesOf } from '../series/dishonest.js'
-import { seriesMutation } from '../series/mutate.js'
-import { DAY_MS, GENESIS, Meter, START_MS, seriesOf } from '../series/operator.js'
-import { TRAITS, worldOf } from '../series/world.js'
+import { Random } from '../../../../src/base/random.ts'
+import { SERIES_FINDINGS } from '../../../../src/entries/client.ts'
+import { shortOrLong } from '../../../support/search.ts'
+import { verdictOn } from '../series/cases.ts'
+import { CHEATS, cheated, choicesOf } from '../series/dishonest.ts'
+import { seriesMutation } from '../series/mutate.ts'
+import { DAY_MS, GENESIS, Meter, START_MS, seriesOf } from '../series/operator.ts'
+import { TRAITS, worldOf } from '../series/world.ts'
 
 const worlds = Array.from({ length: shortOrLong(30, 300) }, (_, seed) => ({ seed, ...worldOf(new Random(seed)) }))
 

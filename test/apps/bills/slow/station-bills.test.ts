@@ -1,14 +1,14 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { Random } from '../../../../src/base/random.js'
-import type { SeriesVerdict } from '../../../../src/entries/client.js'
-import { verifyEvidence } from '../../../../src/entries/verify.js'
-import { shortOrLong } from '../../../support/search.js'
-import { verdictOn } from '../series/cases.js'
-import { GENESIS } from '../series/operator.js'
-import { STATION_TRAITS, stationOf } from '../series/station.js'
-import { type Tools, writeBills } from '../series/station-bills.js'
-import { writeList, writeTimedRecords } from '../series/station-lists.js'
+import { Random } from '../../../../src/base/random.ts'
+import type { SeriesVerdict } from '../../../../src/entries/client.ts'
+import { verifyEvidence } from '../../../../src/entries/verify.ts'
+import { shortOrLong } from '../../../support/search.ts'
+import { verdictOn } from '../series/cases.ts'
+import { GENESIS } from '../series/operator.ts'
+import { STATION_TRAITS, stationOf } from '../series/station.ts'
+import { type Tools, writeBills } from '../series/station-bills.ts'
+import { writeList, writeTimedRecords } from '../series/station-lists.ts'
 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)

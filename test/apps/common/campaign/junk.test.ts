@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { BUILT, temporaryFolder } from '../../../cli/support.js'
-import { GATEWAY_JUNK, JUNK } from '../junk.js'
+import { BUILT, temporaryFolder } from '../../../cli/support.ts'
+import { GATEWAY_JUNK, JUNK } from '../junk.ts'
 
 const at = temporaryFolder()
 const GENESIS = fileURLToPath(new URL('../../../fixtures/1e5742b/network/genesis.json', import.meta.url))

@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Connector } from '../../../../src/apps/common/postgres/connector.js'
-import { Refused } from '../../../../src/apps/common/postgres/permanent-errors.js'
-import { settingsOf } from '../../../../src/apps/common/postgres/settings.js'
+import { Connector } from '../../../../src/apps/common/postgres/connector.ts'
+import { Refused } from '../../../../src/apps/common/postgres/permanent-errors.ts'
+import { settingsOf } from '../../../../src/apps/common/postgres/settings.ts'
 
 describe('a PostgreSQL URL', () => {
   it.each([

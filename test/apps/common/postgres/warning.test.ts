@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { tlsWarningOf } from '../../../../src/apps/common/postgres/credentials.js'
-import { settingsOf } from '../../../../src/apps/common/postgres/settings.js'
-import { inProcess, temporaryFolder } from '../../../cli/support.js'
+import { tlsWarningOf } from '../../../../src/apps/common/postgres/credentials.ts'
+import { settingsOf } from '../../../../src/apps/common/postgres/settings.ts'
+import { inProcess, temporaryFolder } from '../../../cli/support.ts'
 
 const CERTIFICATE = "does not check the server's certificate; write sslmode=verify-full"
 const NAME = "does not check the name in the server's certificate; write sslmode=verify-full"

@@ -1,13 +1,13 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { readDate } from '../../../../src/apps/common/table/dates.js'
-import { possibleDecimals, possibleNumbers } from '../../../../src/apps/common/table/numbers.js'
-import { rowsOf, tableText } from '../../../../src/apps/common/table/records.js'
-import { parseTable } from '../../../../src/apps/common/table/table.js'
-import { instantsOf, zoneNamed } from '../../../../src/apps/common/table/zones.js'
-import { readTankLog } from '../../../../src/apps/fuel/tank/index.js'
-import { intervalsOf } from '../../../../src/apps/meters/readers/intervals/intervals.js'
-import { EtalonError } from '../../../../src/base/errors.js'
+import { readDate } from '../../../../src/apps/common/table/dates.ts'
+import { possibleDecimals, possibleNumbers } from '../../../../src/apps/common/table/numbers.ts'
+import { rowsOf, tableText } from '../../../../src/apps/common/table/records.ts'
+import { parseTable } from '../../../../src/apps/common/table/table.ts'
+import { instantsOf, zoneNamed } from '../../../../src/apps/common/table/zones.ts'
+import { readTankLog } from '../../../../src/apps/fuel/tank/index.ts'
+import { intervalsOf } from '../../../../src/apps/meters/readers/intervals/intervals.ts'
+import { EtalonError } from '../../../../src/base/errors.ts'
 
 const SEEDED = { seed: 25, numRuns: 200 }
 const LOCALES = [

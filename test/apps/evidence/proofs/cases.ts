@@ -1,18 +1,18 @@
-import { linksProblem } from '../../../../src/apps/evidence/block-export.js'
-import { outcomeOf } from '../../../../src/apps/records/batch-record.js'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import type { CryptoSuite } from '../../../../src/base/crypto/suite.js'
-import { parseExactJson } from '../../../../src/base/exact-json.js'
-import { withoutMark } from '../../../../src/base/file-text.js'
-import { blockProblem } from '../../../../src/client/reads/block-document.js'
+import { linksProblem } from '../../../../src/apps/evidence/block-export.ts'
+import { outcomeOf } from '../../../../src/apps/records/batch-record.ts'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import type { CryptoSuite } from '../../../../src/base/crypto/suite.ts'
+import { parseExactJson } from '../../../../src/base/exact-json.ts'
+import { withoutMark } from '../../../../src/base/file-text.ts'
+import { blockProblem } from '../../../../src/client/reads/block-document.ts'
 import {
   LightClient,
   parseGenesis,
   readBatchRecord,
   readFleetRecord,
   readStateFile,
-} from '../../../../src/entries/client.js'
-import type { ViewLinkDocument } from '../../../../src/protocol/codec/view-links.js'
+} from '../../../../src/entries/client.ts'
+import type { ViewLinkDocument } from '../../../../src/protocol/codec/view-links.ts'
 
 /** The form of test/vectors/proofs/files.json, and the verdicts of this implementation. */
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
-import { toHex } from '../../../../src/base/bytes.js'
-import { LightClient, parseGenesis } from '../../../../src/entries/client.js'
-import { ascii, editOf, type Files } from './cases.js'
-import { recordFiles } from './make-records.js'
+import { toHex } from '../../../../src/base/bytes.ts'
+import { LightClient, parseGenesis } from '../../../../src/entries/client.ts'
+import { ascii, editOf, type Files } from './cases.ts'
+import { recordFiles } from './make-records.ts'
 
 const fixture = (path: string) => readFileSync(`test/fixtures/${path}`, 'utf8')
 

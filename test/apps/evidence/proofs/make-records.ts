@@ -1,7 +1,7 @@
 import { createPublicKey, generateKeyPairSync, sign } from 'node:crypto'
-import { toBase64 } from '../../../../src/base/bytes.js'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { foundingVersions } from '../../../../src/contracts/index.js'
+import { toBase64 } from '../../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { foundingVersions } from '../../../../src/contracts/index.ts'
 import {
   batchOf,
   EtalonClient,
@@ -11,9 +11,9 @@ import {
   instrumentStateKey,
   recordStatement,
   timedRecordStatement,
-} from '../../../../src/entries/client.js'
-import type { BareRecord } from '../../../../src/metrology/rules/pki/signed-record.js'
-import { InProcessNetwork, PATIENT } from '../../../support/in-process.js'
+} from '../../../../src/entries/client.ts'
+import type { BareRecord } from '../../../../src/metrology/rules/pki/signed-record.ts'
+import { InProcessNetwork, PATIENT } from '../../../support/in-process.ts'
 
 const { sha256 } = nativeSuite
 const HOUR_MS = 3_600_000

@@ -1,8 +1,8 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
-import { toBase64, toHex } from '../../../../src/base/bytes.js'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../../../../src/base/crypto/native-keys.js'
-import { foundingVersions } from '../../../../src/contracts/index.js'
+import { toBase64, toHex } from '../../../../src/base/bytes.ts'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { ed25519PublicKey } from '../../../../src/base/crypto/native-keys.ts'
+import { foundingVersions } from '../../../../src/contracts/index.ts'
 import {
   batchOf,
   EtalonClient,
@@ -12,15 +12,15 @@ import {
   fleetRecordFile,
   instrumentStateKey,
   recordStatement,
-} from '../../../../src/entries/client.js'
-import { createSigner } from '../../../../src/node/keys/signer.js'
-import { decodeHeader } from '../../../../src/protocol/codec/block.js'
-import { statementBytes } from '../../../../src/protocol/codec/statements.js'
-import { viewLinkDocument } from '../../../../src/protocol/codec/view-links.js'
-import type { SealedHeader } from '../../../../src/protocol/types/index.js'
-import { InProcessNetwork, PATIENT, testSeed, until } from '../../../support/in-process.js'
-import { testRecovery } from '../../../support/recovery.js'
-import type { Files } from './cases.js'
+} from '../../../../src/entries/client.ts'
+import { createSigner } from '../../../../src/node/keys/signer.ts'
+import { decodeHeader } from '../../../../src/protocol/codec/block.ts'
+import { statementBytes } from '../../../../src/protocol/codec/statements.ts'
+import { viewLinkDocument } from '../../../../src/protocol/codec/view-links.ts'
+import type { SealedHeader } from '../../../../src/protocol/types/index.ts'
+import { InProcessNetwork, PATIENT, testSeed, until } from '../../../support/in-process.ts'
+import { testRecovery } from '../../../support/recovery.ts'
+import type { Files } from './cases.ts'
 
 const { sha256 } = nativeSuite
 

@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto'
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
 import { bytesToNumberLE, numberToBytesBE, numberToBytesLE } from '@noble/curves/utils.js'
-import { concatBytes, toHex, utf8 } from '../../../../src/base/bytes.js'
-import { ECDSA_CURVES } from '../../../../src/base/crypto/curve-names.js'
-import { CURVES } from '../../../../src/base/crypto/curves.js'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { transactionId, transactionStatement } from '../../../../src/protocol/codec/statements.js'
-import { encodeTransaction, encodeTransactionBody } from '../../../../src/protocol/codec/transaction.js'
+import { concatBytes, toHex, utf8 } from '../../../../src/base/bytes.ts'
+import { ECDSA_CURVES } from '../../../../src/base/crypto/curve-names.ts'
+import { CURVES } from '../../../../src/base/crypto/curves.ts'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { transactionId, transactionStatement } from '../../../../src/protocol/codec/statements.ts'
+import { encodeTransaction, encodeTransactionBody } from '../../../../src/protocol/codec/transaction.ts'
 
 const message = utf8('etalon')
 const digest = (hash: string, ...parts: Uint8Array[]) =>

@@ -1,5 +1,5 @@
-import type { Random } from '../../../../src/base/random.js'
-import { ascii, type Edit, editOf } from './cases.js'
+import type { Random } from '../../../../src/base/random.ts'
+import { ascii, type Edit, editOf } from './cases.ts'
 
 /** Random changes of a file: to its characters, to its spelling, and to its values, also in the files that it contains. */
 

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../../src/entries/verify.js'
-import { canonicalText } from '../../../../src/protocol/codec/genesis.js'
-import { BUILT, inProcess, lastJson, temporaryFolder } from '../../../cli/support.js'
-import { ocmfOf, testKey } from '../../../contracts/pki-support.js'
-import { alfenRecord } from '../../../support/meter-records.js'
-import { signedContainer } from '../../../support/signed-container.js'
-import { FROM_MS, newSigner, revocationList, signedDcc, unsignedDcc } from '../../../support/signed-dcc.js'
+import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../../src/entries/verify.ts'
+import { canonicalText } from '../../../../src/protocol/codec/genesis.ts'
+import { BUILT, inProcess, lastJson, temporaryFolder } from '../../../cli/support.ts'
+import { ocmfOf, testKey } from '../../../contracts/pki-support.ts'
+import { alfenRecord } from '../../../support/meter-records.ts'
+import { signedContainer } from '../../../support/signed-container.ts'
+import { FROM_MS, newSigner, revocationList, signedDcc, unsignedDcc } from '../../../support/signed-dcc.ts'
 
 /** `etalon verify` and `verifyEvidence` must agree on every file. */
 

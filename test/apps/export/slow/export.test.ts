@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { changeJson, etalon, fixtureCopies, jsonOf, textOf } from '../../../stored/support.js'
-import { openExport } from '../support.js'
+import { changeJson, etalon, fixtureCopies, jsonOf, textOf } from '../../../stored/support.ts'
+import { openExport } from '../support.ts'
 
 const copy = fixtureCopies()
 const at = copy('1e5742b')

@@ -1,13 +1,13 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { TABLE_NAMES, tablesAfter } from '../../../../src/apps/export/tables/schema.js'
-import { flaggedPumps } from '../../../../src/apps/fuel/reports/figures.js'
-import type { JudgedStation } from '../../../../src/contracts/index.js'
-import { inProcess, temporaryFolder } from '../../../cli/support.js'
-import { RealNetwork } from '../../../support/real-network.js'
-import { ODD_NAME } from '../../../support/surveyed-stations.js'
-import { type Database, hashOf, ODD_CELL, openExport, populate, questions } from '../support.js'
+import { TABLE_NAMES, tablesAfter } from '../../../../src/apps/export/tables/schema.ts'
+import { flaggedPumps } from '../../../../src/apps/fuel/reports/figures.ts'
+import type { JudgedStation } from '../../../../src/contracts/index.ts'
+import { inProcess, temporaryFolder } from '../../../cli/support.ts'
+import { RealNetwork } from '../../../support/real-network.ts'
+import { ODD_NAME } from '../../../support/surveyed-stations.ts'
+import { type Database, hashOf, ODD_CELL, openExport, populate, questions } from '../support.ts'
 
 const at = temporaryFolder()
 const ID = expect.stringMatching(/^[0-9a-f]{64}$/)

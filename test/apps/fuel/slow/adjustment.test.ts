@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { normal, uniform } from '../../../../src/apps/fuel/invented/statements.js'
-import { placeKey } from '../../../../src/apps/fuel/readers/places.js'
-import { readStatement } from '../../../../src/apps/fuel/readers/statement.js'
-import { resultsOf } from '../../../../src/apps/fuel/surveys/results.js'
-import type { StationResult } from '../../../../src/apps/fuel/surveys/station-result.js'
-import { surveyRefuels } from '../../../../src/apps/fuel/surveys/survey.js'
-import { Random } from '../../../../src/base/random.js'
-import { inProcess, temporaryFolder } from '../../../cli/support.js'
+import { normal, uniform } from '../../../../src/apps/fuel/invented/statements.ts'
+import { placeKey } from '../../../../src/apps/fuel/readers/places.ts'
+import { readStatement } from '../../../../src/apps/fuel/readers/statement.ts'
+import { resultsOf } from '../../../../src/apps/fuel/surveys/results.ts'
+import type { StationResult } from '../../../../src/apps/fuel/surveys/station-result.ts'
+import { surveyRefuels } from '../../../../src/apps/fuel/surveys/survey.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { inProcess, temporaryFolder } from '../../../cli/support.ts'
 
 /** Eight stations, of which the first has a clientele of its own. Tanks hold 100 L. */
 

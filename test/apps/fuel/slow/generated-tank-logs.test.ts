@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { readTankLog } from '../../../../src/apps/fuel/tank/index.js'
-import { readLevels, toPpmOfTank } from '../../../../src/apps/fuel/tank/levels.js'
-import { Random } from '../../../../src/base/random.js'
-import { measuredVolume } from '../../../../src/entries/client.js'
-import { shortOrLong } from '../../../support/search.js'
+import { readTankLog } from '../../../../src/apps/fuel/tank/index.ts'
+import { readLevels, toPpmOfTank } from '../../../../src/apps/fuel/tank/levels.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { measuredVolume } from '../../../../src/entries/client.ts'
+import { shortOrLong } from '../../../support/search.ts'
 
 /** Writes a known refuel in random layouts, with and without driving and damage. */
 

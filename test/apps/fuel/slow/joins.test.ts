@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { readStatement } from '../../../../src/apps/fuel/readers/statement.js'
-import { surveyRefuels } from '../../../../src/apps/fuel/surveys/survey.js'
-import { temporaryFolder } from '../../../cli/support.js'
-import { SHORT } from '../../../support/statements.js'
+import { readStatement } from '../../../../src/apps/fuel/readers/statement.ts'
+import { surveyRefuels } from '../../../../src/apps/fuel/surveys/survey.ts'
+import { temporaryFolder } from '../../../cli/support.ts'
+import { SHORT } from '../../../support/statements.ts'
 import {
   CARD,
   COUNTERS,
@@ -17,7 +17,7 @@ import {
   table,
   trips,
   UNSATURATED_LEVELS,
-} from '../../../support/trucks.js'
+} from '../../../support/trucks.ts'
 
 const at = temporaryFolder()
 let files = 0

@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { readTankLog } from '../../../../src/apps/fuel/tank/index.js'
-import { type LevelOptions, readLevels, toPpmOfTank } from '../../../../src/apps/fuel/tank/levels.js'
-import { ageWarnings } from '../../../../src/apps/fuel/tank/warnings.js'
-import { EtalonError } from '../../../../src/base/errors.js'
-import { measuredVolume } from '../../../../src/entries/client.js'
-import { inProcess, temporaryFolder } from '../../../cli/support.js'
-import { cases } from '../../../support/search.js'
+import { readTankLog } from '../../../../src/apps/fuel/tank/index.ts'
+import { type LevelOptions, readLevels, toPpmOfTank } from '../../../../src/apps/fuel/tank/levels.ts'
+import { ageWarnings } from '../../../../src/apps/fuel/tank/warnings.ts'
+import { EtalonError } from '../../../../src/base/errors.ts'
+import { measuredVolume } from '../../../../src/entries/client.ts'
+import { inProcess, temporaryFolder } from '../../../cli/support.ts'
+import { cases } from '../../../support/search.ts'
 
 const at = temporaryFolder()
 const TANK = 50_000_000

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { describe } from 'vitest'
-import { hasPostgres } from '../../../../bench/feed/postgres.js'
-import { World } from '../support.js'
+import { hasPostgres } from '../../../../bench/feed/postgres.ts'
+import { World } from '../support.ts'
 
 const FILES = ['gateway', 'erasure', 'damage', 'series', 'recovery', 'time']
 

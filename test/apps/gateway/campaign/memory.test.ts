@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { operatorHeaders } from '../../../../bench/gateway/processes.js'
-import { BUILT } from '../../../cli/support.js'
-import { eventually } from '../../../support/eventually.js'
-import { COSTLY_MESSAGES } from '../costly-messages.js'
-import { at, Caller, reading, World } from '../support.js'
+import { operatorHeaders } from '../../../../bench/gateway/processes.ts'
+import { BUILT } from '../../../cli/support.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { COSTLY_MESSAGES } from '../costly-messages.ts'
+import { at, Caller, reading, World } from '../support.ts'
 
 const world = new World()
 

@@ -1,8 +1,8 @@
 import { expect } from 'vitest'
-import type { Selection } from '../../../../src/apps/gateway/archive/archive-store.js'
-import type { Store } from '../../../../src/apps/gateway/store/store.js'
-import { Random } from '../../../../src/base/random.js'
-import { Ledger, type Sent, Site } from './site.js'
+import type { Selection } from '../../../../src/apps/gateway/archive/archive-store.ts'
+import type { Store } from '../../../../src/apps/gateway/store/store.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { Ledger, type Sent, Site } from './site.ts'
 
 /** A seeded history of an archive, beside a plain model: a list of all records, and what may have become of each. */
 

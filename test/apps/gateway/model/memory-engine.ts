@@ -1,5 +1,5 @@
-import { initialCounts } from '../../../../src/apps/gateway/store/counts.js'
-import type { Engine } from '../../../../src/apps/gateway/store/engine.js'
+import { initialCounts } from '../../../../src/apps/gateway/store/counts.ts'
+import type { Engine } from '../../../../src/apps/gateway/store/engine.ts'
 
 /** Rows in memory. Histories run many times faster on it, so a search can try more of them. */
 export function memoryEngine(): Engine {

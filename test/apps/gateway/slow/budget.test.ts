@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { eventually } from '../../../support/eventually.js'
-import { avoidMidnight } from '../../../support/midnight.js'
-import { at, MODES, outcomes, reading, World } from '../support.js'
+import { eventually } from '../../../support/eventually.ts'
+import { avoidMidnight } from '../../../support/midnight.ts'
+import { at, MODES, outcomes, reading, World } from '../support.ts'
 
 const world = new World()
 

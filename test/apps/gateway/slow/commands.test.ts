@@ -1,9 +1,9 @@
 import { appendFileSync, existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { inProcess } from '../../../cli/support.js'
-import { openExport, questions } from '../../export/support.js'
-import { at, during, HOUR_MS, hourly, START_MS, World } from '../support.js'
+import { inProcess } from '../../../cli/support.ts'
+import { openExport, questions } from '../../export/support.ts'
+import { at, during, HOUR_MS, hourly, START_MS, World } from '../support.ts'
 
 const world = new World()
 const data = world.newFolder()

@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
-import { isBinary } from '../../../../src/apps/gateway/store/keys.js'
-import { TABLES } from '../../../../src/apps/gateway/store/postgres/schema.js'
-import { ocmfOf, testKey } from '../../../contracts/pki-support.js'
-import { eventually } from '../../../support/eventually.js'
-import { at, type Caller, codesOf, during, HOUR_MS, hourly, newMeter, reading, World } from '../support.js'
+import { isBinary } from '../../../../src/apps/gateway/store/keys.ts'
+import { TABLES } from '../../../../src/apps/gateway/store/postgres/schema.ts'
+import { ocmfOf, testKey } from '../../../contracts/pki-support.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { at, type Caller, codesOf, during, HOUR_MS, hourly, newMeter, reading, World } from '../support.ts'
 
 const world = new World()
 const data = world.newFolder()

@@ -1,13 +1,13 @@
 import { mkdirSync, readdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { DELIVERY_BYTES_MAX } from '../../../../src/apps/gateway/inbox.js'
-import { FILE_BYTES_MAX, fileDeliveries } from '../../../../src/apps/gateway/inputs/file-deliveries.js'
-import type { Delivery } from '../../../../src/apps/gateway/store/rows.js'
-import { unpack } from '../../../../src/apps/gateway/unpack.js'
-import { isProblem } from '../../../../src/metrology/formats/frozen/problem.js'
-import { eventually } from '../../../support/eventually.js'
-import { at, newMeter, reading, World } from '../support.js'
+import { DELIVERY_BYTES_MAX } from '../../../../src/apps/gateway/inbox.ts'
+import { FILE_BYTES_MAX, fileDeliveries } from '../../../../src/apps/gateway/inputs/file-deliveries.ts'
+import type { Delivery } from '../../../../src/apps/gateway/store/rows.ts'
+import { unpack } from '../../../../src/apps/gateway/unpack.ts'
+import { isProblem } from '../../../../src/metrology/formats/frozen/problem.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { at, newMeter, reading, World } from '../support.ts'
 
 const world = new World()
 

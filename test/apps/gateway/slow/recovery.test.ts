@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { GROUP_SIZE } from '../../../../src/apps/gateway/inbox.js'
-import { KEYS } from '../../../../src/apps/gateway/store/keys.js'
-import { Change } from '../../../../src/apps/gateway/store/store.js'
-import { eventually } from '../../../support/eventually.js'
-import { at, type Caller, type Meter, MODES, newMeter, outcomes, reading, World } from '../support.js'
+import { GROUP_SIZE } from '../../../../src/apps/gateway/inbox.ts'
+import { KEYS } from '../../../../src/apps/gateway/store/keys.ts'
+import { Change } from '../../../../src/apps/gateway/store/store.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { at, type Caller, type Meter, MODES, newMeter, outcomes, reading, World } from '../support.ts'
 
 const world = new World()
 

@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generate } from 'mqtt-packet'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { DELIVERY_BYTES_MAX, Inbox } from '../../../../src/apps/gateway/inbox.js'
-import { Topics } from '../../../../src/apps/gateway/inputs/topics.js'
-import { eventually } from '../../../support/eventually.js'
-import { Broker } from '../broker.js'
-import { type Caller, World } from '../support.js'
+import { DELIVERY_BYTES_MAX, Inbox } from '../../../../src/apps/gateway/inbox.ts'
+import { Topics } from '../../../../src/apps/gateway/inputs/topics.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { Broker } from '../broker.ts'
+import { type Caller, World } from '../support.ts'
 
 const world = new World()
 

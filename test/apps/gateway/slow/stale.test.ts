@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { eventually } from '../../../support/eventually.js'
-import { World } from '../support.js'
+import { eventually } from '../../../support/eventually.ts'
+import { World } from '../support.ts'
 
 const world = new World()
 

@@ -1,8 +1,8 @@
 import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { eventually } from '../../../support/eventually.js'
-import { at, type Caller, MODES, outcomes, reading, World, wrongClock } from '../support.js'
+import { eventually } from '../../../support/eventually.ts'
+import { at, type Caller, MODES, outcomes, reading, World, wrongClock } from '../support.ts'
 
 const world = new World()
 const DAY_MS = 86_400_000

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { newMeter, outcomes, reading, World } from '../support.js'
+import { newMeter, outcomes, reading, World } from '../support.ts'
 
 const world = new World(4)
 

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { machineClock } from '../../../../src/client/transport/environment.js'
-import { uploadFileCalls } from '../../../../src/contracts/measuring/v1-2/files.js'
-import { type ClientOptions, EtalonClient, readMemberKey } from '../../../../src/entries/client.js'
-import { temporaryFolder } from '../../../cli/support.js'
-import { WAIT_MS_MAX } from '../../../support/eventually.js'
-import { RealNetwork } from '../../../support/real-network.js'
-import { resultWith, wasiProgram } from '../../../support/wasi-program.js'
+import { machineClock } from '../../../../src/client/transport/environment.ts'
+import { uploadFileCalls } from '../../../../src/contracts/measuring/v1-2/files.ts'
+import { type ClientOptions, EtalonClient, readMemberKey } from '../../../../src/entries/client.ts'
+import { temporaryFolder } from '../../../cli/support.ts'
+import { WAIT_MS_MAX } from '../../../support/eventually.ts'
+import { RealNetwork } from '../../../support/real-network.ts'
+import { resultWith, wasiProgram } from '../../../support/wasi-program.ts'
 
 /** `client.measure` on the replicas of nmi, notified, maker and utility. The tests build on each other. */
 

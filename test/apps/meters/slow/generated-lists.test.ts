@@ -5,12 +5,12 @@ import {
   type MeterListOptions,
   type MeterListRow,
   readMeterList,
-} from '../../../../src/apps/meters/readers/lists/index.js'
-import { CURVES } from '../../../../src/base/crypto/curves.js'
-import { Random } from '../../../../src/base/random.js'
-import { temporaryFolder } from '../../../cli/support.js'
-import { testKey } from '../../../contracts/pki-support.js'
-import { shortOrLong } from '../../../support/search.js'
+} from '../../../../src/apps/meters/readers/lists/index.ts'
+import { CURVES } from '../../../../src/base/crypto/curves.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { temporaryFolder } from '../../../cli/support.ts'
+import { testKey } from '../../../contracts/pki-support.ts'
+import { shortOrLong } from '../../../support/search.ts'
 
 /** Writes known meters in random layouts, with and without a damaged cell. */
 

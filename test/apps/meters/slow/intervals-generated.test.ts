@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { expect, it } from 'vitest'
-import { intervalsOf } from '../../../../src/apps/meters/readers/intervals/intervals.js'
-import type { IntervalOptions } from '../../../../src/apps/meters/readers/intervals/options.js'
-import { EtalonError } from '../../../../src/base/errors.js'
-import { DAMAGES, intervalFile } from '../../../support/interval-files.js'
-import { shortOrLong } from '../../../support/search.js'
+import { intervalsOf } from '../../../../src/apps/meters/readers/intervals/intervals.ts'
+import type { IntervalOptions } from '../../../../src/apps/meters/readers/intervals/options.ts'
+import { EtalonError } from '../../../../src/base/errors.ts'
+import { DAMAGES, intervalFile } from '../../../support/interval-files.ts'
+import { shortOrLong } from '../../../support/search.ts'
 
 const FILES = shortOrLong(200, 10_000)
 type File = ReturnType<typeof intervalFile>

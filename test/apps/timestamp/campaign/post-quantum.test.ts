@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { verifyEvidence } from '../../../../src/entries/verify.js'
-import { temporaryFolder } from '../../../cli/support.js'
-import { newLight, stateFile } from '../../bills/series/ledger.js'
-import { bouncyCastle, hasPostQuantum, JARS } from '../bouncy-castle.js'
-import { Stamps } from '../stamps.js'
+import { verifyEvidence } from '../../../../src/entries/verify.ts'
+import { temporaryFolder } from '../../../cli/support.ts'
+import { newLight, stateFile } from '../../bills/series/ledger.ts'
+import { bouncyCastle, hasPostQuantum, JARS } from '../bouncy-castle.ts'
+import { Stamps } from '../stamps.ts'
 
 /** Every parameter set. The "s" sets of SLH-DSA take seconds for each signature. */
 const SLH_DSA = ['SHA2', 'SHAKE'].flatMap((hash) =>

@@ -4,11 +4,11 @@ import { openSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { gunzipSync } from 'node:zlib'
 import { expect, it, onTestFinished } from 'vitest'
-import { end } from '../../../../bench/gateway/processes.js'
-import { LocalAuthority } from '../../../../bench/timestamp/authority.js'
-import { BUILT, inProcess, lastJson, temporaryFolder } from '../../../cli/support.js'
-import { eventually } from '../../../support/eventually.js'
-import { RealNetwork } from '../../../support/real-network.js'
+import { end } from '../../../../bench/gateway/processes.ts'
+import { LocalAuthority } from '../../../../bench/timestamp/authority.ts'
+import { BUILT, inProcess, lastJson, temporaryFolder } from '../../../cli/support.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { RealNetwork } from '../../../support/real-network.ts'
 
 const at = temporaryFolder()
 

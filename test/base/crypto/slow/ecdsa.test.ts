@@ -1,19 +1,19 @@
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { concatBytes, fromHex, toHex } from '../../../../src/base/bytes.js'
-import { ECDSA_CURVES, type EcdsaCurve } from '../../../../src/base/crypto/curve-names.js'
-import { CURVES } from '../../../../src/base/crypto/curves.js'
+import { concatBytes, fromHex, toHex } from '../../../../src/base/bytes.ts'
+import { ECDSA_CURVES, type EcdsaCurve } from '../../../../src/base/crypto/curve-names.ts'
+import { CURVES } from '../../../../src/base/crypto/curves.ts'
 import {
   curvePoint,
   type EcdsaScheme,
   isCompactSignature,
   signatureFromDer,
-} from '../../../../src/base/crypto/ecdsa.js'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { nobleSuite } from '../../../../src/base/crypto/noble.js'
-import { Random } from '../../../../src/base/random.js'
-import { shortOrLong } from '../../../support/search.js'
+} from '../../../../src/base/crypto/ecdsa.ts'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { nobleSuite } from '../../../../src/base/crypto/noble.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { shortOrLong } from '../../../support/search.ts'
 
 interface Vector {
   readonly curve: EcdsaCurve

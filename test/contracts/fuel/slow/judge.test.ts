@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../../src/base/random.js'
-import { encodeCanonical } from '../../../../src/contracts/engine/canonical.js'
-import { type Judgement, judge } from '../../../../src/contracts/fuel/judge.js'
-import type { Readings } from '../../../../src/contracts/fuel/statistics/readings.js'
-import { SETTINGS } from '../support.js'
+import { Random } from '../../../../src/base/random.ts'
+import { encodeCanonical } from '../../../../src/contracts/engine/canonical.ts'
+import { type Judgement, judge } from '../../../../src/contracts/fuel/judge.ts'
+import type { Readings } from '../../../../src/contracts/fuel/statistics/readings.ts'
+import { SETTINGS } from '../support.ts'
 
 interface Row {
   readonly vehicle: number

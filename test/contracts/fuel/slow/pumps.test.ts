@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { callsOf } from '../../../../src/apps/fuel/surveys/calls.js'
-import { Random } from '../../../../src/base/random.js'
-import { judged as judgedIn12 } from '../../../../src/contracts/fuel/v1-2/judge.js'
-import { judged, rankOf } from '../../../../src/contracts/fuel/v1-3/judge.js'
-import { PUMP_INSPECTIONS_MAX, STATION_PUMP_RESULTS_MAX } from '../../../../src/contracts/fuel/v1-3/limits.js'
-import type { ReportedResult } from '../../../../src/contracts/index.js'
-import type { Result } from '../../support.js'
-import { accusing, eventsOf, forecourt, invented, PumpChain } from '../pump-chain.js'
-import { at, FLEETS, pump, result } from '../survey-chain.js'
+import { callsOf } from '../../../../src/apps/fuel/surveys/calls.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { judged as judgedIn12 } from '../../../../src/contracts/fuel/v1-2/judge.ts'
+import { judged, rankOf } from '../../../../src/contracts/fuel/v1-3/judge.ts'
+import { PUMP_INSPECTIONS_MAX, STATION_PUMP_RESULTS_MAX } from '../../../../src/contracts/fuel/v1-3/limits.ts'
+import type { ReportedResult } from '../../../../src/contracts/index.ts'
+import type { Result } from '../../support.ts'
+import { accusing, eventsOf, forecourt, invented, PumpChain } from '../pump-chain.ts'
+import { at, FLEETS, pump, result } from '../survey-chain.ts'
 
 /** Pumps at the contract's limits, and over years of random calls. */
 

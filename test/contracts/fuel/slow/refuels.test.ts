@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { OPEN_REFUELS_MAX, REGION_DISPENSERS_MAX, VISITS_MAX } from '../../../../src/contracts/fuel/records.js'
-import { commitStatement } from '../../../../src/metrology/rules/fuel/statements.js'
-import { ed25519Key, hashOf, p256Key } from '../../support.js'
-import { DAY_MS, Forecourt, LITRE, SETTINGS, signedDeclaration, signWith, TANK } from '../support.js'
+import { OPEN_REFUELS_MAX, REGION_DISPENSERS_MAX, VISITS_MAX } from '../../../../src/contracts/fuel/records.ts'
+import { commitStatement } from '../../../../src/metrology/rules/fuel/statements.ts'
+import { ed25519Key, hashOf, p256Key } from '../../support.ts'
+import { DAY_MS, Forecourt, LITRE, SETTINGS, signedDeclaration, signWith, TANK } from '../support.ts'
 
 function ready(): Forecourt {
   const field = new Forecourt(['d1', 'd2'])

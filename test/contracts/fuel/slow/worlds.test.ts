@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { makeCity } from '../../../../bench/worlds/city.js'
-import { reportOf } from '../../../../bench/worlds/report.js'
-import { runWorld } from '../../../../bench/worlds/run-world.js'
-import { runSurveyWorld } from '../../../../bench/worlds/survey-run.js'
-import { SURVEY_WORLDS, type SurveyWorld, surveyReport } from '../../../../bench/worlds/survey-worlds.js'
-import { looksOf, WORLDS, type World } from '../../../../bench/worlds/worlds.js'
+import { makeCity } from '../../../../bench/worlds/city.ts'
+import { reportOf } from '../../../../bench/worlds/report.ts'
+import { runWorld } from '../../../../bench/worlds/run-world.ts'
+import { runSurveyWorld } from '../../../../bench/worlds/survey-run.ts'
+import { SURVEY_WORLDS, type SurveyWorld, surveyReport } from '../../../../bench/worlds/survey-worlds.ts'
+import { looksOf, WORLDS, type World } from '../../../../bench/worlds/worlds.ts'
 
 /**
  * The worlds of docs/explanation/contracts/fuel-worlds.md in a small size for every test run. `npm run worlds` runs the full ones.

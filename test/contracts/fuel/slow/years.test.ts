@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { Random } from '../../../../src/base/random.js'
-import { evidenceOf, judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/v1-1/judge.js'
-import { fuel12 } from '../../../../src/contracts/fuel/v1-2/contract.js'
-import { evidenceWithRecent, judged, rankOf } from '../../../../src/contracts/fuel/v1-2/judge.js'
-import { codeHashOf, type StationEvidence } from '../../../../src/contracts/index.js'
-import { at, FLEETS, result, SurveyChain } from '../survey-chain.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { evidenceOf, judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/v1-1/judge.ts'
+import { fuel12 } from '../../../../src/contracts/fuel/v1-2/contract.ts'
+import { evidenceWithRecent, judged, rankOf } from '../../../../src/contracts/fuel/v1-2/judge.ts'
+import { codeHashOf, type StationEvidence } from '../../../../src/contracts/index.ts'
+import { at, FLEETS, result, SurveyChain } from '../survey-chain.ts'
 
 /** What fuel 1.2.0 adds. It is July 2026, and reports cover January to June unless they say otherwise. */
 

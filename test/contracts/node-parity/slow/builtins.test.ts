@@ -1,9 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { built } from '../../../support/built-code.js'
-import { shortOrLong } from '../../../support/search.js'
-import { type Case, casesOf, FOCUSED, type Member, OPERATORS, type Pick, picker } from '../cases.js'
-import { type Difference, isDocumented } from '../documented.js'
-import { node, OPERATORS_SOURCE, sandboxWith } from '../engines.js'
+import { built } from '../../../support/built-code.ts'
+import { shortOrLong } from '../../../support/search.ts'
+import { type Case, casesOf, FOCUSED, type Member, OPERATORS, type Pick, picker } from '../cases.ts'
+import { type Difference, isDocumented } from '../documented.ts'
+import { node, OPERATORS_SOURCE, sandboxWith } from '../engines.ts'
 
 /** Calls every built-in of the sandbox there and in Node. The sandbox must give the same outcome, or throw. */
 

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { REPLACEMENTS } from '../../../../src/apps/code/builtins.js'
-import { TestNetwork, table } from '../../../../src/contracts/index.js'
-import { built } from '../../../support/built-code.js'
+import { REPLACEMENTS } from '../../../../src/apps/code/builtins.ts'
+import { TestNetwork, table } from '../../../../src/contracts/index.ts'
+import { built } from '../../../support/built-code.ts'
 
 /** What a built source computes in the sandbox. slow/builtins.test.ts compares all built-ins with Node's. */
 

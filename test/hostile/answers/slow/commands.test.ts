@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { statusOf } from '../../../../src/apps/operations/replica-states.js'
-import { sayTolerance } from '../../../../src/apps/operations/tolerance.js'
-import { RESPONSE_BYTES_MAX } from '../../../../src/client/transport/response-text.js'
-import { inProcess } from '../../../cli/support.js'
-import { foundAlone, growToFour } from '../../../support/grown-network.js'
-import type { InProcessNetwork } from '../../../support/in-process.js'
-import { shortOrLong } from '../../../support/search.js'
-import { endless, inflated } from '../costly-json.js'
+import { statusOf } from '../../../../src/apps/operations/replica-states.ts'
+import { sayTolerance } from '../../../../src/apps/operations/tolerance.ts'
+import { RESPONSE_BYTES_MAX } from '../../../../src/client/transport/response-text.ts'
+import { inProcess } from '../../../cli/support.ts'
+import { foundAlone, growToFour } from '../../../support/grown-network.ts'
+import type { InProcessNetwork } from '../../../support/in-process.ts'
+import { shortOrLong } from '../../../support/search.ts'
+import { endless, inflated } from '../costly-json.ts'
 
 /** The commands that combine the replicas' unproven reports, with one faulty voter among their addresses. */
 

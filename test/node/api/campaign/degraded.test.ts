@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest'
-import { inProcess } from '../../../cli/support.js'
-import { hangWrites } from '../../../support/hung-ledger.js'
-import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.js'
+import { inProcess } from '../../../cli/support.ts'
+import { hangWrites } from '../../../support/hung-ledger.ts'
+import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.ts'
 
 let network: InProcessNetwork
 afterEach(() => network.close())

@@ -1,8 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { temporaryFolder } from '../../../cli/support.js'
-import { InProcessNetwork } from '../../../support/in-process.js'
+import { temporaryFolder } from '../../../cli/support.ts'
+import { InProcessNetwork } from '../../../support/in-process.ts'
 
 /** Schemathesis generates requests from the OpenAPI document, and compares the answers with it. */
 

@@ -2,14 +2,14 @@ import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:
 import { request } from 'node:https'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { TlsCertificate } from '../../../../src/node/api/tls-certificate.js'
-import { tokenHash } from '../../../../src/node/config/network-files.js'
-import { temporaryFolder } from '../../../cli/support.js'
-import { eventually } from '../../../support/eventually.js'
-import { expectProblem } from '../../../support/http.js'
-import { InProcessNetwork, TEST_TOKEN } from '../../../support/in-process.js'
-import { soleNode } from '../../../support/real-network.js'
-import { newSigner, type Signer } from '../../../support/signed-dcc.js'
+import { TlsCertificate } from '../../../../src/node/api/tls-certificate.ts'
+import { tokenHash } from '../../../../src/node/config/network-files.ts'
+import { temporaryFolder } from '../../../cli/support.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { expectProblem } from '../../../support/http.ts'
+import { InProcessNetwork, TEST_TOKEN } from '../../../support/in-process.ts'
+import { soleNode } from '../../../support/real-network.ts'
+import { newSigner, type Signer } from '../../../support/signed-dcc.ts'
 
 const at = temporaryFolder()
 let network: InProcessNetwork

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import WebSocket from 'ws'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { Channel } from '../../../../src/client/transport/channel.js'
-import type { WebSocketLike } from '../../../../src/client/transport/dial.js'
-import { EtalonClient, type Submitted } from '../../../../src/entries/client.js'
-import { CHANNEL_PENDING_MAX } from '../../../../src/node/api/channel.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { Channel } from '../../../../src/client/transport/channel.ts'
+import type { WebSocketLike } from '../../../../src/client/transport/dial.ts'
+import { EtalonClient, type Submitted } from '../../../../src/entries/client.ts'
+import { CHANNEL_PENDING_MAX } from '../../../../src/node/api/channel.ts'
 import {
   CHANNEL_MESSAGE_BYTES_MAX,
   CHANNEL_SUBMISSIONS_MAX,
@@ -12,8 +12,8 @@ import {
   decodeChannelAnswer,
   encodeChannelAnswer,
   encodeChannelRequest,
-} from '../../../../src/protocol/codec/channel.js'
-import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
+} from '../../../../src/protocol/codec/channel.ts'
+import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.ts'
 
 let network: InProcessNetwork
 let url: string

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { type Replica, STATUS_MS_MAX } from '../../../../src/replica/index.js'
-import { eventually } from '../../../support/eventually.js'
-import { InProcessNetwork } from '../../../support/in-process.js'
+import { type Replica, STATUS_MS_MAX } from '../../../../src/replica/index.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { InProcessNetwork } from '../../../support/in-process.ts'
 
 let network: InProcessNetwork
 let replica: Replica

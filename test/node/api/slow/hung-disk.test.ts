@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { UNWRITTEN_MAX } from '../../../../src/consensus/index.js'
-import { inProcess } from '../../../cli/support.js'
-import { hangWrites } from '../../../support/hung-ledger.js'
-import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.js'
+import { UNWRITTEN_MAX } from '../../../../src/consensus/index.ts'
+import { inProcess } from '../../../cli/support.ts'
+import { hangWrites } from '../../../support/hung-ledger.ts'
+import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.ts'
 
 it('a replica that falls behind because its disk is hung reports the disk, and does not claim to be catching up', async () => {
   const network = await InProcessNetwork.start(4, PATIENT)

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { inProcess, lastJson } from '../../../cli/support.js'
-import { InProcessNetwork } from '../../../support/in-process.js'
+import { inProcess, lastJson } from '../../../cli/support.ts'
+import { InProcessNetwork } from '../../../support/in-process.ts'
 
 /** Status, health, metrics and CLI must describe a replica alike, whatever its state. */
 

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/entries/client.js'
-import { Admission } from '../../../../src/replica/intake/admission.js'
-import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../../src/entries/client.ts'
+import { Admission } from '../../../../src/replica/intake/admission.ts'
+import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../../support/in-process.ts'
 
 it('under overload, the API queues submissions, reports the queue length, and eventually refuses the queued submissions as busy', async () => {
   // Without a quorum, accepted transactions never free their slots.

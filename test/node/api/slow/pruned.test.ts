@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/entries/client.js'
-import { expectProblem } from '../../../support/http.js'
-import { InProcessNetwork, until } from '../../../support/in-process.js'
-import { sleepMachine } from '../../../support/machine-sleep.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../../src/entries/client.ts'
+import { expectProblem } from '../../../support/http.ts'
+import { InProcessNetwork, until } from '../../../support/in-process.ts'
+import { sleepMachine } from '../../../support/machine-sleep.ts'
 
 let network: InProcessNetwork
 let pruned: string

@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/entries/client.js'
-import { HeightGate, WAITING_READS_MAX } from '../../../../src/node/api/height-gate.js'
-import type { SealedHeader } from '../../../../src/protocol/types/index.js'
-import type { FinalBlock, ReplicaStatus } from '../../../../src/replica/index.js'
-import { expectProblem } from '../../../support/http.js'
-import { InProcessNetwork, until } from '../../../support/in-process.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../../src/entries/client.ts'
+import { HeightGate, WAITING_READS_MAX } from '../../../../src/node/api/height-gate.ts'
+import type { SealedHeader } from '../../../../src/protocol/types/index.ts'
+import type { FinalBlock, ReplicaStatus } from '../../../../src/replica/index.ts'
+import { expectProblem } from '../../../support/http.ts'
+import { InProcessNetwork, until } from '../../../support/in-process.ts'
 
 let network: InProcessNetwork
 let urls: string[]

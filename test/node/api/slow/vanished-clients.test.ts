@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import WebSocket from 'ws'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { CHANNEL_PING_MS, CHANNELS_MAX, MISSED_PINGS_MAX } from '../../../../src/node/api/channel.js'
-import { EVENT_STREAMS_MAX, HEARTBEAT_MS, PROTECTED_HEARTBEATS_MAX } from '../../../../src/node/api/events.js'
-import { decodeChannelAnswer, encodeChannelRequest } from '../../../../src/protocol/codec/channel.js'
-import { eventually } from '../../../support/eventually.js'
-import { InProcessNetwork, until } from '../../../support/in-process.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { CHANNEL_PING_MS, CHANNELS_MAX, MISSED_PINGS_MAX } from '../../../../src/node/api/channel.ts'
+import { EVENT_STREAMS_MAX, HEARTBEAT_MS, PROTECTED_HEARTBEATS_MAX } from '../../../../src/node/api/events.ts'
+import { decodeChannelAnswer, encodeChannelRequest } from '../../../../src/protocol/codec/channel.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { InProcessNetwork, until } from '../../../support/in-process.ts'
 
 const PROXY = { trustedProxies: ['127.0.0.1'], connectionsMax: 4_096 }
 const [ONE, OTHER, THIRD] = ['10.0.0.1', '10.0.0.2', '10.0.0.3']

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient, EtalonError, LightClient, readStateFile } from '../../../../src/entries/client.js'
-import { readViewLink, type ViewLinkDocument } from '../../../../src/protocol/codec/view-links.js'
-import type { ViewLink } from '../../../../src/protocol/types/index.js'
-import { InProcessNetwork, testReplica, until } from '../../../support/in-process.js'
-import { jsonMutations } from '../../../support/json-mutations.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { EtalonClient, EtalonError, LightClient, readStateFile } from '../../../../src/entries/client.ts'
+import { readViewLink, type ViewLinkDocument } from '../../../../src/protocol/codec/view-links.ts'
+import type { ViewLink } from '../../../../src/protocol/types/index.ts'
+import { InProcessNetwork, testReplica, until } from '../../../support/in-process.ts'
+import { jsonMutations } from '../../../support/json-mutations.ts'
 
 /** A client that has only the genesis document follows the views (consensus.md, rule V5). */
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { Payloads } from '../../../../src/base/payloads.js'
-import { Random } from '../../../../src/base/random.js'
-import { createWorld, runExperiment } from '../../../../src/sim/wide-area/experiment.js'
-import { Load } from '../../../../src/sim/wide-area/load.js'
-import { settingsOf } from '../../../../src/sim/wide-area/settings.js'
+import { Payloads } from '../../../../src/base/payloads.ts'
+import { Random } from '../../../../src/base/random.ts'
+import { createWorld, runExperiment } from '../../../../src/sim/wide-area/experiment.ts'
+import { Load } from '../../../../src/sim/wide-area/load.ts'
+import { settingsOf } from '../../../../src/sim/wide-area/settings.ts'
 
 const VOTER = 3
 

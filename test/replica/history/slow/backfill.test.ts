@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { decodeReceipt } from '../../../../src/protocol/codec/block.js'
-import { decodeFrame } from '../../../../src/protocol/codec/frame.js'
-import type { WholeBlock } from '../../../../src/protocol/codec/snapshot.js'
-import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.js'
-import { skippingClock } from '../../../support/skipping-clock.js'
-import { FORGERIES, passDedupWindow, verified, work } from '../support.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { decodeReceipt } from '../../../../src/protocol/codec/block.ts'
+import { decodeFrame } from '../../../../src/protocol/codec/frame.ts'
+import type { WholeBlock } from '../../../../src/protocol/codec/snapshot.ts'
+import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.ts'
+import { skippingClock } from '../../../support/skipping-clock.ts'
+import { FORGERIES, passDedupWindow, verified, work } from '../support.ts'
 
 /** Replicas 0 to 2 prune, and replica 3 is full. Replica 4 is a full observer in some tests. */
 

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../../src/entries/client.js'
-import { heightKey } from '../../../../src/ledger/keyspaces.js'
-import { heightsFrom } from '../../../../src/protocol/types/index.js'
-import { InProcessNetwork, until } from '../../../support/in-process.js'
-import { sleepMachine } from '../../../support/machine-sleep.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.ts'
+import { EtalonClient } from '../../../../src/entries/client.ts'
+import { heightKey } from '../../../../src/ledger/keyspaces.ts'
+import { heightsFrom } from '../../../../src/protocol/types/index.ts'
+import { InProcessNetwork, until } from '../../../support/in-process.ts'
+import { sleepMachine } from '../../../support/machine-sleep.ts'
 
 let network: InProcessNetwork
 afterEach(async () => {

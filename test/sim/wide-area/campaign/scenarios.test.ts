@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { runExperiment } from '../../../../src/sim/wide-area/experiment.js'
-import { missesOf, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.js'
+import { runExperiment } from '../../../../src/sim/wide-area/experiment.ts'
+import { missesOf, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.ts'
 
 it.each(Object.entries(WIDE_AREA_SCENARIOS))('the wide-area scenario %s meets its targets', async (_, scenario) => {
   expect(missesOf(await runExperiment(scenario.settings), scenario)).toEqual([])

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { runExperiment } from '../../../../src/sim/wide-area/experiment.js'
-import { missesOf } from '../../../../src/sim/wide-area/scenarios.js'
-import type { Settings } from '../../../../src/sim/wide-area/settings.js'
+import { runExperiment } from '../../../../src/sim/wide-area/experiment.ts'
+import { missesOf } from '../../../../src/sim/wide-area/scenarios.ts'
+import type { Settings } from '../../../../src/sim/wide-area/settings.ts'
 
 type Row = [
   replicas: number,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { runExperiment } from '../../../../src/sim/wide-area/experiment.js'
-import { missesOf, type ScenarioName, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.js'
-import type { Settings } from '../../../../src/sim/wide-area/settings.js'
+import { runExperiment } from '../../../../src/sim/wide-area/experiment.ts'
+import { missesOf, type ScenarioName, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.ts'
+import type { Settings } from '../../../../src/sim/wide-area/settings.ts'
 
 it.each<[ScenarioName, Partial<Settings>]>([
   ['full-4', { clients: 600, warmUpSeconds: 2, seconds: 3 }],

@@ -1,4 +1,4 @@
-import { EVENT_KEY, integer, json, OF_BLOCK, OF_EVENT, OF_TRANSACTION, type Table, text } from '../columns.js'
+import { EVENT_KEY, integer, json, OF_BLOCK, OF_EVENT, OF_TRANSACTION, type Table, text } from '../columns.ts'
 
 /** The tables that cover every block, transaction and event. */
 

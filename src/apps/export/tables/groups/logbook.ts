@@ -1,4 +1,4 @@
-import { eventTable, json, ORGANIZATION, QUANTITY, text } from '../columns.js'
+import { eventTable, json, ORGANIZATION, QUANTITY, text } from '../columns.ts'
 
 /** The tables of logbook entries and calibration certificates. */
 

@@ -1,4 +1,4 @@
-import { boolean, eventTable, INSTRUMENT, integer, json, ORGANIZATION, QUANTITY, text } from '../columns.js'
+import { boolean, eventTable, INSTRUMENT, integer, json, ORGANIZATION, QUANTITY, text } from '../columns.ts'
 
 /** The tables of measuring software, calibrations and results, grouped by the schema version that added them. */
 

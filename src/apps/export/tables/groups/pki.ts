@@ -1,4 +1,4 @@
-import { boolean, decimal, eventTable, INSTRUMENT, integer, json, ORGANIZATION, text, time } from '../columns.js'
+import { boolean, decimal, eventTable, INSTRUMENT, integer, json, ORGANIZATION, text, time } from '../columns.ts'
 
 /** The tables of instruments, their keys and their signed records. */
 

@@ -1,5 +1,5 @@
-import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.js'
-import { FINDING, STATION } from './stations.js'
+import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.ts'
+import { FINDING, STATION } from './stations.ts'
 
 /** The tables for fuel 1.3.0: single pumps, and deviations without the credit. */
 

@@ -1,4 +1,4 @@
-import { boolean, eventTable, INSTRUMENT, integer, json, ORGANIZATION, text, time } from '../columns.js'
+import { boolean, eventTable, INSTRUMENT, integer, json, ORGANIZATION, text, time } from '../columns.ts'
 
 /** The tables for pki 2.4.0: instruments without keys, inspections, repairs, licences, cases and legal statuses. */
 

@@ -1,4 +1,4 @@
-import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.js'
+import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.ts'
 
 /** The tables of listed fuel stations and their surveys. */
 

@@ -1,4 +1,4 @@
-import { boolean, eventTable, INSTRUMENT, integer, ORGANIZATION, text, time } from '../columns.js'
+import { boolean, eventTable, INSTRUMENT, integer, ORGANIZATION, text, time } from '../columns.ts'
 
 export const SUSPENSIONS = {
   instrument_suspensions: eventTable({

@@ -1,5 +1,5 @@
-import type { Titles } from '../columns.js'
-import type { Product } from '../products.js'
+import type { Titles } from '../columns.ts'
+import type { Product } from '../products.ts'
 
 /** The CSV exports of fuel-log apps: their columns, flags and product codes. */
 

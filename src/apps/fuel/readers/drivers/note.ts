@@ -1,4 +1,4 @@
-import { NUMBER_WORDS, PUMP_WORDS, pumpOf } from '../pumps.js'
+import { NUMBER_WORDS, PUMP_WORDS, pumpOf } from '../pumps.ts'
 
 /** Finds the pump's number in a driver's note. Nothing else in the note is kept, because it is private. */
 

@@ -1,8 +1,8 @@
-import { median } from '../../../../base/median.js'
-import { DAY_MS } from '../../../../base/units.js'
-import { badTable, quoted } from '../../../common/table/records.js'
-import { type FileRefuels, fileName, hasClock, hasFixedTime, type Refuel } from '../refuel.js'
-import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from './pairs.js'
+import { median } from '../../../../base/median.ts'
+import { DAY_MS } from '../../../../base/units.ts'
+import { badTable, quoted } from '../../../common/table/records.ts'
+import { type FileRefuels, fileName, hasClock, hasFixedTime, type Refuel } from '../refuel.ts'
+import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from './pairs.ts'
 
 /**
  * Rejects a join if the files disagree about the refuels, and reports the likely cause. All errors are `cli/bad-table`.

@@ -1,5 +1,5 @@
-import { assert } from '../../../../base/assert.js'
-import { type Alignment, type Entry, reachMsOf } from './pairs.js'
+import { assert } from '../../../../base/assert.ts'
+import { type Alignment, type Entry, reachMsOf } from './pairs.ts'
 
 /**
  * Finds the intervals between two bills in which a vehicle also refuelled elsewhere, such as at a depot or with another

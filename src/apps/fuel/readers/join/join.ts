@@ -1,11 +1,11 @@
-import { DAY_MS } from '../../../../base/units.js'
-import { REPEATED_ROW } from '../left-out.js'
-import type { Place } from '../places.js'
-import { withPump } from '../pumps.js'
-import type { Reading } from '../reading.js'
-import { type FileRefuels, hasClock, inOrder, orZero, type Refuel } from '../refuel.js'
-import { refuseDailyTotals, refuseFewPartners, refuseOtherVolumes } from './agreement.js'
-import { Gaps } from './gaps.js'
+import { DAY_MS } from '../../../../base/units.ts'
+import { REPEATED_ROW } from '../left-out.ts'
+import type { Place } from '../places.ts'
+import { withPump } from '../pumps.ts'
+import type { Reading } from '../reading.ts'
+import { type FileRefuels, hasClock, inOrder, orZero, type Refuel } from '../refuel.ts'
+import { refuseDailyTotals, refuseFewPartners, refuseOtherVolumes } from './agreement.ts'
+import { Gaps } from './gaps.ts'
 import {
   align,
   byVehicleAndTime,
@@ -17,7 +17,7 @@ import {
   nearPairs,
   type Pair,
   uniquePairs,
-} from './pairs.js'
+} from './pairs.ts'
 
 /**
  * Finds rows in different files that describe the same refuel, and merges them. The order of the files does not matter.

@@ -1,5 +1,5 @@
-import { DAY_MS, HOUR_MS } from '../../../../base/units.js'
-import type { Refuel } from '../refuel.js'
+import { DAY_MS, HOUR_MS } from '../../../../base/units.ts'
+import type { Refuel } from '../refuel.ts'
 
 /** Pairs the rows of two files by vehicle and time, although their clocks differ. */
 

@@ -1,8 +1,8 @@
-import { DAY_MS, HOUR_MS } from '../../../../base/units.js'
-import { type DateOrder, readClock, readDate } from '../../../common/table/dates.js'
-import type { MonthNames } from '../../../common/table/month-names.js'
-import { badTable } from '../../../common/table/records.js'
-import { DateColumn, numbersOf } from '../values.js'
+import { DAY_MS, HOUR_MS } from '../../../../base/units.ts'
+import { type DateOrder, readClock, readDate } from '../../../common/table/dates.ts'
+import type { MonthNames } from '../../../common/table/month-names.ts'
+import { badTable } from '../../../common/table/records.ts'
+import { DateColumn, numbersOf } from '../values.ts'
 
 /** The start of a trip in a file name, such as `2026-03-01 08-34-54.csv` or `trackLog-2026-Mar-01_08-34-54.csv`. */
 const START_IN_NAME = /(\d{4})-(\d\d|\p{L}{3,4})\.?-(\d\d)[ _T](\d\d)[-_.:](\d\d)[-_.:](\d\d)[^/]*$/u

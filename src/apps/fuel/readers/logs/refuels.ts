@@ -1,12 +1,12 @@
-import { badTable, quoted, withPathInErrors } from '../../../common/table/records.js'
-import { levelChannel, levelUnitOf } from '../../tank/channels.js'
-import { KM_PER_MILE } from '../../tank/distance.js'
-import { type Rise, risesOf, type Timed } from '../../tank/merged-log.js'
-import { STATIONARY_KMH, speedFactorOf } from '../../tank/motion.js'
-import { JOINED_APART_MS_MAX } from '../join/pairs.js'
-import { plainNumber } from '../places.js'
-import { type FileRefuels, fileName, type Refuel, type StatementFile } from '../refuel.js'
-import type { Kind, LevelLog, LogChannel } from './level-log.js'
+import { badTable, quoted, withPathInErrors } from '../../../common/table/records.ts'
+import { levelChannel, levelUnitOf } from '../../tank/channels.ts'
+import { KM_PER_MILE } from '../../tank/distance.ts'
+import { type Rise, risesOf, type Timed } from '../../tank/merged-log.ts'
+import { STATIONARY_KMH, speedFactorOf } from '../../tank/motion.ts'
+import { JOINED_APART_MS_MAX } from '../join/pairs.ts'
+import { plainNumber } from '../places.ts'
+import { type FileRefuels, fileName, type Refuel, type StatementFile } from '../refuel.ts'
+import type { Kind, LevelLog, LogChannel } from './level-log.ts'
 
 /**
  * Merges each vehicle's logs, and finds the refuels in them. Merging is needed because a refuel often falls between two

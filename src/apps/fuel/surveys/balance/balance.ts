@@ -1,8 +1,8 @@
-import { RESULT_VEHICLES_MIN } from '../../../../contracts/fuel/v1-1/report.js'
-import { MEMBER_REFUELS_MAX, RESULT_MEMBERS_MIN } from '../members.js'
-import { type ConsumptionMethod, METHODS } from '../methods.js'
-import { type Estimate, sumOf } from '../statistics.js'
-import type { Loop } from './loops.js'
+import { RESULT_VEHICLES_MIN } from '../../../../contracts/fuel/v1-1/report.ts'
+import { MEMBER_REFUELS_MAX, RESULT_MEMBERS_MIN } from '../members.ts'
+import { type ConsumptionMethod, METHODS } from '../methods.ts'
+import { type Estimate, sumOf } from '../statistics.ts'
+import type { Loop } from './loops.ts'
 
 /**
  * Uses a fuel balance to estimate a station's error: a vehicle burns exactly the fuel that it receives. A loop runs

@@ -1,12 +1,12 @@
-import { SURVEY_RULES } from '../../../../contracts/fuel/v1-1/settings.js'
-import type { Refuel } from '../../readers/refuel.js'
-import type { Series } from '../comparison.js'
-import type { ConsumptionMethod } from '../methods.js'
-import type { Observation } from '../observations.js'
-import { type BalanceCheck, blindSpotPpm, leastBy, resultOf, type StationResult } from '../station-result.js'
-import { type Balance, balanceOf } from './balance.js'
-import { loopsOf } from './loops.js'
-import { hasUnevenFills } from './uneven-fills.js'
+import { SURVEY_RULES } from '../../../../contracts/fuel/v1-1/settings.ts'
+import type { Refuel } from '../../readers/refuel.ts'
+import type { Series } from '../comparison.ts'
+import type { ConsumptionMethod } from '../methods.ts'
+import type { Observation } from '../observations.ts'
+import { type BalanceCheck, blindSpotPpm, leastBy, resultOf, type StationResult } from '../station-result.ts'
+import { type Balance, balanceOf } from './balance.ts'
+import { loopsOf } from './loops.ts'
+import { hasUnevenFills } from './uneven-fills.ts'
 
 /**
  * Chooses each station's result in calculations 4 and later. A fuel balance (see balance.ts) can

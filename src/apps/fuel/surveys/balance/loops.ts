@@ -1,8 +1,8 @@
-import { median } from '../../../../base/median.js'
-import type { Place } from '../../readers/places.js'
-import type { Refuel } from '../../readers/refuel.js'
-import { type ConsumptionMethod, METHODS } from '../methods.js'
-import { isReading } from '../observations.js'
+import { median } from '../../../../base/median.ts'
+import type { Place } from '../../readers/places.ts'
+import type { Refuel } from '../../readers/refuel.ts'
+import { type ConsumptionMethod, METHODS } from '../methods.ts'
+import { isReading } from '../observations.ts'
 
 /**
  * A loop runs from a vehicle's refuel at a station to its next refuel there. How full the tank got at other stations in

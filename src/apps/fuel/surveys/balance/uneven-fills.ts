@@ -1,7 +1,7 @@
-import { median } from '../../../../base/median.js'
-import type { Refuel } from '../../readers/refuel.js'
-import type { Series } from '../comparison.js'
-import { sumOf } from '../statistics.js'
+import { median } from '../../../../base/median.ts'
+import type { Refuel } from '../../readers/refuel.ts'
+import type { Series } from '../comparison.ts'
+import { sumOf } from '../statistics.ts'
 
 /** Fills count as uneven if the autocorrelation at lag 1 is lower than at lag 2 by more than this amount. */
 const AUTOCORRELATION_GAP = 0.2

@@ -1,12 +1,12 @@
 import { basename } from 'node:path'
-import { readBinaryFile } from '../../../../node/files/whole-file.js'
-import { badTable, readTableText } from '../../../common/table/records.js'
-import { titleList } from '../../../common/table/table.js'
-import { TableFile } from '../../../common/table/table-file.js'
-import { Budget, WRAPPER_BYTES_MAX } from '../../../common/unwrap/part.js'
-import { APPS } from '../../readers/drivers/apps.js'
-import { appOf, type FuelLog, type FuelLogOptions, readFuelLog } from '../../readers/drivers/fuel-log.js'
-import { isLevelLog, type LevelLog, logNameOf, readLevelLog } from '../../readers/logs/level-log.js'
+import { readBinaryFile } from '../../../../node/files/whole-file.ts'
+import { badTable, readTableText } from '../../../common/table/records.ts'
+import { titleList } from '../../../common/table/table.ts'
+import { TableFile } from '../../../common/table/table-file.ts'
+import { Budget, WRAPPER_BYTES_MAX } from '../../../common/unwrap/part.ts'
+import { APPS } from '../../readers/drivers/apps.ts'
+import { appOf, type FuelLog, type FuelLogOptions, readFuelLog } from '../../readers/drivers/fuel-log.ts'
+import { isLevelLog, type LevelLog, logNameOf, readLevelLog } from '../../readers/logs/level-log.ts'
 
 /** Reads one file of a club member: the export of a fuel-log app, or an OBD log. */
 
@@ -44,7 +44,7 @@ export async function readMemberFile(
 /** Finds the only table in an app's ZIP backup. Damaged or ambiguous archives are left for `TableFile` to report. */
 async function onlyTableIn(path: string): Promise<string | undefined> {
   if (!/\.zip$/i.test(path)) return undefined
-  const { zipParts } = await import('../../../common/unwrap/zip.js')
+  const { zipParts } = await import('../../../common/unwrap/zip.ts')
   const parts = await zipParts(readBinaryFile(path, WRAPPER_BYTES_MAX), new Budget()).catch(() => [])
   const tables = parts.filter(({ name }) => TABLE_NAME.test(name))
   return tables.length === 1 ? tables[0]?.name : undefined

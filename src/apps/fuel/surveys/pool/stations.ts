@@ -1,7 +1,7 @@
-import { plainText } from '../../readers/columns.js'
-import type { LoggedRefuel } from '../../readers/drivers/fuel-log.js'
-import type { Position } from '../../readers/places.js'
-import type { LocatedStation, RegisterEntry } from '../../readers/register.js'
+import { plainText } from '../../readers/columns.ts'
+import type { LoggedRefuel } from '../../readers/drivers/fuel-log.ts'
+import type { Position } from '../../readers/places.ts'
+import type { LocatedStation, RegisterEntry } from '../../readers/register.ts'
 
 /**
  * Matches a driver's refuel to a station in a register. It never guesses, because a wrong match would accuse the wrong

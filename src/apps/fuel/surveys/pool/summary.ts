@@ -1,11 +1,11 @@
 import { basename } from 'node:path'
-import { quoted } from '../../../common/table/records.js'
-import { REPEATED_HEADER } from '../../../common/table/table.js'
-import { REPEATED_ROW } from '../../readers/left-out.js'
-import { counted } from '../../reports/report.js'
-import { sumOf } from '../statistics.js'
-import { filesJson } from '../summary.js'
-import type { PooledMember, PooledRefuel } from './pool.js'
+import { quoted } from '../../../common/table/records.ts'
+import { REPEATED_HEADER } from '../../../common/table/table.ts'
+import { REPEATED_ROW } from '../../readers/left-out.ts'
+import { counted } from '../../reports/report.ts'
+import { sumOf } from '../statistics.ts'
+import { filesJson } from '../summary.ts'
+import type { PooledMember, PooledRefuel } from './pool.ts'
 
 /** Tells a club what each member contributes, and what their files lack. */
 

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto'
-import { type Counts, initialCounts } from '../counts.js'
-import { addDamage, checkRecords, type DamagedRows, damageText } from '../damage.js'
-import type { Transaction, Value } from '../engine.js'
-import { KEYS, within } from '../keys.js'
-import { movedError, openStore } from '../open-store.js'
-import { type Address, Database } from './database.js'
-import { countsIn } from './engine.js'
-import { CURRENT, type Header, refused, TABLES, usedAlready } from './schema.js'
-import { Statements } from './statements.js'
+import { type Counts, initialCounts } from '../counts.ts'
+import { addDamage, checkRecords, type DamagedRows, damageText } from '../damage.ts'
+import type { Transaction, Value } from '../engine.ts'
+import { KEYS, within } from '../keys.ts'
+import { movedError, openStore } from '../open-store.ts'
+import { type Address, Database } from './database.ts'
+import { countsIn } from './engine.ts'
+import { CURRENT, type Header, refused, TABLES, usedAlready } from './schema.ts'
+import { Statements } from './statements.ts'
 
 /** Copies an archive between a folder and PostgreSQL. Both have the same rows, so all proofs stay the same. */
 

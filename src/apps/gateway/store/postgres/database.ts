@@ -1,8 +1,8 @@
 import pg from 'pg'
-import { EtalonError } from '../../../../base/errors.js'
-import { isPermanent, Pool } from '../../../common/postgres/pool.js'
-import { ownTimeouts, queryWithoutTimeouts } from '../../../common/postgres/timeouts.js'
-import { KEYS } from '../keys.js'
+import { EtalonError } from '../../../../base/errors.ts'
+import { isPermanent, Pool } from '../../../common/postgres/pool.ts'
+import { ownTimeouts, queryWithoutTimeouts } from '../../../common/postgres/timeouts.ts'
+import { KEYS } from '../keys.ts'
 import {
   checkOwner,
   type Header,
@@ -15,7 +15,7 @@ import {
   oidOf,
   selectCurrent,
   setUp,
-} from './schema.js'
+} from './schema.ts'
 
 /**
  * Maximum number of PostgreSQL connections that a gateway uses for reading. It has one more for writing.

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { EtalonError } from '../../../../base/errors.js'
-import { AccessQueue } from '../../../../ledger/level/access-queue.js'
-import { type Counts, initialCounts } from '../counts.js'
-import type { Engine, Transaction, Written } from '../engine.js'
-import type { Range } from '../keys.js'
-import { type Address, Database } from './database.js'
-import { type Header, type Owner, refused } from './schema.js'
-import { relationOf, Statements } from './statements.js'
+import { EtalonError } from '../../../../base/errors.ts'
+import { AccessQueue } from '../../../../ledger/level/access-queue.ts'
+import { type Counts, initialCounts } from '../counts.ts'
+import type { Engine, Transaction, Written } from '../engine.ts'
+import type { Range } from '../keys.ts'
+import { type Address, Database } from './database.ts'
+import { type Header, type Owner, refused } from './schema.ts'
+import { relationOf, Statements } from './statements.ts'
 
 /**
  * Parses the counts in a header.

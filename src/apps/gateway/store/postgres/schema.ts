@@ -1,7 +1,7 @@
 import pg from 'pg'
-import { EtalonError } from '../../../../base/errors.js'
-import { initialCounts } from '../counts.js'
-import { KEYS } from '../keys.js'
+import { EtalonError } from '../../../../base/errors.ts'
+import { initialCounts } from '../counts.ts'
+import { KEYS } from '../keys.ts'
 
 /** The tables of an archive in PostgreSQL. docs/how-to/share-an-archive.md describes them. */
 

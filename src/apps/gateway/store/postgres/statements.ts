@@ -1,8 +1,8 @@
 import pg from 'pg'
-import type { Counts } from '../counts.js'
-import type { Transaction, Value, Written } from '../engine.js'
-import { isBinary, KEYS, type Range, within } from '../keys.js'
-import { CURRENT, type Names, selectCurrent, tableOf } from './schema.js'
+import type { Counts } from '../counts.ts'
+import type { Transaction, Value, Written } from '../engine.ts'
+import { isBinary, KEYS, type Range, within } from '../keys.ts'
+import { CURRENT, type Names, selectCurrent, tableOf } from './schema.ts'
 
 const { TEXT, BYTEA } = pg.types.builtins
 const ARRAY_HEADER_BYTES = 20

@@ -1,10 +1,10 @@
-import { isBlank } from '../../../common/table/numbers.js'
-import { HEAD_LINES_MAX, quoted, type Row } from '../../../common/table/records.js'
-import { widthOf } from '../../../common/table/table.js'
-import { isNumber, type Layout } from './layout.js'
-import { isTime } from './time-columns.js'
-import { unitIn } from './units.js'
-import { directionsIn, LABELS, says } from './words.js'
+import { isBlank } from '../../../common/table/numbers.ts'
+import { HEAD_LINES_MAX, quoted, type Row } from '../../../common/table/records.ts'
+import { widthOf } from '../../../common/table/table.ts'
+import { isNumber, type Layout } from './layout.ts'
+import { isTime } from './time-columns.ts'
+import { unitIn } from './units.ts'
+import { directionsIn, LABELS, says } from './words.ts'
 
 /**
  * Collects metadata about a file's values from places other than their column title: the lines above the header, and

@@ -1,11 +1,11 @@
-import { usage } from '../../../../base/errors.js'
-import { badTable, quoted, type Row } from '../../../common/table/records.js'
-import { columnNamed, plainTitle, titleList } from '../../../common/table/table.js'
-import { describingColumns, rowAnnotations, sampleOf } from './annotations.js'
-import { isNumber, type Layout } from './layout.js'
-import type { ParsedOptions } from './options.js'
-import { prefer } from './time-columns.js'
-import { splitUnit, unitIn } from './units.js'
+import { usage } from '../../../../base/errors.ts'
+import { badTable, quoted, type Row } from '../../../common/table/records.ts'
+import { columnNamed, plainTitle, titleList } from '../../../common/table/table.ts'
+import { describingColumns, rowAnnotations, sampleOf } from './annotations.ts'
+import { isNumber, type Layout } from './layout.ts'
+import type { ParsedOptions } from './options.ts'
+import { prefer } from './time-columns.ts'
+import { splitUnit, unitIn } from './units.ts'
 import {
   type Direction,
   directionsIn,
@@ -16,7 +16,7 @@ import {
   NOT_METERED,
   POWER,
   says,
-} from './words.js'
+} from './words.ts'
 
 /** Selects the columns and rows that hold the requested energy, since a table may contain several kinds. */
 

@@ -1,8 +1,8 @@
-import { isBlank, possibleNumbers } from '../../../common/table/numbers.js'
-import { badTable, type Row, TABLE_LINES_MAX } from '../../../common/table/records.js'
-import type { Table } from '../../../common/table/table.js'
-import { unitIn } from './units.js'
-import { END, START, says } from './words.js'
+import { isBlank, possibleNumbers } from '../../../common/table/numbers.ts'
+import { badTable, type Row, TABLE_LINES_MAX } from '../../../common/table/records.ts'
+import type { Table } from '../../../common/table/table.ts'
+import { unitIn } from './units.ts'
+import { END, START, says } from './words.ts'
 
 /** Reads tables that have one row per day and one column per interval. */
 

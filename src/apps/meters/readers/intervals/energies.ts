@@ -8,21 +8,21 @@ import {
   parseDecimal,
   subtractDecimals,
   tenTo,
-} from '../../../../metrology/formats/frozen/decimal.js'
+} from '../../../../metrology/formats/frozen/decimal.ts'
 import {
   type DecimalMark,
   decimalMarkOf,
   isBlank,
   isSpreadsheetError,
   possibleDecimals,
-} from '../../../common/table/numbers.js'
-import { badTable, quoted, type Row } from '../../../common/table/records.js'
-import { MERGED_NUMBER } from '../../../common/unwrap/merged-cells.js'
-import type { Channel } from './channel.js'
-import type { ParsedOptions } from './options.js'
-import { isTime } from './time-columns.js'
-import { intervalMinutesOf } from './timeline.js'
-import { FACTORS, isPower, splitUnit, type Unit } from './units.js'
+} from '../../../common/table/numbers.ts'
+import { badTable, quoted, type Row } from '../../../common/table/records.ts'
+import { MERGED_NUMBER } from '../../../common/unwrap/merged-cells.ts'
+import type { Channel } from './channel.ts'
+import type { ParsedOptions } from './options.ts'
+import { isTime } from './time-columns.ts'
+import { intervalMinutesOf } from './timeline.ts'
+import { FACTORS, isPower, splitUnit, type Unit } from './units.ts'
 
 /** Parses the values in interval data, and converts them to exact energies. */
 

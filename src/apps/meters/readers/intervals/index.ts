@@ -1,7 +1,7 @@
-import { usage } from '../../../../base/errors.js'
-import type { Genesis } from '../../../../protocol/types/index.js'
-import { type Intervals, intervalsOf } from './intervals.js'
-import type { IntervalOptions } from './options.js'
+import { usage } from '../../../../base/errors.ts'
+import type { Genesis } from '../../../../protocol/types/index.ts'
+import { type Intervals, intervalsOf } from './intervals.ts'
+import type { IntervalOptions } from './options.ts'
 
 export const isSeries = (text: string): boolean => /^\s*\{/.test(text) && /"format"\s*:\s*"etalon-series-/.test(text)
 
@@ -23,5 +23,5 @@ export async function readIntervals(
   if (!isSeries(text)) return intervalsOf(text, options)
   if (genesis === undefined)
     throw usage('a series needs the genesis of its network', 'Pass the result of parseGenesis.')
-  return await (await import('./series.js')).seriesIntervals(text, genesis, options)
+  return await (await import('./series.ts')).seriesIntervals(text, genesis, options)
 }

@@ -1,10 +1,10 @@
-import { MINUTE_MS } from '../../../../base/units.js'
-import { byReason, type DroppedLines } from '../../../common/table/dropped.js'
-import { badTable, quoted } from '../../../common/table/records.js'
-import { type Annotation, cited, remarkAnnotations, rowAnnotations } from './annotations.js'
-import { type Channel, channelOf } from './channel.js'
-import { differences, READ_PARTS, type Value, valuesOf, wattHoursOf } from './energies.js'
-import { layoutOf } from './layout.js'
+import { MINUTE_MS } from '../../../../base/units.ts'
+import { byReason, type DroppedLines } from '../../../common/table/dropped.ts'
+import { badTable, quoted } from '../../../common/table/records.ts'
+import { type Annotation, cited, remarkAnnotations, rowAnnotations } from './annotations.ts'
+import { type Channel, channelOf } from './channel.ts'
+import { differences, READ_PARTS, type Value, valuesOf, wattHoursOf } from './energies.ts'
+import { layoutOf } from './layout.ts'
 import {
   ASK_DIRECTION,
   directionOf,
@@ -12,15 +12,15 @@ import {
   statedClock,
   unitOf,
   type ValueDescription,
-} from './meaning.js'
-import { type IntervalOptions, type ParsedOptions, parseOptions } from './options.js'
-import { refuseMixedRows, refusePartialInterval, rowsInPeriod, startOf } from './period.js'
-import { checkJumps, firstFall, isSurelyRegister, looksLikeRegister, looksLikeSolar } from './plausibility.js'
-import { type MarkedValues, markedValues } from './statuses.js'
-import { readRowTimes, timeColumnsOf } from './time-columns.js'
-import { coversWholeDays, edgeOf, inOrder, intervalMinutesOf, stepOf, type TimedRow } from './timeline.js'
-import { isPower, splitUnit, type Unit } from './units.js'
-import { type Direction, isRegisterText, LABELS, says } from './words.js'
+} from './meaning.ts'
+import { type IntervalOptions, type ParsedOptions, parseOptions } from './options.ts'
+import { refuseMixedRows, refusePartialInterval, rowsInPeriod, startOf } from './period.ts'
+import { checkJumps, firstFall, isSurelyRegister, looksLikeRegister, looksLikeSolar } from './plausibility.ts'
+import { type MarkedValues, markedValues } from './statuses.ts'
+import { readRowTimes, timeColumnsOf } from './time-columns.ts'
+import { coversWholeDays, edgeOf, inOrder, intervalMinutesOf, stepOf, type TimedRow } from './timeline.ts'
+import { isPower, splitUnit, type Unit } from './units.ts'
+import { type Direction, isRegisterText, LABELS, says } from './words.ts'
 
 /** Interval data, with details of how the file was interpreted. */
 export interface Intervals {

@@ -1,13 +1,13 @@
-import { isBlank, isSpreadsheetError, possibleDecimals } from '../../../common/table/numbers.js'
-import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../../../common/table/records.js'
-import { type Dropped, REPEATED_HEADER, type Table, whyNoData, widthOf } from '../../../common/table/table.js'
-import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
-import { withoutTableOfDays } from './side-by-side.js'
-import { isCodedTime } from './time-codes.js'
-import { isAnyTime, isTime } from './time-columns.js'
-import { splitUnit, unitIn } from './units.js'
-import { unlabelledTotals } from './unlabelled-totals.js'
-import { directionsIn, ENERGY, LABELS, says, TIME } from './words.js'
+import { isBlank, isSpreadsheetError, possibleDecimals } from '../../../common/table/numbers.ts'
+import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../../../common/table/records.ts'
+import { type Dropped, REPEATED_HEADER, type Table, whyNoData, widthOf } from '../../../common/table/table.ts'
+import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.ts'
+import { withoutTableOfDays } from './side-by-side.ts'
+import { isCodedTime } from './time-codes.ts'
+import { isAnyTime, isTime } from './time-columns.ts'
+import { splitUnit, unitIn } from './units.ts'
+import { unlabelledTotals } from './unlabelled-totals.ts'
+import { directionsIn, ENERGY, LABELS, says, TIME } from './words.ts'
 
 /**
  * Finds the header and the data rows in interval data, by looking for cells that hold times. The surrounding text is

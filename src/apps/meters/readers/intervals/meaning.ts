@@ -1,13 +1,13 @@
-import { possibleNumbers } from '../../../common/table/numbers.js'
-import { badTable, quoted } from '../../../common/table/records.js'
-import { plainTitle } from '../../../common/table/table.js'
-import { offsetIn, type Zone, zoneNamed } from '../../../common/table/zones.js'
-import { type Annotation, cited } from './annotations.js'
-import { DIRECTION_NAMES } from './channel.js'
-import type { ParsedOptions } from './options.js'
-import type { Edge } from './timeline.js'
-import { isPower, UNITS, type Unit, unitIn, unitNamed } from './units.js'
-import { type Direction, directionsIn, END, ENERGY, isNotActive, isPowerText, LABELS, START, says } from './words.js'
+import { possibleNumbers } from '../../../common/table/numbers.ts'
+import { badTable, quoted } from '../../../common/table/records.ts'
+import { plainTitle } from '../../../common/table/table.ts'
+import { offsetIn, type Zone, zoneNamed } from '../../../common/table/zones.ts'
+import { type Annotation, cited } from './annotations.ts'
+import { DIRECTION_NAMES } from './channel.ts'
+import type { ParsedOptions } from './options.ts'
+import type { Edge } from './timeline.ts'
+import { isPower, UNITS, type Unit, unitIn, unitNamed } from './units.ts'
+import { type Direction, directionsIn, END, ENERGY, isNotActive, isPowerText, LABELS, START, says } from './words.ts'
 
 /** Determines the unit, direction and time conventions of the values. Contradictions in the file cause an error. */
 

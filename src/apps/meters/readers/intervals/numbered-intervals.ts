@@ -1,9 +1,9 @@
-import { DAY_MS } from '../../../../base/units.js'
-import { badTable, quoted } from '../../../common/table/records.js'
-import type { Table } from '../../../common/table/table.js'
-import { instantsOf, type Zone } from '../../../common/table/zones.js'
-import type { Edge, WrittenTime } from './timeline.js'
-import { END, HOUR, START, says } from './words.js'
+import { DAY_MS } from '../../../../base/units.ts'
+import { badTable, quoted } from '../../../common/table/records.ts'
+import type { Table } from '../../../common/table/table.ts'
+import { instantsOf, type Zone } from '../../../common/table/zones.ts'
+import type { Edge, WrittenTime } from './timeline.ts'
+import { END, HOUR, START, says } from './words.ts'
 
 /** Reads intervals that are identified by a date and a number, such as the hours 1 to 24. */
 

@@ -1,12 +1,12 @@
-import { usage } from '../../../../base/errors.js'
-import { type Decimal, parseDecimal } from '../../../../metrology/formats/frozen/decimal.js'
-import { type DateOrder, readDate } from '../../../common/table/dates.js'
-import type { DecimalMark } from '../../../common/table/numbers.js'
-import { quoted } from '../../../common/table/records.js'
-import { type Zone, zoneNamed } from '../../../common/table/zones.js'
-import { type Edge, STEP_MINUTES } from './timeline.js'
-import { UNITS, type Unit, unitNamed } from './units.js'
-import type { Direction } from './words.js'
+import { usage } from '../../../../base/errors.ts'
+import { type Decimal, parseDecimal } from '../../../../metrology/formats/frozen/decimal.ts'
+import { type DateOrder, readDate } from '../../../common/table/dates.ts'
+import type { DecimalMark } from '../../../common/table/numbers.ts'
+import { quoted } from '../../../common/table/records.ts'
+import { type Zone, zoneNamed } from '../../../common/table/zones.ts'
+import { type Edge, STEP_MINUTES } from './timeline.ts'
+import { UNITS, type Unit, unitNamed } from './units.ts'
+import type { Direction } from './words.ts'
 
 /** Options that resolve ambiguities in a file. They take the same values as the options of `etalon measure read`. */
 export interface IntervalOptions {

@@ -1,9 +1,9 @@
-import { MINUTE_MS } from '../../../../base/units.js'
-import { INTERVALS_MAX } from '../../../../contracts/measuring/schemas.js'
-import { badTable, quoted } from '../../../common/table/records.js'
-import { titleList } from '../../../common/table/table.js'
-import type { ParsedOptions } from './options.js'
-import { type Edge, firstInstant, intervalMinutesOf, isoTime, type TimedRow } from './timeline.js'
+import { MINUTE_MS } from '../../../../base/units.ts'
+import { INTERVALS_MAX } from '../../../../contracts/measuring/schemas.ts'
+import { badTable, quoted } from '../../../common/table/records.ts'
+import { titleList } from '../../../common/table/table.ts'
+import type { ParsedOptions } from './options.ts'
+import { type Edge, firstInstant, intervalMinutesOf, isoTime, type TimedRow } from './timeline.ts'
 
 /**
  * Selects the rows between `--from` and `--until`, and checks that their intervals are consecutive and do not exceed

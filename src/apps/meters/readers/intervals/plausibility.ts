@@ -1,8 +1,8 @@
-import { DAY_MS } from '../../../../base/units.js'
-import { formatDecimal } from '../../../../metrology/formats/frozen/decimal.js'
-import { badTable } from '../../../common/table/records.js'
-import { READ_PARTS, type Value } from './energies.js'
-import { FACTORS, isPower, type Unit } from './units.js'
+import { DAY_MS } from '../../../../base/units.ts'
+import { formatDecimal } from '../../../../metrology/formats/frozen/decimal.ts'
+import { badTable } from '../../../common/table/records.ts'
+import { READ_PARTS, type Value } from './energies.ts'
+import { FACTORS, isPower, type Unit } from './units.ts'
 
 /**
  * Checks whether the values are plausible. Only `isSurelyRegister` changes how they are read. The other rules lead to a

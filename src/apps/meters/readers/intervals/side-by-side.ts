@@ -1,7 +1,7 @@
-import { readDateInAnyOrder } from '../../../common/table/dates.js'
-import { HEAD_LINES_MAX, type Row } from '../../../common/table/records.js'
-import { widthOf } from '../../../common/table/table.js'
-import { says, TIME } from './words.js'
+import { readDateInAnyOrder } from '../../../common/table/dates.ts'
+import { HEAD_LINES_MAX, type Row } from '../../../common/table/records.ts'
+import { widthOf } from '../../../common/table/table.ts'
+import { says, TIME } from './words.ts'
 
 /**
  * Some exports put a table of daily values next to the interval table, with the same column titles. This function

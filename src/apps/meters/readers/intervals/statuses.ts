@@ -1,9 +1,9 @@
-import { memoize } from '../../../../base/memoize.js'
-import { byReason } from '../../../common/table/dropped.js'
-import { isBlank } from '../../../common/table/numbers.js'
-import type { Row } from '../../../common/table/records.js'
-import { titleList } from '../../../common/table/table.js'
-import { LABELS, NO, type Status, says, statusIn, YES } from './words.js'
+import { memoize } from '../../../../base/memoize.ts'
+import { byReason } from '../../../common/table/dropped.ts'
+import { isBlank } from '../../../common/table/numbers.ts'
+import type { Row } from '../../../common/table/records.ts'
+import { titleList } from '../../../common/table/table.ts'
+import { LABELS, NO, type Status, says, statusIn, YES } from './words.ts'
 
 /** Values that the file flags as not measured, such as estimates. They are still used as written. */
 export interface MarkedValues {

@@ -1,5 +1,5 @@
-import { expandCompactDate } from '../../../common/table/dates.js'
-import { isoTime } from './timeline.js'
+import { expandCompactDate } from '../../../common/table/dates.ts'
+import { isoTime } from './timeline.ts'
 
 /** Decodes timestamps that are written as plain numbers. */
 

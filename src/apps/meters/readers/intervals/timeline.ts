@@ -1,6 +1,6 @@
-import { DAY_MS, MINUTE_MS } from '../../../../base/units.js'
-import { badTable, quoted, type Row } from '../../../common/table/records.js'
-import { instantsOf, type Zone } from '../../../common/table/zones.js'
+import { DAY_MS, MINUTE_MS } from '../../../../base/units.ts'
+import { badTable, quoted, type Row } from '../../../common/table/records.ts'
+import { instantsOf, type Zone } from '../../../common/table/zones.ts'
 
 /** Converts the timestamps in a table to consecutive intervals in UTC. */
 

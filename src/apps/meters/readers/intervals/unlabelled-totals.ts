@@ -1,7 +1,7 @@
-import { decimalMarkOf, possibleNumbersWith } from '../../../common/table/numbers.js'
-import type { Row } from '../../../common/table/records.js'
-import { isAnyTime } from './time-columns.js'
-import { splitUnit } from './units.js'
+import { decimalMarkOf, possibleNumbersWith } from '../../../common/table/numbers.ts'
+import type { Row } from '../../../common/table/records.ts'
+import { isAnyTime } from './time-columns.ts'
+import { splitUnit } from './units.ts'
 
 /**
  * Relative tolerance between a total and the sum of its rows, because an export may round the rows after summing them.

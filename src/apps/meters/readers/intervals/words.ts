@@ -1,4 +1,4 @@
-import { plainTitle } from '../../../common/table/table.js'
+import { plainTitle } from '../../../common/table/table.ts'
 
 /** Keywords used in exports, in the languages of Western, Northern and Central Europe and the Americas. */
 

@@ -3,11 +3,11 @@ import {
   formatDecimal,
   parseDecimal,
   subtractDecimals,
-} from '../../../../metrology/formats/frozen/decimal.js'
-import type { Problem } from '../../../../metrology/formats/frozen/problem.js'
-import { cleanAmount, withPlaces } from '../../../bills/index.js'
-import { type DecimalMark, possibleDecimals } from '../../../common/table/numbers.js'
-import { lostValue } from './damage.js'
+} from '../../../../metrology/formats/frozen/decimal.ts'
+import type { Problem } from '../../../../metrology/formats/frozen/problem.ts'
+import { cleanAmount, withPlaces } from '../../../bills/index.ts'
+import { type DecimalMark, possibleDecimals } from '../../../common/table/numbers.ts'
+import { lostValue } from './damage.ts'
 
 /** Parses the billed energy in a list cell. */
 

@@ -1,7 +1,7 @@
-import { EtalonError, usage } from '../../../../base/errors.js'
-import type { PartOptions } from '../../../common/table/records.js'
-import type { Field } from './fields.js'
-import { type Fields, type ListFile, openList, requireFields } from './list-file.js'
+import { EtalonError, usage } from '../../../../base/errors.ts'
+import type { PartOptions } from '../../../common/table/records.ts'
+import type { Field } from './fields.ts'
+import { type Fields, type ListFile, openList, requireFields } from './list-file.ts'
 
 /** Maps the columns of a bill table, either in etalon's own layout or as exported by an OCPP backend. */
 

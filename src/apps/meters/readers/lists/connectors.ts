@@ -1,6 +1,6 @@
-import type { Problem } from '../../../../metrology/formats/frozen/problem.js'
-import { inFile, quoted } from '../../../common/table/records.js'
-import { openList } from './list-file.js'
+import type { Problem } from '../../../../metrology/formats/frozen/problem.ts'
+import { inFile, quoted } from '../../../common/table/records.ts'
+import { openList } from './list-file.ts'
 
 /** Finds the meter behind a station's connector, in the list that `etalon meter import --prepare` writes. */
 

@@ -1,5 +1,5 @@
-import { isBlank, isSpreadsheetError } from '../../../common/table/numbers.js'
-import { MERGED_NUMBER } from '../../../common/unwrap/merged-cells.js'
+import { isBlank, isSpreadsheetError } from '../../../common/table/numbers.ts'
+import { MERGED_NUMBER } from '../../../common/unwrap/merged-cells.ts'
 
 /**
  * Detects cells that a spreadsheet or the clipboard has damaged. The original value is lost, so the messages tell the

@@ -1,8 +1,8 @@
-import { BadRow, cellsReader } from './cells.js'
-import { openList, requireFields } from './list-file.js'
-import { type ListedMeter, METER_FIELDS, meterOf } from './meter.js'
+import { BadRow, cellsReader } from './cells.ts'
+import { openList, requireFields } from './list-file.ts'
+import { type ListedMeter, METER_FIELDS, meterOf } from './meter.ts'
 
-export type { KeyCurve } from '../../../../metrology/formats/frozen/public-key.js'
+export type { KeyCurve } from '../../../../metrology/formats/frozen/public-key.ts'
 export type { ListedMeter }
 
 /** Options for reading a meter list, named after those of `etalon meter import`. */

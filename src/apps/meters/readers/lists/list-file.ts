@@ -1,12 +1,12 @@
-import { usage } from '../../../../base/errors.js'
-import { unmarked } from '../../../../metrology/formats/spreadsheet.js'
-import { badTable, type PartOptions, quoted, type Row } from '../../../common/table/records.js'
-import { countsRows, isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.js'
-import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../common/table/table.js'
-import { TableFile } from '../../../common/table/table-file.js'
-import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
-import { DateEvidence, type DateNotation, statedNotation } from './date-notation.js'
-import { type Field, looseTitle, OTHER_TITLES, TIME_FIELDS, TITLES } from './fields.js'
+import { usage } from '../../../../base/errors.ts'
+import { unmarked } from '../../../../metrology/formats/spreadsheet.ts'
+import { badTable, type PartOptions, quoted, type Row } from '../../../common/table/records.ts'
+import { countsRows, isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.ts'
+import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../common/table/table.ts'
+import { TableFile } from '../../../common/table/table-file.ts'
+import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.ts'
+import { DateEvidence, type DateNotation, statedNotation } from './date-notation.ts'
+import { type Field, looseTitle, OTHER_TITLES, TIME_FIELDS, TITLES } from './fields.ts'
 
 /** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
 

@@ -1,12 +1,12 @@
 import { ECDH } from 'node:crypto'
-import { toHex } from '../../../../base/bytes.js'
-import { ECDSA_CURVES, type EcdsaCurve } from '../../../../base/crypto/curve-names.js'
-import { CURVES } from '../../../../base/crypto/curves.js'
-import { parseKeyText } from '../../../../metrology/formats/containers/key-text.js'
-import { fromBase58 } from '../../../../metrology/formats/frozen/base58.js'
-import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.js'
-import { type CurveKey, type KeyCurve, publicKeyOf } from '../../../../metrology/formats/frozen/public-key.js'
-import { certifiedKey } from './certified-key.js'
+import { toHex } from '../../../../base/bytes.ts'
+import { ECDSA_CURVES, type EcdsaCurve } from '../../../../base/crypto/curve-names.ts'
+import { CURVES } from '../../../../base/crypto/curves.ts'
+import { parseKeyText } from '../../../../metrology/formats/containers/key-text.ts'
+import { fromBase58 } from '../../../../metrology/formats/frozen/base58.ts'
+import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.ts'
+import { type CurveKey, type KeyCurve, publicKeyOf } from '../../../../metrology/formats/frozen/public-key.ts'
+import { certifiedKey } from './certified-key.ts'
 
 /** Parses the public key in a cell. It accepts every text format that a `--public-key` file may use. */
 export function readListKey(cell: string, curve: KeyCurve | undefined): CurveKey | Problem {

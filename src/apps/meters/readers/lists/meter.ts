@@ -1,6 +1,6 @@
-import type { CurveKey, KeyCurve } from '../../../../metrology/formats/frozen/public-key.js'
-import { BadRow, type Cells } from './cells.js'
-import type { Fields } from './list-file.js'
+import type { CurveKey, KeyCurve } from '../../../../metrology/formats/frozen/public-key.ts'
+import { BadRow, type Cells } from './cells.ts'
+import type { Fields } from './list-file.ts'
 
 /** A meter in a list. Fields are named after the arguments of `pki/propose`, and empty cells are omitted. */
 export interface ListedMeter {

@@ -1,12 +1,12 @@
-import { DAY_MS } from '../../../../base/units.js'
-import { Place } from '../../../../contracts/pki/v2-4/arguments.js'
-import { possibleNumbers } from '../../../common/table/numbers.js'
-import { plainTitle } from '../../../common/table/table.js'
-import { BadRow, bad, type Cells } from './cells.js'
-import { conversionOf } from './damage.js'
-import type { Field, TimeField } from './fields.js'
-import type { ListFile } from './list-file.js'
-import { type Span, startOfDay } from './times.js'
+import { DAY_MS } from '../../../../base/units.ts'
+import { Place } from '../../../../contracts/pki/v2-4/arguments.ts'
+import { possibleNumbers } from '../../../common/table/numbers.ts'
+import { plainTitle } from '../../../common/table/table.ts'
+import { BadRow, bad, type Cells } from './cells.ts'
+import { conversionOf } from './damage.ts'
+import type { Field, TimeField } from './fields.ts'
+import type { ListFile } from './list-file.ts'
+import { type Span, startOfDay } from './times.ts'
 
 /** Reads the values in an authority's lists. The functions that take `Cells` throw `BadRow`. */
 

@@ -1,11 +1,11 @@
-import { usage } from '../../../../base/errors.js'
-import { isBlank } from '../../../common/table/numbers.js'
-import { quoted } from '../../../common/table/records.js'
-import { isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.js'
-import { titleList } from '../../../common/table/table.js'
-import type { Field } from './fields.js'
-import type { Defaults, Fields, ListFile } from './list-file.js'
-import { isReference, resultOf } from './register-cells.js'
+import { usage } from '../../../../base/errors.ts'
+import { isBlank } from '../../../common/table/numbers.ts'
+import { quoted } from '../../../common/table/records.ts'
+import { isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.ts'
+import { titleList } from '../../../common/table/table.ts'
+import type { Field } from './fields.ts'
+import type { Defaults, Fields, ListFile } from './list-file.ts'
+import { isReference, resultOf } from './register-cells.ts'
 
 /** Finds the columns of an authority's lists of instruments, inspections, repairs and licences. */
 

@@ -1,9 +1,9 @@
-import { parseTime } from '../../../../base/time-text.js'
-import { DAY_MS } from '../../../../base/units.js'
-import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.js'
-import { expandCompactDate, readDate, serialDate } from '../../../common/table/dates.js'
-import { instantsOf, type Zone } from '../../../common/table/zones.js'
-import { type DateNotation, UNKNOWN_NOTATION } from './date-notation.js'
+import { parseTime } from '../../../../base/time-text.ts'
+import { DAY_MS } from '../../../../base/units.ts'
+import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.ts'
+import { expandCompactDate, readDate, serialDate } from '../../../common/table/dates.ts'
+import { instantsOf, type Zone } from '../../../common/table/zones.ts'
+import { type DateNotation, UNKNOWN_NOTATION } from './date-notation.ts'
 
 /** Parses the time in a list cell. */
 

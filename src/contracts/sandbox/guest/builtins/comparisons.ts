@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 /**
  * The engine compares a negative BigInt with a negative floating-point number as if both were positive. In a file that

@@ -1,5 +1,5 @@
-import { install } from './install.js'
-import { parseDate } from './parse-date.js'
+import { install } from './install.ts'
+import { parseDate } from './parse-date.ts'
 
 const NativeDate = Date
 const { toString: dateText, toTimeString: timeText } = NativeDate.prototype

@@ -1,4 +1,4 @@
-import { install, typedArrayPrototype } from './install.js'
+import { install, typedArrayPrototype } from './install.ts'
 
 /** Makes `toLocaleString` and its date variants throw, because the engine silently ignores their locale and options. */
 

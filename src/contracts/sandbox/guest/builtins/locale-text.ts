@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 /**
  * The engine's locale-aware string methods ignore the locale. These replacements support English, and throw for other

@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 /**
  * Makes `RegExp.escape` match Node's. The engine needlessly escapes control characters, Latin-1 letters and surrogate

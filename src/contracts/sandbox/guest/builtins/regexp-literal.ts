@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 const compiled = new Map<string, RegExp>()
 

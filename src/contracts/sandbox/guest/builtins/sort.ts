@@ -1,4 +1,4 @@
-import { install, typedArrayPrototype } from './install.js'
+import { install, typedArrayPrototype } from './install.ts'
 
 /**
  * Many comparators never return 0, such as `(a, b) => (a.x > b.x ? 1 : -1)`, and then the order of ties depends on the

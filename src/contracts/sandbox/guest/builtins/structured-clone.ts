@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 type Constructor = new (...args: readonly unknown[]) => object
 type Copies = Map<object, object>

@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 const UTF_8_LABELS = ['utf-8', 'utf8', 'unicode-1-1-utf-8']
 const LATIN_1_LABELS = ['latin1', 'iso-8859-1', 'ascii', 'us-ascii', 'windows-1252']

@@ -1,4 +1,4 @@
-import { install } from './install.js'
+import { install } from './install.ts'
 
 /**
  * Keeps the target of every `WeakRef` alive until the call ends, as Node does. The engine counts references, so it

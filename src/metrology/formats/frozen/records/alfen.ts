@@ -1,10 +1,10 @@
-import { toHex } from '../../../../base/bytes.js'
-import { fromBase32 } from '../binary-text.js'
-import { dlmsUnit, scaledValue } from '../dlms.js'
-import { formatObis, isAccumulating, parseObis } from '../obis.js'
-import { isProblem, type Problem } from '../problem.js'
-import type { Reading } from '../reading.js'
-import { compactSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
+import { toHex } from '../../../../base/bytes.ts'
+import { fromBase32 } from '../binary-text.ts'
+import { dlmsUnit, scaledValue } from '../dlms.ts'
+import { formatObis, isAccumulating, parseObis } from '../obis.ts'
+import { isProblem, type Problem } from '../problem.ts'
+import type { Reading } from '../reading.ts'
+import { compactSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.ts'
 
 /**
  * Records from Alfen charging stations: `AP;type;version;key;data;signature`, with the last three in base32. The

@@ -1,9 +1,9 @@
-import { toHex } from '../../../../base/bytes.js'
-import { dlmsUnit, scaledValue } from '../dlms.js'
-import { formatObis, parseObis } from '../obis.js'
-import { isProblem } from '../problem.js'
-import type { Reading } from '../reading.js'
-import { countsUp, type Seal } from './record.js'
+import { toHex } from '../../../../base/bytes.ts'
+import { dlmsUnit, scaledValue } from '../dlms.ts'
+import { formatObis, parseObis } from '../obis.ts'
+import { isProblem } from '../problem.ts'
+import type { Reading } from '../reading.ts'
+import { countsUp, type Seal } from './record.ts'
 
 /**
  * The 320 bytes that EDL40 meters sign (FNN, "Lastenheft EDL", customer identification). SML files and XML records

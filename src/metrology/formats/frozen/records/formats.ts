@@ -1,11 +1,11 @@
-import type { Problem } from '../problem.js'
-import { ALFEN } from './alfen.js'
-import { MENNEKES } from './mennekes.js'
-import { OCMF } from './ocmf.js'
-import { PCDF } from './pcdf.js'
-import { type MeterFormat, type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './record.js'
-import { SIGNED_METER_VALUE } from './signed-meter-value.js'
-import { SML } from './sml.js'
+import type { Problem } from '../problem.ts'
+import { ALFEN } from './alfen.ts'
+import { MENNEKES } from './mennekes.ts'
+import { OCMF } from './ocmf.ts'
+import { PCDF } from './pcdf.ts'
+import { type MeterFormat, type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './record.ts'
+import { SIGNED_METER_VALUE } from './signed-meter-value.ts'
+import { SML } from './sml.ts'
 
 const FORMATS: Readonly<Record<MeterFormatName, MeterFormat>> = {
   ocmf: OCMF,

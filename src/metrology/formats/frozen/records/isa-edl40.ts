@@ -1,5 +1,5 @@
-import { toHex } from '../../../../base/bytes.js'
-import type { SmlEntry, SmlList } from '../sml-list.js'
+import { toHex } from '../../../../base/bytes.ts'
+import type { SmlEntry, SmlList } from '../sml-list.ts'
 import {
   CUSTOMER_LENGTH,
   EDL40_LENGTH,
@@ -8,8 +8,8 @@ import {
   registerReading,
   SERVER_ID_LENGTH,
   serialsOf,
-} from './edl40.js'
-import { type MeterRecord, PLAIN_RECORD } from './record.js'
+} from './edl40.ts'
+import { type MeterRecord, PLAIN_RECORD } from './record.ts'
 
 /**
  * SML lists from ISA-EDL40P meters. Each holds the register's value at the start of a charging process and its current

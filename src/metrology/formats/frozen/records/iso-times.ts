@@ -1,9 +1,9 @@
-import { parseOcmfTime } from '../civil-time.js'
-import type { OcmfDialect } from '../ocmf-readings.js'
-import type { Problem } from '../problem.js'
-import { readMeterRecord } from './formats.js'
-import { FIELD_OCMF, readOcmf } from './ocmf.js'
-import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './record.js'
+import { parseOcmfTime } from '../civil-time.ts'
+import type { OcmfDialect } from '../ocmf-readings.ts'
+import type { Problem } from '../problem.ts'
+import { readMeterRecord } from './formats.ts'
+import { FIELD_OCMF, readOcmf } from './ocmf.ts'
+import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './record.ts'
 
 /**
  * OCMF specifies `10:00:00,000+0100`. Stations also write a decimal point, a different number of decimals or none, and

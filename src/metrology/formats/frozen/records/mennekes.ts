@@ -1,9 +1,9 @@
-import { fromHex } from '../../../../base/bytes.js'
-import { isProblem, type Problem } from '../problem.js'
-import { parseIsoTime } from '../record-time.js'
-import { childOf, parseXmlText, type XmlElement } from '../xml-text.js'
-import { CUSTOMER_LENGTH, type Edl40Content, edl40Bytes, edl40Seal, readEdl40, SERVER_ID_LENGTH } from './edl40.js'
-import { type MeterFormat, type MeterRecord, PLAIN_RECORD, type Seal } from './record.js'
+import { fromHex } from '../../../../base/bytes.ts'
+import { isProblem, type Problem } from '../problem.ts'
+import { parseIsoTime } from '../record-time.ts'
+import { childOf, parseXmlText, type XmlElement } from '../xml-text.ts'
+import { CUSTOMER_LENGTH, type Edl40Content, edl40Bytes, edl40Seal, readEdl40, SERVER_ID_LENGTH } from './edl40.ts'
+import { type MeterFormat, type MeterRecord, PLAIN_RECORD, type Seal } from './record.ts'
 
 /**
  * XML from Mennekes charging stations: a `ChargingProcess` with signed start and end readings. Each signature covers

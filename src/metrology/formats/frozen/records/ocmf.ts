@@ -1,8 +1,8 @@
-import { utf8 } from '../../../../base/bytes.js'
-import { parseOcmf } from '../ocmf.js'
-import { type OcmfDialect, PLAIN_OCMF } from '../ocmf-readings.js'
-import { isProblem, type Problem } from '../problem.js'
-import type { MeterFormat, MeterRecord } from './record.js'
+import { utf8 } from '../../../../base/bytes.ts'
+import { parseOcmf } from '../ocmf.ts'
+import { type OcmfDialect, PLAIN_OCMF } from '../ocmf-readings.ts'
+import { isProblem, type Problem } from '../problem.ts'
+import type { MeterFormat, MeterRecord } from './record.ts'
 
 /**
  * The dialect of OCMF that real stations use. They also sign durations, power, current and voltage, for which the

@@ -1,9 +1,9 @@
-import { fromHex, utf8 } from '../../../../base/bytes.js'
-import { parseDecimal } from '../decimal.js'
-import { isProblem, type Problem } from '../problem.js'
-import type { Reading } from '../reading.js'
-import { parseShortTime } from '../record-time.js'
-import { derSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
+import { fromHex, utf8 } from '../../../../base/bytes.ts'
+import { parseDecimal } from '../decimal.ts'
+import { isProblem, type Problem } from '../problem.ts'
+import type { Reading } from '../reading.ts'
+import { parseShortTime } from '../record-time.ts'
+import { derSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.ts'
 
 /**
  * Porsche Charging Data Format, used by DC chargers: `128.8.0(ST:…)(CT:…)…(PK:key)(SG:signature)`. The DER signature

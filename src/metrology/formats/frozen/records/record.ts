@@ -1,9 +1,9 @@
-import type { EcdsaCurve } from '../../../../base/crypto/curve-names.js'
-import { type EcdsaScheme, looseSignature, signatureFromDer } from '../../../../base/crypto/ecdsa.js'
-import type { RsaScheme } from '../../../../base/crypto/rsa.js'
-import { isAccumulating, type Obis } from '../obis.js'
-import type { Problem } from '../problem.js'
-import type { Reading } from '../reading.js'
+import type { EcdsaCurve } from '../../../../base/crypto/curve-names.ts'
+import { type EcdsaScheme, looseSignature, signatureFromDer } from '../../../../base/crypto/ecdsa.ts'
+import type { RsaScheme } from '../../../../base/crypto/rsa.ts'
+import { isAccumulating, type Obis } from '../obis.ts'
+import type { Problem } from '../problem.ts'
+import type { Reading } from '../reading.ts'
 
 /** A parser for one format of signed meter records. Each format has its own file in this folder. */
 export interface MeterFormat {

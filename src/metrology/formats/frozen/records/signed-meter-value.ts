@@ -1,9 +1,9 @@
-import { toHex } from '../../../../base/bytes.js'
-import { fromBinaryText } from '../binary-text.js'
-import { isProblem, type Problem } from '../problem.js'
-import { childOf, parseXmlText } from '../xml-text.js'
-import { EDL40_LENGTH, edl40Seal, readEdl40 } from './edl40.js'
-import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
+import { toHex } from '../../../../base/bytes.ts'
+import { fromBinaryText } from '../binary-text.ts'
+import { isProblem, type Problem } from '../problem.ts'
+import { childOf, parseXmlText } from '../xml-text.ts'
+import { EDL40_LENGTH, edl40Seal, readEdl40 } from './edl40.ts'
+import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.ts'
 
 /**
  * The `signedMeterValue` XML element from EMH meters. It contains the signed EDL40 bytes, the signature and the key

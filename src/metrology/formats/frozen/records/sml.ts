@@ -1,8 +1,8 @@
-import { fromBinaryText } from '../binary-text.js'
-import { isProblem, type Problem } from '../problem.js'
-import type { Reading } from '../reading.js'
-import { isSmlFile, type SmlValue } from '../sml.js'
-import { parseSmlList, type SmlEntry, type SmlList, type SmlTime, smlTime } from '../sml-list.js'
+import { fromBinaryText } from '../binary-text.ts'
+import { isProblem, type Problem } from '../problem.ts'
+import type { Reading } from '../reading.ts'
+import { isSmlFile, type SmlValue } from '../sml.ts'
+import { parseSmlList, type SmlEntry, type SmlList, type SmlTime, smlTime } from '../sml-list.ts'
 import {
   type Compensation,
   CUSTOMER_LENGTH,
@@ -12,9 +12,9 @@ import {
   registerReading,
   SERVER_ID_LENGTH,
   serialsOf,
-} from './edl40.js'
-import { type RegisterCorrection, readIsaEdl40 } from './isa-edl40.js'
-import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
+} from './edl40.ts'
+import { type RegisterCorrection, readIsaEdl40 } from './isa-edl40.ts'
+import { type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.ts'
 
 /**
  * SML files from electricity meters, in hexadecimal or base64. Signatures can be verified for EDL40 and ISA-EDL40P

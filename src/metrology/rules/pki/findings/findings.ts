@@ -1,8 +1,8 @@
-import { type LastKnown, ownFindings, QUALITY_FINDINGS, type QualityContext } from '../record-quality.js'
-import type { SignedRecord } from '../signed-record.js'
-import { byRegister, judgeRegisters, type KnownRegister, type Link } from './registers.js'
-import { goesBack, isClockSet, isLocal, judgeTime } from './times.js'
-import { beginFirst, endsEarlier, isBegin, isRegisterReplaced, leavesOpen, signedMs } from './transaction.js'
+import { type LastKnown, ownFindings, QUALITY_FINDINGS, type QualityContext } from '../record-quality.ts'
+import type { SignedRecord } from '../signed-record.ts'
+import { byRegister, judgeRegisters, type KnownRegister, type Link } from './registers.ts'
+import { goesBack, isClockSet, isLocal, judgeTime } from './times.ts'
+import { beginFirst, endsEarlier, isBegin, isRegisterReplaced, leavesOpen, signedMs } from './transaction.ts'
 
 /** Findings on a record, as pki 2.1.0 and all offline checks report them. */
 

@@ -1,9 +1,9 @@
-import { compareDecimals, parseDecimal } from '../../../formats/frozen/decimal.js'
-import { isTransactionRegister, parseObis } from '../../../formats/frozen/obis.js'
-import { isProblem } from '../../../formats/frozen/problem.js'
-import { type Reading, reportsError } from '../../../formats/frozen/reading.js'
-import { comparable, isEnergy, REGISTERS_MAX, type RegisterValue } from '../session-quality.js'
-import { isBegin } from './transaction.js'
+import { compareDecimals, parseDecimal } from '../../../formats/frozen/decimal.ts'
+import { isTransactionRegister, parseObis } from '../../../formats/frozen/obis.ts'
+import { isProblem } from '../../../formats/frozen/problem.ts'
+import { type Reading, reportsError } from '../../../formats/frozen/reading.ts'
+import { comparable, isEnergy, REGISTERS_MAX, type RegisterValue } from '../session-quality.ts'
+import { isBegin } from './transaction.ts'
 
 /** Checks each meter register separately. */
 

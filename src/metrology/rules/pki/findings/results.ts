@@ -1,7 +1,7 @@
-import type { TimeMs } from '../../../../protocol/types/index.js'
-import type { InstrumentKey, InstrumentRecord } from '../key-status.js'
-import { isVerificationOver } from '../legal-life.js'
-import { isWeakCurve } from '../record-quality.js'
+import type { TimeMs } from '../../../../protocol/types/index.ts'
+import type { InstrumentKey, InstrumentRecord } from '../key-status.ts'
+import { isVerificationOver } from '../legal-life.ts'
+import { isWeakCurve } from '../record-quality.ts'
 
 /** The findings on signed records that concern the instrument or its key, and so also apply to a measuring result. */
 export type ResultFinding = 'weak-curve' | 'verification-expired'

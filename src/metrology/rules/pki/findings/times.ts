@@ -1,8 +1,8 @@
-import { HOUR_MS } from '../../../../base/units.js'
-import type { Reading } from '../../../formats/frozen/reading.js'
-import type { LastKnown } from '../record-quality.js'
-import type { SignedRecord } from '../signed-record.js'
-import { isBegin, isEnd, signedMs } from './transaction.js'
+import { HOUR_MS } from '../../../../base/units.ts'
+import type { Reading } from '../../../formats/frozen/reading.ts'
+import type { LastKnown } from '../record-quality.ts'
+import type { SignedRecord } from '../signed-record.ts'
+import { isBegin, isEnd, signedMs } from './transaction.ts'
 
 /** Checks a record's times. Only signed times are used, so altering an unsigned time zone cannot cause a finding. */
 

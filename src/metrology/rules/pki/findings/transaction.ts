@@ -1,4 +1,4 @@
-import type { Reading } from '../../../formats/frozen/reading.js'
+import type { Reading } from '../../../formats/frozen/reading.ts'
 
 /** Helpers that interpret one record's readings as a transaction, which is a charging process from start to end. */
 

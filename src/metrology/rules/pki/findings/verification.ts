@@ -1,10 +1,10 @@
-import type { TimeMs } from '../../../../protocol/types/index.js'
-import type { InstrumentRecord } from '../key-status.js'
-import { isVerificationOver } from '../legal-life.js'
-import { judgedTime } from '../record-verdict.js'
-import type { SignedRecord } from '../signed-record.js'
-import type { RecordFinding } from './findings.js'
-import { ZONES } from './times.js'
+import type { TimeMs } from '../../../../protocol/types/index.ts'
+import type { InstrumentRecord } from '../key-status.ts'
+import { isVerificationOver } from '../legal-life.ts'
+import { judgedTime } from '../record-verdict.ts'
+import type { SignedRecord } from '../signed-record.ts'
+import type { RecordFinding } from './findings.ts'
+import { ZONES } from './times.ts'
 
 /**
  * Adds the findings that depend on the instrument's history.

@@ -1,10 +1,10 @@
-import { type Checkpoint, isSameCheckpoint } from '../../../../contracts/log/records.js'
-import { sleep } from '../../../../platform/timers.js'
-import { ATTEST_METHOD } from '../../../../protocol/codec/commands.js'
-import { REPLICA_CLIENT } from '../../../../protocol/types/index.js'
-import { replicaCall } from '../../../../replica/index.js'
-import type { CallModules } from '../../modules.js'
-import { attestedIn } from './log-state.js'
+import { type Checkpoint, isSameCheckpoint } from '../../../../contracts/log/records.ts'
+import { sleep } from '../../../../platform/timers.ts'
+import { ATTEST_METHOD } from '../../../../protocol/codec/commands.ts'
+import { REPLICA_CLIENT } from '../../../../protocol/types/index.ts'
+import { replicaCall } from '../../../../replica/index.ts'
+import type { CallModules } from '../../modules.ts'
+import { attestedIn } from './log-state.ts'
 
 /** Pause before an attestation that was not ordered is submitted again, in ms. */
 const RETRY_MS = 1_000

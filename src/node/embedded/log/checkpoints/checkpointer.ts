@@ -1,13 +1,13 @@
-import { EtalonError } from '../../../../base/errors.js'
-import { ATTESTATIONS_MAX, type Checkpoint, isSameCheckpoint } from '../../../../contracts/log/records.js'
-import type { Height } from '../../../../protocol/types/index.js'
-import { logVersionAt } from '../log-version.js'
-import { type ServiceModules, textOf } from '../modules.js'
-import type { CheckpointStatus, LogPosition, ReplicateOptions } from '../types.js'
-import { attest } from './attest.js'
-import type { HeldCheckpoint } from './files.js'
-import { attestedIn, stableIn } from './log-state.js'
-import { type OpenedState, openState } from './saved-state.js'
+import { EtalonError } from '../../../../base/errors.ts'
+import { ATTESTATIONS_MAX, type Checkpoint, isSameCheckpoint } from '../../../../contracts/log/records.ts'
+import type { Height } from '../../../../protocol/types/index.ts'
+import { logVersionAt } from '../log-version.ts'
+import { type ServiceModules, textOf } from '../modules.ts'
+import type { CheckpointStatus, LogPosition, ReplicateOptions } from '../types.ts'
+import { attest } from './attest.ts'
+import type { HeldCheckpoint } from './files.ts'
+import { attestedIn, stableIn } from './log-state.ts'
+import { type OpenedState, openState } from './saved-state.ts'
 
 interface Own {
   readonly checkpoint: Checkpoint

@@ -1,10 +1,10 @@
-import { EtalonError } from '../../../../base/errors.js'
-import type { Checkpoint } from '../../../../contracts/log/records.js'
-import { sleep } from '../../../../platform/timers.js'
-import { type Height, hasHeight } from '../../../../protocol/types/index.js'
-import type { ServiceModules } from '../modules.js'
-import type { HeldCheckpoint } from './files.js'
-import { stableIn } from './log-state.js'
+import { EtalonError } from '../../../../base/errors.ts'
+import type { Checkpoint } from '../../../../contracts/log/records.ts'
+import { sleep } from '../../../../platform/timers.ts'
+import { type Height, hasHeight } from '../../../../protocol/types/index.ts'
+import type { ServiceModules } from '../modules.ts'
+import type { HeldCheckpoint } from './files.ts'
+import { stableIn } from './log-state.ts'
 
 /** Pause before the next attempt if no peer has supplied a checkpoint, in ms. */
 const RETRY_MS = 2_000

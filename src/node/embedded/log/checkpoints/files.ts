@@ -1,5 +1,5 @@
-import type { Checkpoint } from '../../../../contracts/log/records.js'
-import type { Height } from '../../../../protocol/types/index.js'
+import type { Checkpoint } from '../../../../contracts/log/records.ts'
+import type { Height } from '../../../../protocol/types/index.ts'
 
 /** What identifies a checkpoint's bytes. */
 export type CheckpointContent = Pick<Checkpoint, 'root' | 'size'>

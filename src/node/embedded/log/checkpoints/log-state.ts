@@ -1,8 +1,8 @@
-import { readText } from '../../../../contracts/engine/block-state.js'
-import type { StateView } from '../../../../contracts/engine/contract.js'
-import { stateOf } from '../../../../contracts/engine/system-contracts.js'
-import { attestations, type Checkpoint, stableCheckpoints } from '../../../../contracts/log/records.js'
-import type { StateReader } from '../../../../protocol/ports.js'
+import { readText } from '../../../../contracts/engine/block-state.ts'
+import type { StateView } from '../../../../contracts/engine/contract.ts'
+import { stateOf } from '../../../../contracts/engine/system-contracts.ts'
+import { attestations, type Checkpoint, stableCheckpoints } from '../../../../contracts/log/records.ts'
+import type { StateReader } from '../../../../protocol/ports.ts'
 
 /** Reads a log's checkpoints as of the newest written block. It needs no contract. */
 

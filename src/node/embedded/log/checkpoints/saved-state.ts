@@ -1,4 +1,4 @@
-import type { SavedState } from '../types.js'
+import type { SavedState } from '../types.ts'
 
 export interface OpenedState {
   readonly parts: AsyncIterable<Uint8Array>

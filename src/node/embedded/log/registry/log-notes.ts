@@ -1,12 +1,12 @@
-import { fromUtf8, utf8 } from '../../../../base/bytes.js'
-import { isDamage } from '../../../../base/damage.js'
-import { readText } from '../../../../contracts/engine/block-state.js'
-import { stateOf } from '../../../../contracts/engine/system-contracts.js'
-import { contractVersions, GOVERNANCE } from '../../../../contracts/governance/records.js'
-import type { Ledger } from '../../../../protocol/ports.js'
-import type { Height, HeightRanges } from '../../../../protocol/types/index.js'
-import type { LogHold } from '../../../../replica/index.js'
-import { stableIn } from '../checkpoints/log-state.js'
+import { fromUtf8, utf8 } from '../../../../base/bytes.ts'
+import { isDamage } from '../../../../base/damage.ts'
+import { readText } from '../../../../contracts/engine/block-state.ts'
+import { stateOf } from '../../../../contracts/engine/system-contracts.ts'
+import { contractVersions, GOVERNANCE } from '../../../../contracts/governance/records.ts'
+import type { Ledger } from '../../../../protocol/ports.ts'
+import type { Height, HeightRanges } from '../../../../protocol/types/index.ts'
+import type { LogHold } from '../../../../replica/index.ts'
+import { stableIn } from '../checkpoints/log-state.ts'
 
 /**
  * What a replica stores about a log, in its ledger. It describes only written blocks, so it stays true in a backup and

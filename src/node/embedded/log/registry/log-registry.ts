@@ -1,10 +1,10 @@
-import { assert } from '../../../../base/assert.js'
-import { isDamage } from '../../../../base/damage.js'
-import { defined } from '../../../../base/defined.js'
-import type { Runtime } from '../../../../contracts/index.js'
-import { ATTESTATIONS_MAX } from '../../../../contracts/log/records.js'
-import { ATTEST_METHOD, LOG_METHOD } from '../../../../protocol/codec/commands.js'
-import type { Clock, Ledger, Logger } from '../../../../protocol/ports.js'
+import { assert } from '../../../../base/assert.ts'
+import { isDamage } from '../../../../base/damage.ts'
+import { defined } from '../../../../base/defined.ts'
+import type { Runtime } from '../../../../contracts/index.ts'
+import { ATTESTATIONS_MAX } from '../../../../contracts/log/records.ts'
+import { ATTEST_METHOD, LOG_METHOD } from '../../../../protocol/codec/commands.ts'
+import type { Clock, Ledger, Logger } from '../../../../protocol/ports.ts'
 import {
   type Height,
   type HeightRange,
@@ -13,12 +13,12 @@ import {
   REPLICA_CLIENT,
   type Transaction,
   union,
-} from '../../../../protocol/types/index.js'
-import type { LogHold, LogHolds, Replica, ReplicaEvent } from '../../../../replica/index.js'
-import { contractVersionAt } from '../../../api/index.js'
-import type { LogCheckpoints, LogsStatus, ServiceStatus } from '../../../api/service-status.js'
-import { checkpointingOf, encodeLogNotes, holdsOf, type LogNote, nextUnquiet, readLogNotes } from './log-notes.js'
-import { type ServiceReport, ServiceSlot } from './service-slot.js'
+} from '../../../../protocol/types/index.ts'
+import type { LogHold, LogHolds, Replica, ReplicaEvent } from '../../../../replica/index.ts'
+import { contractVersionAt } from '../../../api/index.ts'
+import type { LogCheckpoints, LogsStatus, ServiceStatus } from '../../../api/service-status.ts'
+import { checkpointingOf, encodeLogNotes, holdsOf, type LogNote, nextUnquiet, readLogNotes } from './log-notes.ts'
+import { type ServiceReport, ServiceSlot } from './service-slot.ts'
 
 /**
  * Maximum number of ranges without commands that a replica remembers for one log, besides those that a service needs.

@@ -1,8 +1,8 @@
-import { defined } from '../../../../base/defined.js'
-import type { EtalonError } from '../../../../base/errors.js'
-import type { Height } from '../../../../protocol/types/index.js'
-import type { CheckpointStatus } from '../types.js'
-import type { ServiceReport } from './service-slot.js'
+import { defined } from '../../../../base/defined.ts'
+import type { EtalonError } from '../../../../base/errors.ts'
+import type { Height } from '../../../../protocol/types/index.ts'
+import type { CheckpointStatus } from '../types.ts'
+import type { ServiceReport } from './service-slot.ts'
 
 /** An error's own message may quote a command or the service's data, and the status is public. */
 const HALT_REASONS: Readonly<Record<string, string>> = {

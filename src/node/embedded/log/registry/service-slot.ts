@@ -1,5 +1,5 @@
-import type { Height } from '../../../../protocol/types/index.js'
-import type { ServiceStatus } from '../../../api/service-status.js'
+import type { Height } from '../../../../protocol/types/index.ts'
+import type { ServiceStatus } from '../../../api/service-status.ts'
 
 /**
  * Time for which a service's database is assumed to need to make a block durable after `apply` has returned. Until

@@ -1,6 +1,6 @@
-import type { Piece } from '../../../../protocol/codec/packed-frames.js'
-import type { Batch, Digest, ReplicaId } from '../../../../protocol/types/index.js'
-import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX, YIELD_PERIOD_MS } from '../../timing.js'
+import type { Piece } from '../../../../protocol/codec/packed-frames.ts'
+import type { Batch, Digest, ReplicaId } from '../../../../protocol/types/index.ts'
+import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX, YIELD_PERIOD_MS } from '../../timing.ts'
 
 /** A period also lasts this many blocks, so that a correct author's batches are final in the next. */
 const PERIOD_BLOCKS = 8

@@ -1,4 +1,4 @@
-import { assert } from '../../../../base/assert.js'
+import { assert } from '../../../../base/assert.ts'
 
 /**
  * A systematic Reed-Solomon code over GF(256). The first `needed` pieces are the data itself, and the others are the

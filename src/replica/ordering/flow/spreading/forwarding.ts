@@ -1,13 +1,13 @@
-import { HASH_LENGTH } from '../../../../base/crypto/hash-parts.js'
-import { TokenBucket } from '../../../../base/token-bucket.js'
-import { KIB, MIB } from '../../../../base/units.js'
-import type { Piece } from '../../../../protocol/codec/packed-frames.js'
-import type { ReplicaId } from '../../../../protocol/types/index.js'
-import { sendFrame } from '../../../common/send-frame.js'
-import { hashingMs, transportMs } from '../../../peering/index.js'
-import type { Dependencies } from '../../dependencies.js'
-import { FORWARDING_WAIT_MS_MAX, PIECE_DECODING_MS, RECEIVER_MS_PER_SECOND, SPREADING_DELAY_MS } from '../../timing.js'
-import type { Flights } from '../flights.js'
+import { HASH_LENGTH } from '../../../../base/crypto/hash-parts.ts'
+import { TokenBucket } from '../../../../base/token-bucket.ts'
+import { KIB, MIB } from '../../../../base/units.ts'
+import type { Piece } from '../../../../protocol/codec/packed-frames.ts'
+import type { ReplicaId } from '../../../../protocol/types/index.ts'
+import { sendFrame } from '../../../common/send-frame.ts'
+import { hashingMs, transportMs } from '../../../peering/index.ts'
+import type { Dependencies } from '../../dependencies.ts'
+import { FORWARDING_WAIT_MS_MAX, PIECE_DECODING_MS, RECEIVER_MS_PER_SECOND, SPREADING_DELAY_MS } from '../../timing.ts'
+import type { Flights } from '../flights.ts'
 
 /**
  * Maximum total size of the pieces that wait for room on the uplink, counting 1 KiB extra for each.

@@ -1,9 +1,9 @@
-import { leafHash, MerkleTree, verifyInclusion } from '../../../../base/crypto/index.js'
-import { quorumOf } from '../../../../consensus/index.js'
-import type { Piece } from '../../../../protocol/codec/packed-frames.js'
-import type { Sha256 } from '../../../../protocol/codec/statements.js'
-import type { ReplicaId, View } from '../../../../protocol/types/index.js'
-import { type Code, encodePieces, pieceBytes } from './erasure-code.js'
+import { leafHash, MerkleTree, verifyInclusion } from '../../../../base/crypto/index.ts'
+import { quorumOf } from '../../../../consensus/index.ts'
+import type { Piece } from '../../../../protocol/codec/packed-frames.ts'
+import type { Sha256 } from '../../../../protocol/codec/statements.ts'
+import type { ReplicaId, View } from '../../../../protocol/types/index.ts'
+import { type Code, encodePieces, pieceBytes } from './erasure-code.ts'
 
 /** Cuts a frame into one piece for each of its author's peers, and checks such pieces (rule L11). */
 

@@ -1,6 +1,6 @@
-import type { Dependencies } from '../../dependencies.js'
-import type { Support } from '../sending-mode.js'
-import { codeOf } from './pieces.js'
+import type { Dependencies } from '../../dependencies.ts'
+import type { Support } from '../sending-mode.ts'
+import { codeOf } from './pieces.ts'
 
 /** Returns how far the members' statuses allow this replica to spread (rule L11). */
 export function supportOf({ context, peering }: Pick<Dependencies, 'context' | 'peering'>, nowMs: number): Support {

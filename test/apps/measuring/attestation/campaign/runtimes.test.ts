@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { loadProgram } from '../../../../../src/apps/measuring/attestation/program.js'
-import { temporaryFolder } from '../../../../cli/support.js'
-import { isInstalled, launchFullBrowser } from '../../../../support/browser.js'
-import { digestOf, floatProgram, WASMTIME_DIGESTS } from '../../../../support/float-programs.js'
-import { valuesIn } from '../../../../support/wat.js'
+import { loadProgram } from '../../../../../src/apps/measuring/attestation/program.ts'
+import { temporaryFolder } from '../../../../cli/support.ts'
+import { isInstalled, launchFullBrowser } from '../../../../support/browser.ts'
+import { digestOf, floatProgram, WASMTIME_DIGESTS } from '../../../../support/float-programs.ts'
+import { valuesIn } from '../../../../support/wat.ts'
 
 /**
  * Generated floating-point programs must print the same bits in every runtime. `OTHER_NODES` lists more Node executables,

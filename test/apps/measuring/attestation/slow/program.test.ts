@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { ProcessPool } from '../../../../../src/apps/measuring/attestation/process-pool.js'
-import { loadProgram } from '../../../../../src/apps/measuring/attestation/program.js'
-import { ProgramProcess } from '../../../../../src/apps/measuring/attestation/program-process.js'
-import { utf8 } from '../../../../../src/base/bytes.js'
-import { fileOf, NET } from '../../../../contracts/measuring-bench.js'
-import { checksumOf, resultWith, wasiProgram } from '../../../../support/wasi-program.js'
+import { ProcessPool } from '../../../../../src/apps/measuring/attestation/process-pool.ts'
+import { loadProgram } from '../../../../../src/apps/measuring/attestation/program.ts'
+import { ProgramProcess } from '../../../../../src/apps/measuring/attestation/program-process.ts'
+import { utf8 } from '../../../../../src/base/bytes.ts'
+import { fileOf, NET } from '../../../../contracts/measuring-bench.ts'
+import { checksumOf, resultWith, wasiProgram } from '../../../../support/wasi-program.ts'
 
 const MIB = 1024 * 1024
 const inputOf = (text: string, parameters = '{}', surroundings: 'usual' | 'other' = 'usual') => ({

@@ -1,21 +1,21 @@
-import { isDiskFull } from '../../../../../base/disk-full.js'
-import { EtalonError } from '../../../../../base/errors.js'
-import type { Runtime } from '../../../../../contracts/index.js'
-import { type Checkpoint, isSameCheckpoint } from '../../../../../contracts/log/records.js'
-import type { Clock, Counters, Disk, Logger, StateReader } from '../../../../../protocol/ports.js'
-import type { Digest, Height } from '../../../../../protocol/types/index.js'
+import { isDiskFull } from '../../../../../base/disk-full.ts'
+import { EtalonError } from '../../../../../base/errors.ts'
+import type { Runtime } from '../../../../../contracts/index.ts'
+import { type Checkpoint, isSameCheckpoint } from '../../../../../contracts/log/records.ts'
+import type { Clock, Counters, Disk, Logger, StateReader } from '../../../../../protocol/ports.ts'
+import type { Digest, Height } from '../../../../../protocol/types/index.ts'
 import {
   type CheckpointSource,
   FREE_BYTES_MIN,
   type Replica,
   type ServedCheckpoint,
-} from '../../../../../replica/index.js'
-import { textOf } from '../../modules.js'
-import type { CheckpointContent, CheckpointFiles, HeldCheckpoint } from '../files.js'
-import { attestedIn, stableIn } from '../log-state.js'
-import { ChunkFolder, nameOf, type Tagged, taggedBuffer, withTag } from './chunk-folder.js'
-import { Collector, type Pin } from './collector.js'
-import { cut } from './cut.js'
+} from '../../../../../replica/index.ts'
+import { textOf } from '../../modules.ts'
+import type { CheckpointContent, CheckpointFiles, HeldCheckpoint } from '../files.ts'
+import { attestedIn, stableIn } from '../log-state.ts'
+import { ChunkFolder, nameOf, type Tagged, taggedBuffer, withTag } from './chunk-folder.ts'
+import { Collector, type Pin } from './collector.ts'
+import { cut } from './cut.ts'
 import {
   CHUNK_BYTES,
   CHUNK_TAG,
@@ -27,8 +27,8 @@ import {
   headBytesOf,
   indexBytesOf,
   lengthsOf,
-} from './format.js'
-import { Repairer } from './repairer.js'
+} from './format.ts'
+import { Repairer } from './repairer.ts'
 
 /** The folder of the chunks, inside the data folder. */
 export const CHECKPOINTS_FOLDER = 'checkpoints'

@@ -1,14 +1,14 @@
 import { randomUUID, subtle } from 'node:crypto'
 import { type FileHandle, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { toHex } from '../../../../../base/bytes.js'
-import { EtalonError } from '../../../../../base/errors.js'
-import { MIB } from '../../../../../base/units.js'
-import { syncFolderInBackground } from '../../../../../platform/files.js'
-import { OWNER_ONLY } from '../../../../../platform/private-files.js'
-import type { Disk } from '../../../../../protocol/ports.js'
-import type { Digest } from '../../../../../protocol/types/index.js'
-import { CHUNK_BYTES, CHUNK_TAG } from './format.js'
+import { toHex } from '../../../../../base/bytes.ts'
+import { EtalonError } from '../../../../../base/errors.ts'
+import { MIB } from '../../../../../base/units.ts'
+import { syncFolderInBackground } from '../../../../../platform/files.ts'
+import { OWNER_ONLY } from '../../../../../platform/private-files.ts'
+import type { Disk } from '../../../../../protocol/ports.ts'
+import type { Digest } from '../../../../../protocol/types/index.ts'
+import { CHUNK_BYTES, CHUNK_TAG } from './format.ts'
 
 /**
  * Free space that checkpoints leave on top of `diskFreeBytesMin`, so that they never cause clients to be refused.

@@ -1,8 +1,8 @@
-import { evictOldest } from '../../../../../base/evict-oldest.js'
-import type { Clock, Logger } from '../../../../../protocol/ports.js'
-import type { Digest, TimeMs } from '../../../../../protocol/types/index.js'
-import { textOf } from '../../modules.js'
-import type { ChunkFolder } from './chunk-folder.js'
+import { evictOldest } from '../../../../../base/evict-oldest.ts'
+import type { Clock, Logger } from '../../../../../protocol/ports.ts'
+import type { Digest, TimeMs } from '../../../../../protocol/types/index.ts'
+import { textOf } from '../../modules.ts'
+import type { ChunkFolder } from './chunk-folder.ts'
 
 /** Interval at which the collector checks whether a checkpoint is no longer needed, in ms. */
 const COLLECT_MS = 5_000

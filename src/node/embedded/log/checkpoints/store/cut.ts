@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
-import type { Digest } from '../../../../../protocol/types/index.js'
-import { type Tagged, taggedBuffer } from './chunk-folder.js'
-import { CHECKPOINT_BYTES_MAX, CHUNK_TAG } from './format.js'
+import type { Digest } from '../../../../../protocol/types/index.ts'
+import { type Tagged, taggedBuffer } from './chunk-folder.ts'
+import { CHECKPOINT_BYTES_MAX, CHUNK_TAG } from './format.ts'
 
 /** Time after which reading small parts yields to the event loop, in ms. */
 const SLICE_MS = 2

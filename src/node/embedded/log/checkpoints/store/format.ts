@@ -2,9 +2,9 @@
  * How a saved state is cut into chunks, as docs/reference/proofs.md specifies. Ledgers hold roots in this format, so it
  * must never change.
  */
-import { utf8 } from '../../../../../base/bytes.js'
-import { MIB } from '../../../../../base/units.js'
-import type { Digest } from '../../../../../protocol/types/index.js'
+import { utf8 } from '../../../../../base/bytes.ts'
+import { MIB } from '../../../../../base/units.ts'
+import type { Digest } from '../../../../../protocol/types/index.ts'
 
 export const CHUNK_BYTES = MIB
 /** Precedes a chunk in its hash, and in its file. */

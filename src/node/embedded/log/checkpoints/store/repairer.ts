@@ -1,7 +1,7 @@
-import { DAY_MS } from '../../../../../base/units.js'
-import type { Clock, Logger } from '../../../../../protocol/ports.js'
-import { textOf } from '../../modules.js'
-import type { CheckpointContent } from '../files.js'
+import { DAY_MS } from '../../../../../base/units.ts'
+import type { Clock, Logger } from '../../../../../protocol/ports.ts'
+import { textOf } from '../../modules.ts'
+import type { CheckpointContent } from '../files.ts'
 
 /** Delay before the first check, so that a restored replica can catch up, and pause after a failed repair, in ms. */
 export const REPAIR_PAUSE_MS = 600_000
