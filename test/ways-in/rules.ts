@@ -84,7 +84,8 @@ function checkSubmission({ way, name, setting, outcome }: Case, told: string): v
   // A client may still find the receipt of a call whose response was replaced.
   if (name === 'redirect' && wasSent && outcome.exit === 0) return
   if (!hasTooFew(way, setting, outcome)) expect(outcome.output, told).toMatch(cause)
-  if (way.waits) return
+  // It may also outwait a call that the replicas refused, and prove from the blocks that it never executed.
+  if (way.waits || (name === 'redirect' && outcome.output.includes('"transaction/expired"'))) return
   // A call counts as unsent only if it never reached a server.
   expect(outcome.exit, told).toBe(wasSent || way.mayResend ? OUTCOME_UNKNOWN : 1)
 }
