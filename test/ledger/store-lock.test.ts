@@ -64,8 +64,10 @@ it('a lock writes nothing, so that it works on a full disk', () => {
 it('a lock file that is not writable, and so excludes nobody, is an error', async () => {
   const path = at('read-only')
   mkdirSync(path)
-  writeFileSync(join(path, LOCK_FILE), '', { mode: 0o444 })
-  chmodSync(at('.'), 0o755)
+  writeFileSync(join(path, LOCK_FILE), '')
+  // An earlier test in this process may have changed the umask.
+  chmodSync(join(path, LOCK_FILE), 0o444)
+  for (const folder of [at('.'), path]) chmodSync(folder, 0o755)
   const module = JSON.stringify(resolve('dist/src/ledger/level/store-lock.js'))
   // Root can write any file.
   const lock = `(it) => { if (process.getuid() === 0) process.seteuid(65534); it.lockStore(${JSON.stringify(path)}) }`
