@@ -83,6 +83,8 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     // Files share processes, so that each process loads the program once.
     isolate: false,
+    // A shared server would load the sources natively for the isolated tests too.
+    sharedViteServer: false,
     projects: projectsOf(process.env.ETALON_TEST_TIER),
   },
 })

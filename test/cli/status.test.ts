@@ -36,7 +36,14 @@ it('etalon status includes queued transactions in the number of waiting transact
 it.each(['status', 'why'])(
   'etalon %s names the replicas that are limited by their uplink, and still succeeds',
   async (command) => {
-    const uplink = { limited: true, bytesPerS: 1_100_000, queuedBytes: 1_900_000, windowBytes: 1, queueingDelayMs: 90 }
+    const uplink = {
+      limited: true,
+      bytesPerS: 1_100_000,
+      queuedBytes: 1_900_000,
+      windowBytes: 1,
+      queueingDelayMs: 90,
+      mode: 'whole',
+    }
     const unlimited = await Promise.all([serve(0), serve(1, { uplink: { ...uplink, limited: false } })])
     const limited = await Promise.all([serve(2, { uplink }), serve(3, { uplink })])
     const run = (urls: readonly string[]) => inProcess(command, ...urls.flatMap((url) => ['--url', url]))

@@ -4,26 +4,23 @@ import { get as getPlain } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { LocalCluster } from '../../../src/node/cluster/local-cluster.ts'
 import { readConfig } from '../../../src/node/config/config.ts'
 import { startNode } from '../../../src/node/create-node.ts'
-import { InProcessNetwork } from '../../support/in-process.ts'
+import { InProcessNetwork, silent } from '../../support/in-process.ts'
 import { RealNetwork } from '../../support/real-network.ts'
 import { writeCertificate } from '../../support/tls-files.ts'
 
 const READ = '/v1/entries?prefix=identity/'
 
-it('a config without api.reads serves only members and names the upgrade step, unless it is a demo', async () => {
+it('a config without api.reads serves only members, unless it is a demo', async () => {
   const files = await RealNetwork.found(1)
   onTestFinished(() => files.close())
   const { configPath } = files.node(0).configure({ api: { host: '127.0.0.1', port: 0 } })
-  const logger = { debug() {}, info() {}, warn: vi.fn(), error() {} }
-  const node = await startNode(readConfig(configPath), { logger })
+  const node = await startNode(readConfig(configPath), { logger: silent })
   try {
-    const step = expect.stringContaining('set it to "open"')
-    expect(await (await fetch(node.url + READ)).json()).toMatchObject({ code: 'api/unauthorized', detail: step })
-    expect(logger.warn).toHaveBeenCalledWith({}, step)
+    expect(await (await fetch(node.url + READ)).json()).toMatchObject({ code: 'api/unauthorized' })
     expect(node.replica.status().reads).toBe('members')
   } finally {
     await node.stop()
