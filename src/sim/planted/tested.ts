@@ -508,7 +508,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'After an orderly stop, a replica has forgotten its WRITEs.',
     in: 'instancesOf',
     find: '$_.noteOwnWrite($_)',
-    replace: '',
+    replace: '{}',
     test: 'model/slow/cores.test.ts',
   },
 ]
