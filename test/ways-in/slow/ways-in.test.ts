@@ -27,8 +27,8 @@ const ALWAYS = {
   proxy: ['channel', 'meter import'],
   'proxy without tunnels': ['meter import'],
   redirect: ['submitEncoded'],
-  stale: ['bench'],
-  untrusted: ['status', 'why'],
+  stale: ['bench', 'log.submit'],
+  untrusted: ['outcome', 'status', 'why'],
 }
 
 const world = new World()
