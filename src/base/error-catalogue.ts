@@ -92,7 +92,7 @@ export const ERROR_GROUPS = {
         remedy: 'Choose one from the list in the message.',
       },
       'sim/stale-mutant': {
-        title: 'A planted bug does not fit exactly one place in the built program',
+        title: 'A planted bug does not fit exactly one place in the sources',
         remedy: 'Update the bug in `src/sim/planted/`.',
       },
     },

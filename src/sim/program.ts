@@ -30,7 +30,7 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --strategy NAME every network of four and more has a Byzantine replica of this kind
   --scenario NAME every history is of this kind: ${SCENARIOS.join(', ')}
   --brief         with --seeds: end at the first failure, and do not explain it
-  --planted       plant bugs into the built program, one after the other, and see that each is found
+  --planted       plant bugs into a copy of the sources, one after the other, and see that each is found
   --only NAME     with --planted: only these bugs, separated by commas
   --twins ROUNDS  run all Twins scenarios with this many rounds
   --disjoint      with --twins: no machine hears both halves; then up to three rounds

@@ -103,7 +103,7 @@ it('a checkout never keeps a commit that its program was not built from', async 
   await expect(build(first)).rejects.toThrow('release.ts')
   expect(existsSync(join(root, 'dist/build.json'))).toBe(false)
 
-  writeFileSync(source, `${text}export const EDITED = true\n`)
+  writeFileSync(source, `${text}globalThis.edited = true\n`)
   const edited = await rebuilt()
   expect([edited.commit, edited.hash === original.hash]).toEqual([undefined, false])
 

@@ -1,7 +1,7 @@
 import type { PlanOptions } from '../search/plan.ts'
 import type { Edit } from './anchor.ts'
 
-/** A bug planted into the built program, to check that the simulator or a test finds it. */
+/** A bug planted into a copy of the sources, to check that the simulator or a test finds it. */
 export interface Mutant extends Edit {
   readonly name: string
   /** The rule that the bug breaks: an id from docs/internals/consensus.md, or a guarantee of the surrounding code. */

@@ -3,8 +3,6 @@ import { JudgePool } from '../../../src/apps/gateway/sorting/judge-pool.ts'
 import { testKey } from '../../contracts/pki-support.ts'
 import { at, hourly, newMeter, outcomes, World } from './support.ts'
 
-/** Worker threads load the compiled program, so these tests need `npm test`. */
-
 const world = new World()
 
 it('a delivery has the same outcomes with and without worker threads', async () => {
