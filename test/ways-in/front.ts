@@ -48,6 +48,8 @@ export class Front {
     this.#server = tls
       ? createTlsServer({ cert: readFileSync(tls.certificate), key: readFileSync(tls.key) }, serve)
       : createServer(serve)
+    // It passes on the server's promise to keep a connection open, and so must not close one earlier.
+    this.#server.keepAliveTimeout = 0
     this.#server.on('connection', (socket: Socket) => {
       this.connections += 1
       this.#sockets.add(socket.on('error', () => undefined))

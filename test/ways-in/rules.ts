@@ -11,6 +11,7 @@ const INCIDENTAL =
   /^(urls?|replicas|confirmed|isConfirmed|timeMs|time|at|seconds|height|knownAtHeight|provenAtMs|signers|certificate|signatures|pid)$/
 /** Errors about the way to a replica, as opposed to a contract's refusal. */
 const ON_THE_WAY = /client\/|read\/behind|outcome-unknown|cli\//
+const REFUSED_BY_STATE = /^(error |\{"error": ?\{"code": ?")(identity|runtime)\//m
 /** What takes a quorum or f + 1 addresses cannot be done with one. */
 const TOO_FEW = /client\/no-quorum|measure\/too-few-attesters/
 
@@ -86,6 +87,8 @@ function checkSubmission({ way, name, setting, outcome }: Case, told: string): v
   if (!hasTooFew(way, setting, outcome)) expect(outcome.output, told).toMatch(cause)
   // It may also outwait a call that the replicas refused, and prove from the blocks that it never executed.
   if (way.waits || (name === 'redirect' && outcome.output.includes('"transaction/expired"'))) return
+  // A replica that refuses a call by its old state says that it is stale, as checked above, and orders nothing.
+  if (name === 'stale' && REFUSED_BY_STATE.test(outcome.output)) return void expect(outcome.exit, told).toBe(1)
   // A call counts as unsent only if it never reached a server.
   expect(outcome.exit, told).toBe(wasSent || way.mayResend ? OUTCOME_UNKNOWN : 1)
 }
